@@ -12,6 +12,7 @@ from typing import Any, Literal, TypeVar
 from bot.client import Assignment, Material, Recipient
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue, NotThisArgument
+from bot.core.declarations.arg_kinds import PeopleArg, TextArg
 from bot.core.declarations.args import Arg, Choice, Choices, Option
 from bot.core.declarations.inputs import Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
@@ -259,15 +260,14 @@ def text_arg(
     none_word: str = "",
     rows: Rows | None = None,
     meaning: Meaning | None = None,
-) -> Arg:
-    """An argument that takes the rest of the line."""
+) -> TextArg:
+    """A text with a limit, whose field has several lines if that is high."""
     kind = Kind.TEXT if characters_max > LINE_CHARACTERS_MAX else Kind.LINE
-    return Arg(
+    return TextArg(
         name,
         prompt,
         bounded(characters_max),
         required=required,
-        rest=True,
         label=label,
         hint=hint,
         input=Input(kind, rows=rows, meaning=meaning),
@@ -323,4 +323,5 @@ def blaming(name: str) -> Iterator[None]:
 
 def list_arg(name: str, prompt: LazyText, parse: Callable[[str], Any], people: People | None = None) -> Arg:
     """An option such as `add=ada, linus`, whose value continues after each comma."""
-    return Option(name, prompt, parse, goes_on=lambda text, _next: text.endswith(","), people=people)
+    option = Option(name, prompt, parse, goes_on=lambda text, _next: text.endswith(","))
+    return PeopleArg.like(option, people=people) if people else option

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
 from babel.dates import format_date
 
-from bot.core.dates import Calendar, date_arg
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import N_, _, current_language
 
@@ -87,6 +88,4 @@ def on_day(moment: datetime, calendar: Calendar) -> str:
 
 def since_arg(calendar: Calendar, *, named: bool = False) -> Arg:
     prompt = N_("Since when? For example 2026-11-30, fri 18:00 or -7d.")
-    return replace(
-        date_arg(calendar, "since", prompt), parse=calendar.parse_since, required=False, named=named
-    )
+    return DateArg("since", prompt, calendar.parse_since, calendar=calendar, required=False, named=named)

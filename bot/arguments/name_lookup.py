@@ -36,7 +36,7 @@ _WITHIN_NAME = re.compile(r"[^\S\n]*,?[^\S\n]*")
 def item_letter(arg: Arg) -> str:
     """Returns "A" or "M" if the argument takes only ids of assignments or of materials, else an empty
     text."""
-    if arg.rest or arg.files or arg.secret:
+    if arg.rest or not arg.is_word:
         return ""
     letters = [letter for letter in "AM" if arg.takes(f"{letter}1")]
     return letters[0] if len(letters) == 1 else ""

@@ -18,6 +18,7 @@ from bot.chat import Chat
 from bot.client import LmsError
 from bot.core import references
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import NameArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import People, UnclearName
 from bot.core.messages import Reply
@@ -106,7 +107,7 @@ class _Line:
 
     def _following(self, arg: Arg) -> Arg | None:
         later = self._command.args[self._command.args.index(arg) + 1 :]
-        return next((each for each in later if not (each.named or each.files or each.secret)), None)
+        return next((each for each in later if each.is_word and not each.named), None)
 
     def _cuts(self, start: int, words_max: int) -> list[_Cut]:
         """Each number of words from `start` on, up to an option or the end of the line."""
@@ -191,7 +192,7 @@ class _Line:
         valid = [
             cut for cut in cuts if is_open_ended or self._is_valid(self._with(start, stand_in, cut), arg)
         ]
-        if following and following.is_name and len(cuts) > 1:
+        if isinstance(following, NameArg) and len(cuts) > 1:
             shorter, longer = (items_called(each.words, items) for each in cuts[-2:])
             is_set_apart = QUOTED.match(self._body[cuts[-1].end :].lstrip())
             # If the title does not need the last word, the name may begin with it.

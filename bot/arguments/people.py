@@ -10,7 +10,7 @@ from bot.chat import Chat
 from bot.client import LmsClient, RosterRow, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue, too_many_words
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.inputs import Column, Kind
 from bot.core.declarations.naming import People
 from bot.core.errors import ignoring
@@ -25,7 +25,7 @@ def person_name(words: str) -> str:
     return arguments.bounded(DISPLAY_NAME_CHARACTERS_MAX)(words).lower()
 
 
-STUDENT = Arg(
+STUDENT = PeopleArg(
     "student",
     N_("Which student? Only instructors can choose: a user name, or a name."),
     parse=person_name,
@@ -64,7 +64,7 @@ async def require_user(chat: Chat, username: str) -> User:
     raise BadValue(unknown_users([username]))
 
 
-USER = Arg(
+USER = PeopleArg(
     "username",
     N_("Which user?"),
     parse=arguments.username,

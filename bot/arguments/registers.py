@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Register
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.declarations.arg_kinds import SkippableChoice
 from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _
@@ -50,6 +49,13 @@ async def is_unused_poll_share(chat: Chat, percent: str) -> bool:
     return percent in {"", "0"} and await chat.lms.latest_poll() is None
 
 
+class PollShare(Option):
+    """A percentage that matters only in a course with polls."""
+
+    async def is_unused(self, chat: Chat, value: str) -> bool:
+        return await is_unused_poll_share(chat, value)
+
+
 async def _choices(chat: Chat, values: object) -> list[Choice]:
     return [Choice(register.id, register_name(register)) for register in await chat.lms.get_all(Register)]
 
@@ -67,7 +73,7 @@ REGISTER = Option(
     check=find_register,
     meaning=Meaning(Sort.OFFERED),
 )
-ASKED_REGISTER = replace(
-    REGISTER, required=True, known=_only_register, needs_choice=True, label=N_("Attendance register")
+ASKED_REGISTER = SkippableChoice.like(
+    REGISTER, required=True, known=_only_register, label=N_("Attendance register")
 )
 """The bot asks for it only if the course has several."""

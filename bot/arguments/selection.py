@@ -25,6 +25,7 @@ from bot.client import (
 )
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.meanings import Meaning, Sort, Unit
@@ -204,12 +205,14 @@ CONDITIONS: tuple[Arg, ...] = (
         meaning=Meaning(Sort.NUMBER, Unit.DAYS),
     ),
     arguments.switch("behind", N_("Only those who are falling behind? Type yes."), N_("Falling behind")),
-    Option(
+    PeopleArg(
         "team",
         N_("Whose team? Name one member."),
         people.person_name,
         people=People("students", harmless=True),
         label=N_("Team of"),
+        required=False,
+        named=True,
     ),
     arguments.list_arg(
         "names",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.arguments import people
 from bot.chat import Chat
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _
@@ -31,7 +31,7 @@ PICKER = Rows(
     lambda words: [[" ".join(usernames(words))]],
     lambda rows: ",".join(rows[0][0].split()),
 )
-STUDENT_LIST = Arg(
+STUDENT_LIST = PeopleArg(
     "students",
     N_("Which students? One name, or several with commas."),
     parse=usernames,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pkgutil
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -13,10 +13,11 @@ from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
 from bot.core.chat_state import Dialog
-from bot.core.command import Command, Present, Run
+from bot.core.command import Command, Present, Run, SubmitLabel
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Action, Adapt, Perform
-from bot.core.declarations.args import Arg, ButtonOption, Declared
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg, Declared
 from bot.core.declarations.confirmation import Amend, Confirm
 from bot.core.declarations.listeners import RecipientName, Subject
 from bot.core.declarations.understanding import Reading
@@ -72,12 +73,13 @@ class Options(TypedDict, total=False):
     amends_by_buttons: bool
     confirms: LazyText
     confirm_label: LazyText
-    submit_label: LazyText
+    submit_label: SubmitLabel
     is_dangerous: bool
     for_sender: bool
     collects: bool
     arrange: Callable[[Chat, Dialog, str], Awaitable[Dialog | None]]
     with_controls: Callable[[Chat, Dialog, Reply], Awaitable[Reply]]
+    item_of_files: Callable[[Chat, str, Sequence[str]], Awaitable[str]]
     takes_any_text: bool
     subject: Subject
     sentence_card: Callable[[Chat, Any], Awaitable[Reply | None]]

@@ -251,7 +251,7 @@ class Dialog:
 
     @property
     def asks_on_card(self) -> bool:
-        """Whether a choice for the open question also confirms the command (Arg.decides)."""
+        """Whether a choice for the open question also confirms the command (DecidingArg)."""
         return bool(self.asking) and self.asks_about_effects and self.effects is not None
 
     @property

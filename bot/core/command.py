@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
 from bot.core.chat_state import Dialog
-from bot.core.declarations.args import (
-    Arg,
-    ButtonOption,
-    Declared,
-)
+from bot.core.declarations.arg_kinds import ButtonOption, SecretArg, TextArg
+from bot.core.declarations.args import Arg, Declared
 from bot.core.declarations.confirmation import (
     Amend,
     Confirm,
@@ -47,6 +44,7 @@ class Present:
     """There is nothing to show but the form, so it is open from the start."""
 
 
+SubmitLabel = LazyText | Callable[[Collection[str]], LazyText | None]
 FIELDS_MIN = 3
 """Fewer arguments are faster to answer one by one."""
 _ALWAYS_CONFIRMS = N_("Asks for confirmation.")
@@ -73,8 +71,9 @@ class Command:
     """A sentence for the help that says when the command asks for confirmation."""
     confirm_label: LazyText | None = None
     """The label of the button that confirms. Default: "Confirm"."""
-    submit_label: LazyText | None = None
-    """The label of its form's button. Default: "Continue" before a card, and otherwise "Save"."""
+    submit_label: SubmitLabel | None = None
+    """The label of its form's button. Default: "Continue" before a card, and otherwise "Save". A function
+    gets the names of the given arguments."""
     is_dangerous: bool = False
     """It deletes or withdraws something, which that button shows."""
     for_sender: bool = False
@@ -87,6 +86,7 @@ class Command:
     else. Raises BadValue."""
     with_controls: Callable[[Any, Dialog, Reply], Awaitable[Reply]] | None = None
     """Adds the means for `arrange` to the draft's card, and to the question for its first part."""
+    item_of_files: Callable[[Any, str, Sequence[str]], Awaitable[str]] | None = None
     takes_any_text: bool = False
     """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
     shows distress."""
@@ -137,7 +137,7 @@ class Command:
 
     @property
     def fields(self) -> list[Arg]:
-        return [arg for arg in self.args if arg.label and not arg.secret]
+        return [arg for arg in self.args if arg.label and not isinstance(arg, SecretArg)]
 
     @property
     def takes_amendments(self) -> bool:
@@ -146,13 +146,28 @@ class Command:
 
     @property
     def has_form(self) -> bool:
-        needed = (arg for arg in self.args if arg.required and not (arg.secret or arg.replaced_by))
+        needed = (
+            arg for arg in self.args if arg.required and not (isinstance(arg, SecretArg) or arg.replaced_by)
+        )
         has_rows = any(arg.declared_input.rows for arg in self.fields)
         is_worth_it = len(self.fields) >= FIELDS_MIN or has_rows or self.present is not None
         return is_worth_it and all(arg.label for arg in needed) and not self.collects
 
     def arg(self, name: str) -> Arg | None:
         return next((arg for arg in self.args if arg.name == name), None)
+
+    @property
+    def takes_secret(self) -> bool:
+        return any(isinstance(arg, SecretArg) for arg in self.args)
+
+    @property
+    def text_on_card(self) -> TextArg | None:
+        """The text to which a sentence below the card is added."""
+        return next((arg for arg in self.args if isinstance(arg, TextArg) and arg.grows_on_card), None)
+
+    def has_given(self, kind: type[Arg], names: Collection[str]) -> bool:
+        """Whether an argument of this kind is among the names."""
+        return any(isinstance(arg, kind) and arg.name in names for arg in self.args)
 
     @property
     def grades(self) -> bool:

@@ -28,6 +28,7 @@ from bot.core.chat_state import (
 from bot.core.command import Command
 from bot.core.context import MADE_AT
 from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import NameQuestion
 from bot.core.declarations.registry import Registry
@@ -414,7 +415,7 @@ class ChatConversation:
         if session and self.registry.services and any(file.size > MB for file in self.incoming.files):
             self._file_bytes_max = await self.lms.file_bytes_max(session.role)
 
-    def size_problem(self, file: FileRef, arg: Arg) -> str:
+    def size_problem(self, file: FileRef, arg: FilesArg) -> str:
         """Returns why a file of this message is too large, if it is."""
         of_course = None if arg.unpacked else self._file_bytes_max
         of_service = self.adapter.capabilities.download_bytes_max

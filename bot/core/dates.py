@@ -13,9 +13,7 @@ from babel.dates import get_day_names, get_month_names
 
 from bot.core.bad_values import BadValue
 from bot.core.blocks import When
-from bot.core.declarations.args import Arg
-from bot.core.declarations.inputs import Input, Kind
-from bot.core.i18n import LazyText, _, current_language, knows_browser_zone, ngettext, time_zone
+from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
 from bot.core.parsing.date_phrases import (
     BEGINNING_OF_DAY,
     END_OF_DAY,
@@ -239,30 +237,6 @@ def _no_date(words: str, examples: str) -> str:
     if meant := corrected(words):
         return _("“{words}” is not a date. Did you mean {meant}?", words=shorten(words), meant=shorten(meant))
     return _("“{words}” is not a date. {examples}", words=shorten(words), examples=examples)
-
-
-def date_arg(
-    calendar: Calendar,
-    name: str,
-    prompt: LazyText,
-    *,
-    named: bool = False,
-    label: LazyText | None = None,
-    hint: LazyText | None = None,
-) -> Arg:
-    """An argument with a date in the future. A named one is optional."""
-    return Arg(
-        name,
-        prompt,
-        parse=calendar.parse,
-        canonical=calendar.canonical,
-        goes_on=continues_date,
-        required=not named,
-        named=named,
-        label=label,
-        hint=hint,
-        input=Input(Kind.DATE),
-    )
 
 
 def continues_date(so_far: str, words: str) -> bool:

@@ -15,7 +15,8 @@ from bot.client.uploads import described
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Search, row_buttons
-from bot.core.declarations.args import Arg, ButtonOption, Option
+from bot.core.declarations.arg_kinds import InPlaceOption
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.errors import ignoring
 from bot.core.files.file_content import spooled
@@ -60,7 +61,7 @@ PAGE_ITEMS = 8
 PAGES_MAX = 9_999
 WHOLE_LIST_PART = 100
 
-PAGE = ButtonOption("page", arguments.whole_number(1, PAGES_MAX), replaces_message=True)
+PAGE = InPlaceOption("page", arguments.whole_number(1, PAGES_MAX))
 NAME_SEARCH = Option(
     "search",
     N_("Whom do you look for? A part of the name."),

@@ -7,7 +7,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.replies import attached_files, button, card, file_card

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.chat import Chat
-from bot.core.declarations.args import CHANGE
+from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Button
 from bot.replies import button

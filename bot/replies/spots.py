@@ -11,7 +11,7 @@ from itertools import pairwise
 from bot.chat import Chat
 from bot.client import File
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, Reply

@@ -14,6 +14,7 @@ from bot.arguments.total_groups import find_group, likely_group, open_groups
 from bot.chat import Chat
 from bot.client import Assignment, current_term
 from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import SkippableChoice
 from bot.core.declarations.args import Arg, Choice, Choices
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
@@ -47,7 +48,7 @@ async def choices_with_none(chat: Chat, values: object = None) -> list[Choice]:
 def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Calendar], Arg]:
     """The option for new work. Its field begins with the proposal, and a course without groups has none."""
     hint = N_("Empty: a group that fits is proposed before you publish.")
-    return GROUP.arg(choices=choices, needs_choice=True, known=propose, hint=hint)
+    return GROUP.arg(SkippableChoice, choices=choices, known=propose, hint=hint)
 
 
 def may_propose(chat: Chat) -> bool:

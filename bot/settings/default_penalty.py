@@ -12,7 +12,7 @@ from bot.arguments import late_penalties
 from bot.chat import Chat
 from bot.client import AssignmentContent, CourseRules, LatePolicy, LmsClient, current_term
 from bot.core.dates import Calendar
-from bot.core.declarations.args import Arg
+from bot.core.declarations.args import Arg, Option
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.setting import NONE
 
@@ -43,20 +43,24 @@ def for_request(content: AssignmentContent, default: LatePolicy | None) -> Assig
     return content
 
 
-def args() -> dict[str, Callable[[Calendar], Arg]]:
-    """The options of a new assignment whose fields begin with the default."""
-
-    async def penalty(chat: Chat) -> str:
+class _PenaltyOption(Option):
+    async def inherited(self, chat: Chat) -> str:
         default = await read(chat.lms)
         return late_penalties.typed(default) if default else ""
 
-    async def minimum(chat: Chat) -> str:
+
+class _MinimumOption(Option):
+    async def inherited(self, chat: Chat) -> str:
         default = await read(chat.lms)
         return f"{default.minimum_percent}%" if default and default.minimum_percent else ""
 
+
+def args() -> dict[str, Callable[[Calendar], Arg]]:
+    """The options of a new assignment whose fields begin with the default."""
+
     return {
-        "late": _LATE.arg(inherited=penalty, none_word=NONE),
-        "min": _MINIMUM.arg(inherited=minimum, none_word="0"),
+        "late": _LATE.arg(_PenaltyOption, none_word=NONE),
+        "min": _MINIMUM.arg(_MinimumOption, none_word="0"),
     }
 
 

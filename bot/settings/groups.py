@@ -13,7 +13,8 @@ from bot.client import LmsClient, Receipt, current_term
 from bot.core.bad_values import BadValue
 from bot.core.command import Present
 from bot.core.dates import Calendar
-from bot.core.declarations.args import CHANGE, Arg, Choice
+from bot.core.declarations.arg_kinds import CHANGE
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
 from bot.core.i18n import LazyText, _
 from bot.core.messages import Role

@@ -10,6 +10,7 @@ from bot import arguments
 from bot.arguments.weeks import Weeks
 from bot.core.blocks import FactPair
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Kind
 from bot.core.i18n import LazyText, _
@@ -20,6 +21,12 @@ Record = TypeVar("Record")
 
 NONE = "none"
 _NONE_WORDS = arguments.NONE_WORDS | {"-"}
+
+
+class _ChangeOption(Option):
+    def canonical(self, value: str) -> str:
+        """Its parser returns the checked words."""
+        return value
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -86,9 +93,14 @@ class Setting:
         changed: Record = _replaced(record, self.field, not value if self.is_negated else value)
         return changed
 
-    def arg(self, **differences: Any) -> Callable[[Calendar], Arg]:
-        """The argument for a command, which gets the parsed value. `differences` are fields of Arg."""
-        return lambda calendar: replace(self._arg(calendar), **differences)
+    def arg(self, arg_class: type[Arg] | None = None, **differences: Any) -> Callable[[Calendar], Arg]:
+        """The argument for a command, which gets the parsed value. `differences` are fields of its class."""
+
+        def declared(calendar: Calendar) -> Arg:
+            usual = self._arg(calendar)
+            return (arg_class or type(usual)).like(usual, **differences)
+
+        return declared
 
     def change_option(self, calendar: Calendar) -> Arg:
         """The option for a command that changes an item. The command gets checked words, because None cannot
@@ -103,7 +115,8 @@ class Setting:
             is_picked = arg.kind in {Kind.DATE, Kind.SWITCH, Kind.CHOICE}
             return self._kind(calendar).typed(value) if is_picked else words.strip()
 
-        return replace(arg, required=False, named=True, parse=checked, canonical=str, none_word=none_word)
+        option = arg if isinstance(arg, DateArg) else _ChangeOption.like(arg)
+        return replace(option, required=False, named=True, parse=checked, none_word=none_word)
 
     def parse(self, words: str, calendar: Calendar) -> Any:
         """Reads the words of a change, so also "none" and past dates. Raises BadValue."""
@@ -177,7 +190,7 @@ class Setting:
         )
         if not isinstance(self.kind, DateKind):
             return arg
-        return replace(arg, canonical=kind.typed, goes_on=continues_date)
+        return DateArg.like(arg, calendar=calendar, goes_on=continues_date)
 
 
 def means_none(words: str) -> bool:

@@ -12,7 +12,8 @@ from bot.core import phrases
 from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import SkippableChoice, VersionOption
+from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.dialog import FOLLOW_UP, values
@@ -144,8 +145,8 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
     for arg in command.args:
         word = dialog.words.get(arg.name)
         is_asked = dialog.asks_on_card and arg.name == dialog.asking
-        is_version = isinstance(arg, ButtonOption) and arg.decides
-        if not word or word == implied.get(arg.name) or is_asked or is_version:
+
+        if not word or word == implied.get(arg.name) or is_asked or isinstance(arg, VersionOption):
             continue
         if (arg.rest or "\n" in word) and not arg.people:
             is_subject = arg is command.args[0]  # the question of a poll
@@ -165,7 +166,7 @@ def _label(arg: Arg) -> str:
 async def _shown(chat: Chat, command: Command, dialog: Dialog, arg: Arg) -> str:
     """The value as people read it. Empty if there was no other choice."""
     word = dialog.words[arg.name]
-    if arg.needs_choice and arg.choices:
+    if isinstance(arg, SkippableChoice) and arg.choices:
         labels = {each.value: each.label for each in await arg.choices(chat, values(command, dialog, {}))}
         return "" if [word] == list(labels) else labels.get(word, word)
     if _is_item(word):

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
@@ -182,7 +183,7 @@ def _may_correct_card(command: Command, guess: Guess, spans: Sequence[Span]) -> 
 
 def _without_values(command: Command, guess: Guess) -> Reading | None:
     """The core asks what to change, unless the message may go on with the card's text."""
-    may_be_text = any(arg.grows_on_card for arg in command.args) and not (guess.is_staff and guess.is_sure)
+    may_be_text = command.text_on_card is not None and not (guess.is_staff and guess.is_sure)
     return Reading(Sense.ANSWER, 1.0) if guess.intent.name == CORRECTION and not may_be_text else None
 
 
@@ -215,7 +216,9 @@ def _answers(
 ) -> bool:
     """Whether the message repeats the request with the missing value, or has hardly more than values."""
     args = [command.arg(span.arg) for span in spans]
-    if not any(arg and not _is_text(arg) for arg in args) or (asked and _is_text(asked) and not asked.files):
+    if not any(arg and not _is_text(arg) for arg in args) or (
+        asked and _is_text(asked) and not isinstance(asked, FilesArg)
+    ):
         return False
     if guess.is_sure and guess.intent.templates and guess.intent.templates[0].command == command.name:
         return asked is not None and not command.collects

@@ -140,7 +140,7 @@ class Message:
             begun = reading.intent if filled.answers else ""
             return Reading(Sense.UNCLEAR, 1.0, begun, filled.refusal, others=filled.answers)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
-        if template.passes_message_on or any(arg.secret for arg in command.args):
+        if template.passes_message_on or command.takes_secret:
             return reading if template.passes_message_on else _without_other_words(reading)
         spans = filled.spans
         lost = [span for span in (*filled.unused, *filled.not_excluded) if not check.only_leads(span, spans)]

@@ -7,6 +7,7 @@ import re
 from bot.arguments import spelling
 from bot.client import LmsError, Material
 from bot.core.chat_state import Dialog
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.parsing.date_phrases import is_date
 from bot.core.parsing.formulas import is_formula
@@ -80,7 +81,9 @@ def _is_expected_formula(message: Message, dialog: Dialog | None) -> bool:
     """Whether the text is a formula between dollar signs, or in the dialog of a command with formulas."""
     text, args = message.text, message.chat.registry.commands[dialog.command].args if dialog else ()
     is_marked = text.startswith("$") and text.endswith("$")
-    return (is_marked or any(arg.has_formulas for arg in args)) and is_formula(text)
+    return (is_marked or any(isinstance(arg, TextArg) and arg.has_formulas for arg in args)) and is_formula(
+        text
+    )
 
 
 def _is_value(message: Message) -> bool:

@@ -12,6 +12,7 @@ from weakref import WeakKeyDictionary
 from bot.arguments.titles import id_of
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.roles import STUDENTS
@@ -190,7 +191,7 @@ def _as_caption(message: Message, allowed: Set[str]) -> Guess | None:
         name
         for name, intent in intents().items()
         if intent.templates and (name in allowed or Role.ADMINISTRATOR in intent.roles)
-        if any(arg.files for arg in commands[intent.templates[0].command].args)
+        if any(isinstance(arg, FilesArg) for arg in commands[intent.templates[0].command].args)
     }
     guess = Guess(message.tagged.whole({*with_files, NONE, QUESTION}), is_staff=True)
     for name, share in guess.request.ranked:

@@ -13,6 +13,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Session
 from bot.core.command import Command
 from bot.core.context import FIRST_SENT
+from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE, GROUP
@@ -223,7 +224,7 @@ def registry(classroom: Classroom) -> Registry:
                 EVERYONE,
                 (
                     Arg("username", N_("Who are you?")),
-                    Arg("password", N_("Your password?"), secret=True),
+                    PasswordArg("password", N_("Your password?")),
                 ),
             ),
             Command(
@@ -232,7 +233,7 @@ def registry(classroom: Classroom) -> Registry:
                 "/start",
                 start,
                 EVERYONE | GROUP,
-                (Arg("code", N_("Which code?"), parse=code, required=False, secret=True, inline=True),),
+                (LinkCodeArg("code", N_("Which code?"), parse=code, required=False),),
             ),
             Command("logout", N_("sign out"), "/logout", logout, EVERYONE),
             Command("help", N_("help"), "/help", does("help"), EVERYONE, aside=True, label=N_("Help")),
@@ -246,7 +247,7 @@ def registry(classroom: Classroom) -> Registry:
                 (
                     Arg("submission", N_("Which submission?"), choices=submissions),
                     Arg("points", N_("How many points?"), parse=points),
-                    Arg("feedback", N_("What feedback?"), required=False, rest=True),
+                    TextArg("feedback", N_("What feedback?"), required=False),
                 ),
             ),
             Command(
@@ -266,7 +267,7 @@ def registry(classroom: Classroom) -> Registry:
                 INSTRUCTOR,
                 (
                     Arg("submission", N_("Which submission?")),
-                    Arg("text", N_("What feedback?"), rest=True),
+                    TextArg("text", N_("What feedback?")),
                 ),
                 confirm=careful,
                 confirm_label=N_("Say it"),
@@ -279,8 +280,8 @@ def registry(classroom: Classroom) -> Registry:
                 STUDENT,
                 (
                     Arg("assignment", N_("Which assignment?"), check=is_open),
-                    Arg("text", N_("Your text?"), parse=work, required=False, rest=True),
-                    Arg("files", N_("Send files, then Done."), required=False, files=True, files_max=3),
+                    TextArg("text", N_("Your text?"), parse=work, required=False),
+                    FilesArg("files", N_("Send files, then Done."), required=False, files_max=3),
                 ),
                 confirm=card,
                 lists=("help", "adduser"),
@@ -293,8 +294,8 @@ def registry(classroom: Classroom) -> Registry:
                 STUDENT,
                 (
                     Arg("assignment", N_("Which assignment?"), choices=assignments),
-                    Arg("text", N_("Your text?"), parse=work, required=False, rest=True),
-                    Arg("files", N_("Send files."), required=False, files=True, unasked=True),
+                    TextArg("text", N_("Your text?"), parse=work, required=False),
+                    FilesArg("files", N_("Send files."), required=False, unasked=True),
                 ),
                 confirm=handin_card,
                 collects=True,
@@ -307,7 +308,7 @@ def registry(classroom: Classroom) -> Registry:
                 STUDENT,
                 (
                     Arg("question", N_("Which question?"), required=False),
-                    Arg("answer", N_("Which answer?"), required=False, rest=True),
+                    TextArg("answer", N_("Which answer?"), required=False),
                 ),
             ),
             Command(
@@ -318,8 +319,8 @@ def registry(classroom: Classroom) -> Registry:
                 INSTRUCTOR,
                 (
                     Arg("submission", N_("Which submission?"), parse=submission),
-                    Arg("text", N_("What remark?"), required=False, rest=True),
-                    Arg("files", N_("Send files."), required=False, files=True, unasked=True),
+                    TextArg("text", N_("What remark?"), required=False),
+                    FilesArg("files", N_("Send files."), required=False, unasked=True),
                 ),
             ),
             Command(
@@ -330,7 +331,7 @@ def registry(classroom: Classroom) -> Registry:
                 INSTRUCTOR,
                 (
                     Arg("submission", N_("Which submission?")),
-                    Arg("text", N_("What note?"), rest=True),
+                    TextArg("text", N_("What note?")),
                 ),
             ),
             Command(
@@ -341,7 +342,7 @@ def registry(classroom: Classroom) -> Registry:
                 INSTRUCTOR,
                 (
                     Arg("title", N_("Which title?"), required=False),
-                    Arg("file", N_("Send the file."), files=True, files_max=1),
+                    FilesArg("file", N_("Send the file."), files_max=1),
                 ),
             ),
             Command(
@@ -352,7 +353,7 @@ def registry(classroom: Classroom) -> Registry:
                 INSTRUCTOR,
                 (
                     Arg("username", N_("Which name?")),
-                    Arg("password", N_("Which password?"), parse=new_password, secret=True),
+                    PasswordArg("password", N_("Which password?"), parse=new_password),
                 ),
             ),
         ]

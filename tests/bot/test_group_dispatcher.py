@@ -12,6 +12,7 @@ import pytest
 
 from bot.core.chat_state import ChatState, Session
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import GROUP, INSTRUCTORS
@@ -35,7 +36,7 @@ class Group:
         self.place = Place()
         self._numbers = count(1)
         registry = Registry()
-        question = Arg("question", N_("?"), rest=True)
+        question = TextArg("question", N_("?"))
         first = Arg("first", N_("?"), required=False)
         registry.add(
             [

@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 
 from bot import arguments
 from bot.core.bad_values import BadValue, NotThisArgument
+from bot.core.declarations.arg_kinds import FilesArg, PasswordArg, TextArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import N_
 from bot.core.messages import FileRef
@@ -15,7 +16,7 @@ from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
 
 ONE, TWO = Arg("one", N_("?")), Arg("two", N_("?"))
-REST = Arg("rest", N_("?"), rest=True)
+REST = TextArg("rest", N_("?"))
 
 
 def words(line: str, *args: Arg) -> dict[str, str]:
@@ -145,7 +146,7 @@ def test_words_that_no_argument_takes_are_left_over() -> None:
 
 
 def test_secrets_and_files_are_never_taken_from_the_line() -> None:
-    secret, files = Arg("secret", N_("?"), secret=True), Arg("files", N_("?"), files=True)
+    secret, files = PasswordArg("secret", N_("?")), FilesArg("files", N_("?"))
     given_words = parser.parse_arguments("a b", [ONE, secret, files])
     assert (given_words.words, given_words.surplus) == ({"one": "a"}, "b")
     assert parser.parse_arguments("secret=b", [secret]).words == {}
@@ -167,7 +168,7 @@ def test_whatever_a_button_holds_arrives_as_it_was(held: list[str]) -> None:
 
 def test_what_only_looks_like_a_name_is_a_word() -> None:
     call = parser.parse_button("materials:page=2:a=b", ["page"])
-    args = (Arg("page", N_("Which page?"), named=True), Arg("which", N_("Which?"), rest=True))
+    args = (Arg("page", N_("Which page?"), named=True), TextArg("which", N_("Which?")))
     assert parser.parse_arguments(call.body, args).words == {"page": "2", "which": "a=b"}
 
 
@@ -209,7 +210,7 @@ def test_an_argument_given_by_name_alone_takes_no_word_by_its_place() -> None:
     args = (
         Arg("title", N_("?")),
         Arg("topic", N_("?"), named=True),
-        Arg("text", N_("?"), rest=True),
+        TextArg("text", N_("?")),
     )
     assert parser.parse_arguments("Clocks about time", args).words == {
         "title": "Clocks",

@@ -10,6 +10,7 @@ import pytest
 
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
@@ -54,9 +55,9 @@ async def visiting(chatting: Chatting) -> Chatting:
     async def no_key(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice("without one", "By a link")]
 
-    key = Arg("key", N_("Which key?"), parse=new_password, secret=True, choices=no_key)
+    key = PasswordArg("key", N_("Which key?"), parse=new_password, choices=no_key)
     which = Arg("talk", N_("Which talk?"), parse=talk, choices=talks)
-    words = Arg("text", N_("What of it?"), rest=True)
+    words = TextArg("text", N_("What of it?"))
     known.add(
         [
             Command("visit", N_("visit"), "/visit T1", visit, STUDENT, (which,)),

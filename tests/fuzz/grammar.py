@@ -8,6 +8,7 @@ from typing import Any
 
 from bot.core.bad_values import BadValue
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Conversation
@@ -44,7 +45,7 @@ class Grammar:
         given: dict[str, object] = {}
         by_name = False
         for arg in command.args:
-            if arg.secret or arg.files or random.random() < (0.1 if arg.required else 0.4):
+            if not arg.is_word or random.random() < (0.1 if arg.required else 0.4):
                 # What is left out makes the places of the following ones unsure.
                 by_name = by_name or not arg.required
                 continue
@@ -61,7 +62,9 @@ class Grammar:
     ) -> str:
         """One that the argument takes, where one is found."""
         if arg.choices is not None and self._random.random() < 0.7:
-            complete = {each.name: () if each.files else given.get(each.name) for each in command.args}
+            complete = {
+                each.name: () if isinstance(each, FilesArg) else given.get(each.name) for each in command.args
+            }
             try:
                 choices = await arg.choices(conversation, complete)
             except (BadValue, LmsError):

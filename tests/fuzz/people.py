@@ -8,6 +8,7 @@ from random import Random
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.messages import FileRef, FromGroup, Incoming, Role
 from tests.fuzz import sheets
 from tests.fuzz.fragments import fragment
@@ -83,14 +84,14 @@ class People:
             return replace(incoming, text=self._grammar.noise())
         if arg is None:
             return self._confirm(incoming, dialogue)
-        if arg.secret:
+        if isinstance(arg, SecretArg):
             if self._room.now.timestamp() >= dialogue.expires_at:
                 # Whoever replies to another message by then means that one.
                 incoming = replace(incoming, reply_to="")
             person = PEOPLE.get(dialogue.words.get("username", incoming.chat))
             known = person.password if person is not None else "a long password"
             return replace(incoming, text=known if random.random() < 0.6 else fragment(random))
-        if arg.files:
+        if isinstance(arg, FilesArg):
             if random.random() < 0.5:
                 return replace(incoming, text=random.choice(("done", "Done", "fertig", "a text instead")))
             return replace(incoming, files=self._files(_likely(command.name)))
@@ -127,7 +128,7 @@ class People:
 
     def _taking_files(self, role: Role) -> Command:
         commands = self._room.registry.for_roles(frozenset({role}))
-        taking = [command for command in commands if any(arg.files for arg in command.args)]
+        taking = [command for command in commands if any(isinstance(arg, FilesArg) for arg in command.args)]
         return self._random.choice(taking or commands)
 
     def _files(self, likely: str) -> tuple[FileRef, ...]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from itertools import count
 from random import Random
 
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.roles import NOT_SIGNED_IN
 from bot.core.parsing import parser
 from tests.bot.telegram.protocol import BOT, Json, chat_json
@@ -94,7 +95,7 @@ class TelegramPeople:
             return self._grammar.noise() if self._random.random() < 0.5 else ""
         conversation = self._room.conversation(chat)
         commands = self._room.registry.for_roles(conversation.roles if chat != STRANGER else NOT_SIGNED_IN)
-        taking = [command for command in commands if any(arg.files for arg in command.args)]
+        taking = [command for command in commands if any(isinstance(arg, FilesArg) for arg in command.args)]
         line = await self._grammar.line(self._random.choice(taking or commands), conversation)
         return self._grammar.mutated(line) if self._random.random() < 0.3 else line
 

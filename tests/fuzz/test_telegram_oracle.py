@@ -11,7 +11,7 @@ import pytest
 from bot.adapters.telegram import api_calls, incoming, pieces
 from bot.client import NewAnnouncement
 from bot.core.command import Command
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import FilesArg, TextArg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
 from bot.core.declarations.running_chat import Conversation
@@ -109,8 +109,8 @@ async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPat
 
     def with_act(registry: Registry) -> Registry:
         args = (
-            Arg("how", N_("How?"), rest=True),
-            Arg("files", N_("Which files?"), files=True, sent_together=True),
+            TextArg("how", N_("How?")),
+            FilesArg("files", N_("Which files?"), sent_together=True),
         )
         registry.add([Command("act", N_("act"), "/act", act, EVERYONE, args)])
         return registry

@@ -15,6 +15,7 @@ from bot import arguments
 from bot.arguments import people
 from bot.arguments.name_lookup import item_letter
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.messages import Role
 from bot.replies import card
@@ -65,7 +66,10 @@ def accept_everything(course: Course) -> None:
     for name, command in course.registry.commands.items():
         if any(arg.people or item_letter(arg) for arg in command.args):
             args = tuple(
-                replace(arg, check=None, choices=None, known=None, after_files=False) for arg in command.args
+                replace(
+                    arg, check=None, choices=None, known=None, parts=None if arg.is_asked_last else arg.parts
+                )
+                for arg in command.args
             )
             course.registry.commands[name] = replace(
                 command, args=args, run=note, confirm=command.confirm and note
@@ -84,7 +88,7 @@ async def test_every_argument_for_a_person_declares_it(course: Course) -> None:
     undeclared = {
         f"{command.name} {arg.name}"
         for command, arg in all_args(course)
-        if not (arg.people or arg.files)
+        if not (arg.people or isinstance(arg, FilesArg))
         if arg.parse in {arguments.username, people.person_name}
         or arg.name in {"who", "student", "username"}
         or re.search(r"(?i)user name|which (student|user)", str(arg.prompt))

@@ -35,6 +35,7 @@ from bot.content.tables.grade_files import read_grades
 from bot.content.tables.roster_files import read_roster
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.messages import OutgoingFile
 from bot.core.parsing.formulas import is_formula
@@ -94,7 +95,7 @@ ESSAY = replace(
         rubric=(RubricLine(criterion="clarity", points=8), RubricLine(criterion="proof", points=12))
     ),
 )
-ARGUMENTS = (Arg("title", ""), Arg("late", "", named=True), Arg("text", "", rest=True))
+ARGUMENTS = (Arg("title", ""), Arg("late", "", named=True), TextArg("text", ""))
 ITEMS = (names.Item("A1", "Homework 2: Lamport clocks"), names.Item("A2", "Raft quiz", is_quiz=True))
 WORKBOOK = workbooks.write_workbook("Sheet", [["name"]])
 FOLDER = {

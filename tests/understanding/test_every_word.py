@@ -68,7 +68,7 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_valu
         shown = await person.say(message)
         state = person.state
         for dialog in filter(None, (state.dialog, *state.repeatable)):
-            has_secret = any(arg.secret for arg in course.registry.commands[dialog.command].args)
+            has_secret = course.registry.commands[dialog.command].takes_secret
             if has_secret:
                 assert not any(word in part for word in strange for part in dialog.unused), message
             elif (
@@ -224,7 +224,7 @@ async def test_every_refused_answer_says_why(course: Course) -> None:
     for user in USERS.values():
         person = await course.sign_in(user)
         for command in course.registry.for_roles(person.state.session.roles):
-            if not any(arg.required for arg in command.args) or any(arg.secret for arg in command.args):
+            if not any(arg.required for arg in command.args) or command.takes_secret:
                 continue
             for answer in "31 dec 9999", "A99":
                 question = await person.say(f"/{command.name}")

@@ -31,6 +31,7 @@ from bot.client.classmates import ON_CLASSMATES
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.context import PROGRESS_LINE
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import access
 from bot.core.dialogs.dialog import source_messages, tag
@@ -219,7 +220,7 @@ class WebAdapter:
         """ "current" or "new" if the bot waits for a password; otherwise empty."""
         command = self.registry.commands.get(state.dialog.command) if state.dialog else None
         arg = command.arg(state.dialog.asking) if command and state.dialog else None
-        if command is None or arg is None or not arg.secret:
+        if command is None or arg is None or not isinstance(arg, SecretArg):
             return ""
         return "current" if access.signs_in(command) or arg.name.startswith("old") else "new"
 

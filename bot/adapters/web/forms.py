@@ -31,7 +31,7 @@ def call_of(command: Command | None, values: Mapping[str, object]) -> str:
     """The command with these values, in the form in which the core takes any command. Empty if they are not
     texts or rows for its arguments."""
     words = {name: word for name, value in values.items() if (word := sent_word(value)) is not None}
-    names = {arg.name for arg in command.args if not (arg.files or arg.secret)} if command else set()
+    names = {arg.name for arg in command.args if arg.is_word} if command else set()
     if command is None or not values.keys() <= words.keys() & names:
         return ""
     return f"/{command.name} {call_with(command, words).body}"

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import DecidingArg, FilesArg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps
@@ -60,13 +61,13 @@ def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None
     if command is None or now >= dialog.expires_at:
         return None
     asked = command.arg(dialog.asking)
-    takes_files = asked.files or asked.rest if asked else command.collects
+    takes_files = isinstance(asked, FilesArg) or asked.rest if asked else command.collects
     return {
         "message": _number(dialog.shown.card) or last_shown,
         "cancel": "" if command.collects else f"cancel:{steps.tag(dialog)}",
         "text": _text_field(command, dialog),
         "files": takes_files and steps.files_arg(command) is not None,
-        "adds": asked is None or (asked.files and command.collects),
+        "adds": asked is None or (isinstance(asked, FilesArg) and command.collects),
     }
 
 
@@ -77,9 +78,9 @@ def _text_field(command: Command, dialog: Dialog) -> str:
         return Kind.LINE.value
     if asked is None and command.has_form:
         return ""
-    if asked is None or asked.files:
+    if asked is None or isinstance(asked, FilesArg):
         asked = steps.text_arg(command)
-    if asked is None or asked.decides:
+    if asked is None or isinstance(asked, DecidingArg):
         return ""
     return Kind.TEXT.value if asked.kind is Kind.TEXT else Kind.LINE.value
 

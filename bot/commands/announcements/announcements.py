@@ -19,7 +19,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.context import SECTIONS
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role

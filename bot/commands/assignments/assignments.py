@@ -70,12 +70,16 @@ _ABOUT = Option(
 )
 
 
+class _DueWithin(Option):
+    def canonical(self, value: Days) -> str:
+        return value.words
+
+
 def _when(calendar: Calendar) -> Arg:
-    return Option(
+    return _DueWithin(
         "when",
         N_("Due when? For example today, “this week”, “next week” or “by fri”."),
         parse=partial(read_days, calendar),
-        canonical=lambda days: days.words,
         meaning=Meaning(Sort.DAYS),
     )
 

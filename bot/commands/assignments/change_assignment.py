@@ -49,7 +49,8 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.command import Present
 from bot.core.dates import Calendar
-from bot.core.declarations.args import Arg, Choice, OptionalFiles, PartQuestion
+from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
+from bot.core.declarations.args import Arg, Choice, PartQuestion, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
@@ -163,9 +164,10 @@ def _removes_files(word: str) -> bool:
     return not means_none(word) and arguments.yes_or_no(word)
 
 
-def _is_date(words: Mapping[str, str]) -> bool:
-    name = words.get("field", "").lower()
-    return name in ASSIGNMENT_SETTINGS.names and isinstance(ASSIGNMENT_SETTINGS[name].kind, DateKind)
+class _NewValue(TextArg):
+    def is_date(self, words: Words) -> bool:
+        name = words.get("field", "").lower()
+        return name in ASSIGNMENT_SETTINGS.names and isinstance(ASSIGNMENT_SETTINGS[name].kind, DateKind)
 
 
 def _with_minimum_apart(changes: Mapping[str, str]) -> dict[str, str]:
@@ -270,15 +272,13 @@ def _group_option(calendar: Calendar) -> Arg:
         known=_field_of_files,
         replaced_by=_OPTIONS,
     ),
-    Arg(
+    _NewValue(
         "value",
         N_("What is the new value? Type none to remove a rule."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        rest=True,
         choices=_values_as_choices,
         known=_first_files,
         parts=_ask_for_value,
-        is_date=_is_date,
         replaced_by=_OPTIONS,
     ),
     OptionalFiles("files", _SEND_FILES, unasked=True, asked_for=_files_question, label=N_("Files")),

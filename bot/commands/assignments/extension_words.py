@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import TypedDict
 
@@ -14,7 +13,8 @@ from bot.client import Assignment, Submission
 from bot.commands.assignments.assignments import active_extensions, assignment_choices, find_assignment
 from bot.commands.assignments.section_dates import section_called
 from bot.core.bad_values import BadValue
-from bot.core.dates import Calendar, date_arg
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -33,11 +33,7 @@ def due_arg(calendar: Calendar) -> Arg:
     def parse(word: str) -> datetime | str:
         return word.lower() if word.lower() in {USUAL, HAND_IN} else calendar.parse_any(word)
 
-    return replace(
-        date_arg(calendar, "due", due_question(calendar), label=N_("New due date")),
-        parse=parse,
-        canonical=lambda due: due if isinstance(due, str) else calendar.canonical(due),
-    )
+    return DateArg("due", due_question(calendar), parse, calendar=calendar, label=N_("New due date"))
 
 
 class GivenSoFar(TypedDict):

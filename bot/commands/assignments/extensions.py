@@ -49,8 +49,8 @@ from bot.commands.assignments.section_dates import (
 )
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.dates import continues_date
-from bot.core.declarations.args import Arg, Choice, PartQuestion
+from bot.core.declarations.arg_kinds import DateArg, PeopleArg
+from bot.core.declarations.args import Choice, CountedChoices, PartQuestion
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
@@ -85,12 +85,11 @@ async def _students_as_choices(chat: Chat, values: object) -> list[Choice]:
 
 
 _ASSIGNMENT = replace(CHOSEN_ASSIGNMENT, check=find_changeable)
-STUDENT = Arg(
+STUDENT = PeopleArg(
     "student",
     N_("Which student?"),
     parse=people.person_name,
-    choices=_students_as_choices,
-    count_choices=_count_students,
+    choices=CountedChoices(_students_as_choices, _count_students),
     check=student_name,
     people=People("students"),
     label=N_("Student"),
@@ -298,6 +297,11 @@ async def _keep_due_date(chat: Chat, values: AllowAttemptArgs) -> list[Choice]:
     return [Choice("no", _("No new date: it will be late"))]
 
 
+class _DueOrNo(DateArg):
+    def canonical(self, value: datetime | str) -> str:
+        return super().canonical(value or "no")
+
+
 @router.command(
     "allowattempt",
     N_("allow one student another attempt"),
@@ -305,19 +309,16 @@ async def _keep_due_date(chat: Chat, values: AllowAttemptArgs) -> list[Choice]:
     MAY_EXTEND,
     _ASSIGNMENT,
     STUDENT,
-    lambda calendar: Arg(
+    lambda calendar: _DueOrNo(
         "due",
         N_("A new due date for the student? Give one if the old one has passed."),
         parse=arguments.or_no(calendar.parse),
         required=False,
-        canonical=lambda due: calendar.canonical(due) if due else "no",
-        goes_on=continues_date,
         choices=_keep_due_date,
         parts=_new_due_date,
-        after_files=True,
         label=N_("New due date"),
         hint=N_("Give one if the old one has passed."),
-        input=Input(Kind.DATE),
+        calendar=calendar,
     ),
     confirm=preview_attempt,
     confirm_label=N_("Allow"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from datetime import datetime
 
@@ -40,11 +40,12 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
 from bot.core.dates import Calendar
-from bot.core.declarations.args import Arg, ButtonOption, Choice, OptionalFiles
+from bot.core.declarations.arg_kinds import ButtonOption, DateArg, NameArg, OptionalFiles, TextArg
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
-from bot.core.i18n import N_, AnyText, _
+from bot.core.i18n import N_, AnyText, LazyText, _
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.parsing.date_phrases import END_OF_DAY
 from bot.core.richtext import Content, Text, bold, lines, quote
@@ -55,8 +56,13 @@ from bot.replies.scheduled import waits_for_week
 from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 
-IN_WEEK = ButtonOption("week", parse_week_id, submit_label=N_("Add to the week"))
+IN_WEEK = ButtonOption("week", parse_week_id)
 """Adds the new assignment or quiz to this week, unpublished."""
+
+
+def label_in_week(given: Collection[str]) -> LazyText | None:
+    """The label of the form's button if IN_WEEK is among the given arguments."""
+    return N_("Add to the week") if IN_WEEK.name in given else None
 
 
 class NewAssignmentArgs(Prepared):
@@ -80,15 +86,18 @@ class NewAssignmentArgs(Prepared):
     files: tuple[FileRef, ...]
 
 
-def _due_or_exam_arg(calendar: Calendar) -> Arg:
+class _DueOrExam(DateArg):
     """Only an exam on paper can be in the past: it is often entered when its grades are there."""
 
-    def check(values: NewAssignmentArgs) -> None:
-        if not values["paper"] and values["due"] <= calendar.now():
-            when = calendar.deadline(values["due"])
+    async def validate(self, chat: Chat, values: Callable[[], NewAssignmentArgs]) -> None:
+        given = values()
+        if not given["paper"] and given["due"] <= self.calendar.now():
+            when = self.calendar.deadline(given["due"])
             raise BadValue(_("{when} is in the past. That needs the option “Exam on paper”.", when=when))
 
-    return ASSIGNMENT_SETTINGS["due"].arg(parse=calendar.parse_any, check_with_others=check)(calendar)
+
+def _due_or_exam_arg(calendar: Calendar) -> Arg:
+    return ASSIGNMENT_SETTINGS["due"].arg(_DueOrExam, parse=calendar.parse_any)(calendar)
 
 
 def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
@@ -126,14 +135,14 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
         due=_due_or_exam_arg, group=total_group.arg(_likely_group), **default_penalty.args()
     ),
     IN_WEEK,
-    ASSIGNMENT_SETTINGS["instructions"].arg(named=False, rest=True, grows_on_card=True),
+    ASSIGNMENT_SETTINGS["instructions"].arg(TextArg, named=False, rest=True, grows_on_card=True),
     OptionalFiles(
         "files",
         N_("What are the instructions? Send text, files or both, then choose Done."),
         label=N_("Files"),
     ),
     confirm=preview_assignment,
-    submit_label=N_("Publish"),
+    submit_label=lambda given: label_in_week(given) or N_("Publish"),
     label=N_("New assignment"),
 )
 async def create_assignment(chat: Chat, values: NewAssignmentArgs) -> Reply:
@@ -208,7 +217,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
         parse=arguments.never_text(ASSIGNMENT.parse),
         choices=assignment_choices,
     ),
-    ASSIGNMENT_SETTINGS["title"].arg(prompt=N_("What is the title of the new assignment?"), is_name=True),
+    ASSIGNMENT_SETTINGS["title"].arg(NameArg, prompt=N_("What is the title of the new assignment?")),
     ASSIGNMENT_SETTINGS["due"].arg(),
     _opening_of_copy,
     total_group.arg(_group_of_original, _groups_for_copy),

@@ -6,7 +6,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, GradeWeights, Replaced, RuleKind, RuleWork, TotalRule, weights_change
 from bot.core import phrases
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _

@@ -47,7 +47,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing
 from bot.core.command import Present
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles
+from bot.core.declarations.arg_kinds import ButtonOption, OptionalFiles
+from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument
@@ -105,6 +106,13 @@ def _uploaded(words: str) -> File:
     if not (found := _ARCHIVE.fullmatch(words)):
         raise BadValue(phrases.not_a_choice(words))
     return File(sha256=found[1], size=int(found[2]), name=found[3], media_type=ZIP)
+
+
+class _TestFiles(OptionalFiles):
+    @property
+    def is_offered(self) -> bool:
+        """Most uses of the command need no files, but files without a command may be tests."""
+        return True
 
 
 def _files_question(words: Mapping[str, str]) -> AnyText:
@@ -205,12 +213,11 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
     ButtonOption("trial", arguments.item_id("V")),
     ButtonOption("archive", _uploaded),
     PAGE,
-    OptionalFiles(
+    _TestFiles(
         "files",
         _TESTS_QUESTION,
         sent_together=True,
         unasked=True,
-        offered=True,
         asked_for=_files_question,
         label=N_("Files"),
         hint=N_("A zip of the tests' folder, or their files."),

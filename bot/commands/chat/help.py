@@ -17,7 +17,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts, rearranged
 from bot.core.command import Command
-from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.arg_kinds import FilesArg, InPlaceOption, PasswordArg, TextArg
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import (
     ADMINISTRATORS,
@@ -103,15 +104,14 @@ class HelpArgs(TypedDict):
     N_("list the commands"),
     "/help submit",
     EVERYONE | GROUP,
-    Arg(
+    TextArg(
         "command",
         N_("Which command, or which words do you look for?"),
         parse=_command_name,
         required=False,
-        rest=True,
         choices=_available_commands,
     ),
-    ButtonOption("topic", _topic, replaces_message=True),
+    InPlaceOption("topic", _topic),
     aside=True,
     label=N_("Help"),
 )
@@ -213,7 +213,7 @@ def usage(command: Command, *, for_program: bool = False) -> str:
     A program learns from this line what it may send, so it gets the options of buttons too."""
     words = [f"/{command.name}"]
     for arg in command.args if for_program else command.args_for_people:
-        if arg.inline or not arg.secret:
+        if not isinstance(arg, PasswordArg):
             name = f"{arg.name}=" if arg.named else _argument_name(arg)
             words.append(f"<{name}>" if arg.required else f"[{name}]")
     return " ".join(words)
@@ -221,4 +221,4 @@ def usage(command: Command, *, for_program: bool = False) -> str:
 
 def _argument_name(arg: Arg) -> str:
     """The name in the usage line. All file arguments are called "files"."""
-    return _("files") if arg.files else arg.name
+    return _("files") if isinstance(arg, FilesArg) else arg.name

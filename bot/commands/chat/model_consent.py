@@ -8,7 +8,8 @@ from bot.chat import Chat
 from bot.client import ModelServer, NewModelConsent, Tutoring, TutorPolicy
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption, Option
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Option
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.replies import button, card, saved_card

@@ -21,6 +21,7 @@ from bot.commands.routing import menu_button
 from bot.core import chat_state, phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
+from bot.core.declarations.arg_kinds import LinkCodeArg, PasswordArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.roles import (
@@ -148,14 +149,12 @@ async def _session_has_ended(chat: Chat) -> bool:
     N_("start here"),
     "/start",
     EVERYONE | GROUP,
-    Arg(
+    LinkCodeArg(
         "code",
         N_("The code from a sign-in link, if you have one."),
         parse=_link_code,
         required=False,
         rest=True,
-        secret=True,
-        inline=True,
     ),
     confirm=_ask_before_link,
     confirms=N_("In Telegram, a sign-in link asks first if you are signed in."),
@@ -213,7 +212,7 @@ class LoginArgs(TypedDict):
         parse=arguments.username,
         other_ways=_other_ways,
     ),
-    Arg("password", N_("What is your password?"), secret=True),
+    PasswordArg("password", N_("What is your password?")),
     label=N_("Sign in"),
 )
 async def login(chat: Chat, values: LoginArgs) -> Reply:
@@ -369,19 +368,13 @@ class PasswordArgs(TypedDict):
     N_("set or change your password"),
     "/password",
     SIGNED_IN,
-    Arg(
+    PasswordArg(
         "old_password",
         N_("What is your current password?"),
         parse=arguments.password_or_none,
-        secret=True,
         known=_no_password_yet,
     ),
-    Arg(
-        "new_password",
-        N_("What is your new password?"),
-        parse=arguments.new_password,
-        secret=True,
-    ),
+    PasswordArg("new_password", N_("What is your new password?"), parse=arguments.new_password),
     label=N_("Choose a password"),
 )
 async def change_password(chat: Chat, values: PasswordArgs) -> Reply:

@@ -20,7 +20,8 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
 from bot.core.command import Present
-from bot.core.declarations.args import Arg, ButtonOption, Option
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, EVERYONE, STAFF

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from typing import TypedDict
 
@@ -24,7 +23,8 @@ from bot.content.course_folder.names import is_named_as_solution
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.dates import Calendar, date_arg
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Input, Kind
@@ -45,8 +45,9 @@ _CURRENT_WORDS = words_in_all_languages(N_("current"))
 
 def _day(calendar: Calendar, name: str, prompt: LazyText, label: LazyText) -> Arg:
     known = _known_start if name == "began" else None
-    date = date_arg(calendar, name, prompt, label=label)
-    return replace(date, parse=calendar.parse_any, known=known, input=Input(Kind.DAY))
+    return DateArg(
+        name, prompt, calendar.parse_any, calendar=calendar, known=known, label=label, input=Input(Kind.DAY)
+    )
 
 
 async def _known_start(chat: Chat, values: object) -> str | None:

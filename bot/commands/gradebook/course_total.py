@@ -35,7 +35,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Table, facts
 from bot.core.command import Present
-from bot.core.declarations.args import CHANGE, Option
+from bot.core.declarations.arg_kinds import CHANGE
+from bot.core.declarations.args import Option
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort

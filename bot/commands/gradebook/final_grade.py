@@ -18,6 +18,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.command import Present
 from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
@@ -97,7 +98,7 @@ async def _present(chat: Chat, values: _Student) -> Present:
     N_("set a student's final grade by hand"),
     EXAMPLE,
     INSTRUCTORS,
-    Arg(
+    PeopleArg(
         "student",
         N_("Which student?"),
         parse=person_name,

@@ -51,7 +51,8 @@ from bot.content.tables.student_rows import users_in_rows
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
+from bot.core.declarations.arg_kinds import FilesArg
+from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
@@ -183,21 +184,19 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
     N_("import grades from a CSV file or workbook"),
     "/importgrades",
     STAFF,
-    Arg(
+    FilesArg(
         "file",
         N_(
             "Please send the grades, as a CSV file or Excel workbook. It needs a column "
             "with the students and one for each assignment, or the columns username, "
             "assignment and points."
         ),
-        files=True,
         files_max=1,
     ),
     Option(
         "columns",
         N_("Which columns? For example student: Login, “Clocks”: Homework 1"),
         parse=parse_grade_columns,
-        after_files=True,
         parts=_ask_for_columns,
         choices=_column_choices,
         meaning=Meaning(Sort.COLUMNS),

@@ -41,7 +41,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
 from bot.core.context import SECTIONS
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLink, Reply

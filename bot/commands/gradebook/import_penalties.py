@@ -38,7 +38,7 @@ def deduct_option(ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> 
         return list((await ask(chat, values)).choices)
 
     prompt = N_("Deduct late penalties from the points in the file: yes or no?")
-    return Option("deduct", prompt, parse=parse_deduct, after_files=True, parts=parts, choices=choices)
+    return Option("deduct", prompt, parse=parse_deduct, parts=parts, choices=choices)
 
 
 def question_about(late: LateScores, book: Gradebook) -> PenaltyQuestion:

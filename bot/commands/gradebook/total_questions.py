@@ -95,7 +95,6 @@ TOTAL_ARGS = (
         _GOAL_QUESTION,
         parse=arguments.bounded(LETTER_CHARACTERS_MAX),
         parts=_ask_for_goal,
-        after_files=True,
         meaning=Meaning(Sort.GRADE),
     ),
     Option(

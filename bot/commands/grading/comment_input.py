@@ -13,6 +13,7 @@ from bot.client import Assignment, Comment, Deduction
 from bot.commands.assignments.assignments import find_assignment
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.inputs import Input, Kind
@@ -108,13 +109,7 @@ def _comment_arg(name: _Naming, prompt: LazyText) -> Arg:
 
     parse = arguments.bounded(COMMENT_CHARACTERS_MAX)
     return Option(
-        name,
-        prompt,
-        parse,
-        choices=choices,
-        parts=question,
-        after_files=True,
-        meaning=Meaning(Sort.ITEM, letters="C"),
+        name, prompt, parse, choices=choices, parts=question, meaning=Meaning(Sort.ITEM, letters="C")
     )
 
 
@@ -234,7 +229,7 @@ async def _text_question(chat: Chat, values: DeductionsArgs) -> PartQuestion | N
     )
 
 
-COMMENT = replace(_comment_arg("comment", N_("Which comment? Type some of its words.")), names_item=True)
+COMMENT = ItemArg.like(_comment_arg("comment", N_("Which comment? Type some of its words.")))
 MERGE = _comment_arg("merge", N_("Which comment takes its place? Type some of its words."))
 POINTS = Option(
     "points",
@@ -242,7 +237,6 @@ POINTS = Option(
     parse_amounts,
     choices=_points_choices,
     parts=_points_question,
-    after_files=True,
     label=N_("Points"),
     meaning=Meaning(Sort.SIGNED_POINTS),
 )
@@ -252,7 +246,6 @@ TEXT = Option(
     arguments.bounded(COMMENT_CHARACTERS_MAX),
     rest=True,
     parts=_text_question,
-    after_files=True,
     label=N_("Comment"),
     input=Input(Kind.TEXT),
 )

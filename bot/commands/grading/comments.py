@@ -29,7 +29,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, facts
 from bot.core.command import Present
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext

@@ -37,7 +37,7 @@ from bot.content.submission_archives.submission_folders import Work
 from bot.content.tables.late_scores import Deduct
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Row
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
@@ -139,14 +139,13 @@ async def _check_sheets(chat: Chat, contents: Contents, *, deduct: Deduct | None
     N_("return feedback files to many students in a zip archive"),
     "/importfeedback",
     STAFF,
-    Arg(
+    FilesArg(
         "files",
         N_(
             "Please send your feedback as a zip archive, in the folders that you got from "
             "/download. You can leave out the submissions. If it is too large, send "
             "several archives in one message."
         ),
-        files=True,
         unpacked=True,
         sent_together=True,
     ),

@@ -21,7 +21,8 @@ from bot.client import Grade, ListSlice, Submission
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import SUBMISSION_ID, grade_of, newest_attempts
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, Choice, Choices, PartQuestion
+from bot.core.declarations.arg_kinds import PeopleArg
+from bot.core.declarations.args import Arg, Choice, Choices, CountedChoices, PartQuestion
 from bot.core.declarations.listeners import Subject
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _
@@ -53,14 +54,12 @@ async def students_without_work(chat: Chat, assignment_id: str) -> list[Choice]:
 
 
 def work_arg(choices: Choices) -> Arg:
-    return Arg(
+    return PeopleArg(
         "submission",
         N_("Which submission? Or the title of an assignment and the name of a student."),
         parse=parse_work,
         goes_on=_student_follows,
-        choices=choices,
-        count_choices=_count_ungraded,
-        list_button=lambda: menu_button("pending"),
+        choices=CountedChoices(choices, _count_ungraded, lambda: menu_button("pending")),
         parts=_next_question,
         check=_check_student,
         people=People("students", after_item=True),

@@ -32,7 +32,8 @@ from bot.commands.submissions.submissions import grade_of
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
@@ -325,11 +326,10 @@ class RegradeArgs(TypedDict):
         choices=_graded_assignments,
         known=arguments.only_choice(_graded_assignments),
     ),
-    Arg(
+    TextArg(
         "reason",
         N_("Why should it be regraded?"),
         parse=arguments.bounded(REGRADE_REASON_CHARACTERS_MAX),
-        rest=True,
         grows_on_card=True,
     ),
     DEDUCTION,

@@ -52,7 +52,8 @@ from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Choices, OptionalFiles, WithFiles
+from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
+from bot.core.declarations.args import Arg, Choice, Choices, Words
 from bot.core.declarations.roles import MAY_RELEASE, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
@@ -211,7 +212,7 @@ class VersionArgument:
 
     def arg(self, choices: Choices) -> Arg:
         parse = parse_versions if self.for_teams else parse_version
-        return ButtonOption(self.name, parse, prompt=self.prompt, choices=choices, decides=True)
+        return VersionOption(self.name, parse, prompt=self.prompt, choices=choices)
 
     async def conflict(self, error: LmsError, chat: Chat, work: str) -> LmsError:
         """Turns an edit conflict into an invalid value of this argument: the bot asks for it again and keeps
@@ -508,6 +509,11 @@ async def _versions_to_overwrite(chat: Chat, values: GradeArgs) -> list[Choice]:
     return await _VERSION_TO_OVERWRITE.choices(chat, values["submission"], _overwrite_label)
 
 
+class _OverwrittenGrade(VersionOption):
+    def label_on_card(self, words: Words) -> str:
+        return _("Save {points}", points=words["points"])
+
+
 @router.command(
     "grade",
     N_("grade a submission; the grade is a draft until released"),
@@ -515,10 +521,7 @@ async def _versions_to_overwrite(chat: Chat, values: GradeArgs) -> list[Choice]:
     STAFF,
     work_arg(_ungraded),
     points_arg(required=True),
-    replace(
-        _VERSION_TO_OVERWRITE.arg(_versions_to_overwrite),
-        label_on_card=lambda words: _("Save {points}", points=words["points"]),
-    ),
+    _OverwrittenGrade.like(_VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
     confirm=_preview_files,

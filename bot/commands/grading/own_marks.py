@@ -8,7 +8,7 @@ from bot.client import Grade, Mark, Tutoring, TutorPolicy
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import quote

@@ -390,15 +390,24 @@ def _line_out_of_range(line: RubricLine, hundredths: int) -> str:
     )
 
 
+class _PointsArg(Arg):
+    def takes_all(self, rest_of_line: str) -> bool:
+        """In "3 off for style", the words after the number are no feedback."""
+        return _is_deduction(rest_of_line) or NUMBER_IN_WORDS.match(rest_of_line) is not None
+
+    @property
+    def is_asked_last(self) -> bool:
+        return False
+
+
 def points_arg(*, required: bool) -> Arg:
     """The argument for points. If it is optional, the bot asks for it only when it turns out to be needed."""
-    return Arg(
+    return _PointsArg(
         "points",
         N_("How many points?"),
         parse=parse_marks,
         required=required,
         named=not required,
-        takes_all=lambda words: _is_deduction(words) or NUMBER_IN_WORDS.match(words) is not None,
         goes_on=marks_continue,
         parts=_next_question,
         meaning=Meaning(Sort.MARKS),

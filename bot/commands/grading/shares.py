@@ -12,7 +12,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Table
-from bot.core.declarations.args import Option
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Reply
@@ -27,12 +27,14 @@ async def _is_method(chat: Chat, how: str) -> bool:
     return how.lower() in _EVENLY | _BY_SECTION
 
 
-DIVIDE = Option(
+DIVIDE = PeopleArg(
     "divide",
     N_("How is the grading divided? Type sections, evenly, or the graders with commas."),
     parse=arguments.bounded(2_000),
     goes_on=lambda so_far, word: so_far.endswith(",") or word.startswith(","),
     people=People("staff", several=True, unless=_is_method),
+    required=False,
+    named=True,
 )
 
 

@@ -33,7 +33,7 @@ from bot.commands.grading_queue.requests import (
 from bot.commands.grading_queue.work import Work, current_piece, open_part
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import _

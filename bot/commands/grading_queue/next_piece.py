@@ -28,7 +28,8 @@ from bot.commands.grading_queue.work import COMMAND, Work
 from bot.commands.submissions.submissions import SUBMISSION_ID
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption, Option
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Option
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

@@ -29,6 +29,7 @@ from bot.commands.invitations.requests import (
 )
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
+from bot.core.declarations.arg_kinds import PeopleArg, TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.naming import People
@@ -158,7 +159,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         required=False,
     ),
     arguments.yes_no_option("new", N_("yes makes a new account for the request.")),
-    Arg(
+    PeopleArg(
         "student",
         N_("Which student is it? A user name, or a name."),
         parse=person_name,
@@ -217,7 +218,7 @@ async def _rejection_card(chat: Chat, values: RejectArgs) -> Card | NoCard:
     N_("reject requests to join"),
     "/reject J17",
     STAFF | ADMINISTRATORS,
-    Arg("requests", N_("Which requests? For example J17 J20, or all."), parse=_request_ids, rest=True),
+    TextArg("requests", N_("Which requests? For example J17 J20, or all."), parse=_request_ids),
     confirm=_rejection_card,
     confirms=N_("Asks for confirmation for all."),
     is_dangerous=True,

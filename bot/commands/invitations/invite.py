@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict
 
@@ -15,7 +14,7 @@ from bot.commands.routing import menu_button
 from bot.content.tables import csv_files
 from bot.core.blocks import facts
 from bot.core.command import Present
-from bot.core.dates import date_arg
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, STAFF
@@ -71,14 +70,14 @@ async def _present(chat: Chat, values: InviteArgs) -> Present | None:
         parse=_action,
         required=False,
     ),
-    lambda calendar: replace(
-        date_arg(
-            calendar,
-            "until",
-            N_("Until when does it work? By default for 14 days."),
-            named=True,
-            label=N_("It works until"),
-        ),
+    lambda calendar: DateArg(
+        "until",
+        N_("Until when does it work? By default for 14 days."),
+        calendar.parse,
+        calendar=calendar,
+        named=True,
+        label=N_("It works until"),
+        required=False,
         meaning=Meaning(Sort.DATE, counts_from_now=True),
     ),
     arguments.yes_no_option(

@@ -10,6 +10,7 @@ from bot.client import LmsError, User
 from bot.commands.chat.session import first_steps, signed_in, waiting_card
 from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import NOT_SIGNED_IN, STUDENTS
 from bot.core.declarations.sign_in_ways import SignInWays
@@ -54,12 +55,7 @@ class JoinArgs(TypedDict):
     "/join k7m2xq9fpw Ada Lovelace",
     NOT_SIGNED_IN,
     Arg("code", N_("What is the code of the invitation?"), parse=_code, check=_require_valid),
-    Arg(
-        "who",
-        N_("What is your full name? If you have a student number, add it."),
-        parse=_introduction,
-        rest=True,
-    ),
+    TextArg("who", N_("What is your full name? If you have a student number, add it."), parse=_introduction),
     label=N_("Join with a code"),
 )
 async def join(chat: Chat, values: JoinArgs) -> Reply:

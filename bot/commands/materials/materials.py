@@ -61,7 +61,7 @@ from bot.content.reading.reading import WITH_PICTURES
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, facts, in_panel
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, InPlaceOption
 from bot.core.declarations.confirmation import Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import GROUP, MAY_PUBLISH, SIGNED_IN
@@ -128,7 +128,7 @@ class MaterialsArgs(Prepared):
     PAGE,
     EARLIER,
     PREVIEW,
-    ButtonOption("read", _PAGE_NUMBER, replaces_message=True),
+    InPlaceOption("read", _PAGE_NUMBER),
     ButtonOption("text", _PAGE_NUMBER),
     ButtonOption("beside", arguments.item_id("M")),
     ButtonOption("file", arguments.yes_or_no),
@@ -356,6 +356,10 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
 _NOTIFY_CHOICES = arguments.fixed_choices({"yes": N_("Publish and notify"), "no": N_("Publish silently")})
 
 
+class _Notification(DecidingArg):
+    preset = "yes"
+
+
 async def _known_notification(chat: Chat, values: UploadArgs) -> str | None:
     """Nobody is asked whether to notify an empty class, or about captions."""
     if chat.incoming.may_be_program or values["at"]:
@@ -415,14 +419,13 @@ async def _report_effects(chat: Chat, values: UploadArgs) -> None:
     *MATERIAL_SETTINGS.args(
         title=MATERIAL_SETTINGS["title"].arg(named=False, goes_on=lambda _title, _word: True),
         notify=MATERIAL_SETTINGS["notify"].arg(
-            required=True, choices=_NOTIFY_CHOICES, known=_known_notification, decides=True, preset="yes"
+            _Notification, required=True, choices=_NOTIFY_CHOICES, known=_known_notification
         ),
     ),
     REPLACES,
-    Arg(
+    FilesArg(
         "file",
         N_("Please send the file, such as a PDF, slides, a text or a video."),
-        files=True,
         files_max=UPLOADS_MAX,
         sent_together=True,
         label=N_("File"),

@@ -168,7 +168,6 @@ REPLACES = Option(
     parse=arguments.or_no(arguments.item_id("M")),
     choices=_choices,
     parts=_question,
-    after_files=True,
     label=N_("New version of"),
 )
 """The id of the replaced material; empty for a new one."""

@@ -17,8 +17,10 @@ from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.display import material_document
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.dates import Calendar, continues_date
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
@@ -52,13 +54,13 @@ def _change_arg(calendar: Calendar) -> Arg:
     def parse(words: str) -> str | datetime:
         return _WORDS.get(words.strip().lower()) or calendar.parse(words)
 
-    return Arg(
+    return DateArg(
         "change",
         N_("When is it published? Type a date, now or cancel."),
         parse=parse,
-        canonical=lambda value: value if isinstance(value, str) else calendar.canonical(value),
-        goes_on=continues_date,
         required=False,
+        calendar=calendar,
+        input=Input(Kind.LINE),
     )
 
 

@@ -21,8 +21,9 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, row_buttons
 from bot.core.command import Present
-from bot.core.dates import Calendar, date_arg
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles, PartQuestion
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import ButtonOption, DateArg, OptionalFiles
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
@@ -133,27 +134,27 @@ def _when_arg(calendar: Calendar) -> Arg:
     def parse(words: str) -> str | datetime:
         return _WORDS.get(words.strip().lower()) or calendar.parse(words)
 
-    def canonical(value: str | datetime) -> str:
-        return value if isinstance(value, str) else calendar.canonical(value)
-
     async def question(chat: Chat, values: PublishArgs) -> PartQuestion | None:
         """A page gets the form instead."""
         if values["when"] or chat.incoming.draws_blocks:
             return None
-        return PartQuestion(prompt, keep=lambda words: canonical(parse(words)), whole=True)
+        return PartQuestion(prompt, keep=lambda words: when.canonical(parse(words)), whole=True)
 
     prompt = N_("When is it published? Type a date, now, or no for not yet.")
-    return replace(
-        date_arg(calendar, "when", prompt, label=N_("Publish on"), hint=N_("Until then, only staff see it.")),
-        parse=parse,
-        canonical=canonical,
+    when = DateArg(
+        "when",
+        prompt,
+        parse,
+        calendar=calendar,
+        label=N_("Publish on"),
+        hint=N_("Until then, only staff see it."),
         parts=question,
-        after_files=True,
         input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"),
         required=False,
         is_prominent=True,
         none_word=NOT_YET,
     )
+    return when
 
 
 async def _find(chat: Chat, word: str) -> tuple[int, OutlineGroup]:

@@ -13,7 +13,8 @@ from bot.commands.routing import menu_button
 from bot.content.reading.display import published_materials
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply

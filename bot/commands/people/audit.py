@@ -15,7 +15,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, Search
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -46,7 +46,7 @@ async def _needs_no_person(chat: Chat, words: str) -> bool:
     return bool(_NAME.fullmatch(words) and await _newest(chat, words, None, 1))
 
 
-_OF = Arg(
+_OF = PeopleArg(
     "of",
     N_("Which user or item? A name, an id such as S17, or operator."),
     parse=_person_or_id,

@@ -12,7 +12,7 @@ from bot.commands.people import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
@@ -64,11 +64,10 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
     "/rename barbara bliskov",
     ADMINISTRATORS,
     USER,
-    Arg(
+    TextArg(
         "name",
         N_("What is the new user name or full name? You can also type both."),
         parse=_new_name,
-        rest=True,
         meaning=Meaning(Sort.NEW_NAME),
     ),
     confirm=preview_renaming,

@@ -31,7 +31,8 @@ from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts
-from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
+from bot.core.declarations.arg_kinds import FilesArg
+from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -138,21 +139,19 @@ def _parse_columns(words: str) -> Mapping[str, str]:
     N_("import users from a CSV file or workbook"),
     "/importusers",
     ADMINISTRATORS,
-    Arg(
+    FilesArg(
         "file",
         N_(
             "Please send the list of people, as a CSV file or Excel workbook. It needs "
             "names, and user names or e-mail addresses. Roles, sections and student numbers "
             "are optional."
         ),
-        files=True,
         files_max=1,
     ),
     Option(
         "columns",
         N_("Which columns? For example username: Login, name: Person"),
         parse=_parse_columns,
-        after_files=True,
         parts=_next_column,
         choices=_column_choices,
         meaning=Meaning(Sort.COLUMNS),

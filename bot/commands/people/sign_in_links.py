@@ -15,7 +15,7 @@ from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -61,7 +61,7 @@ async def _means_newcomers(chat: Chat, words: str) -> bool:
     return words.strip().lower() == NEWCOMERS
 
 
-WHO = Arg(
+WHO = PeopleArg(
     "who",
     _WHO_PROMPT,
     parse=_usernames,

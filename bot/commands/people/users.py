@@ -15,6 +15,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
+from bot.core.declarations.arg_kinds import PasswordArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
@@ -72,11 +73,10 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
     arguments.text_arg(
         "display_name", N_("What is their full name?"), DISPLAY_NAME_CHARACTERS_MAX, label=N_("Full name")
     ),
-    Arg(
+    PasswordArg(
         "password",
         N_("What is their first password? Type - for a sign-in link instead."),
         parse=arguments.new_password_or_none,
-        secret=True,
         choices=arguments.fixed_choices({arguments.NONE: N_("A sign-in link")}),
     ),
     confirm=_ask_about_past_student,

@@ -20,7 +20,8 @@ from bot.commands.routing import menu_button
 from bot.content.quiz_formats.display import question_title
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -159,12 +160,11 @@ async def _preview_step(chat: Chat, values: PollsArgs) -> Reply | None:
     "/polls",
     STAFF,
     Arg("poll", N_("Which poll?"), arguments.item_id("L", PREPARED_LETTER), required=False),
-    Arg(
+    TextArg(
         "step",
         N_("What next? One of: close, again, answer, next, code, nocode, projector."),
         arguments.one_of(*get_args(Step), "projector"),
         required=False,
-        rest=True,
     ),
     PAGE,
     aside=True,

@@ -16,7 +16,8 @@ from bot.commands.polls.advance_excuses import coming_excuses
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption, PeopleArg
+from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
@@ -239,7 +240,7 @@ def _presence(word: str) -> Presence:
     "/attendance",
     STAFF | STUDENTS,
     ButtonOption("day", arguments.item_id("D")),
-    Arg("student", N_("Which student?"), people.person_name, required=False, people=People("students")),
+    PeopleArg("student", N_("Which student?"), people.person_name, required=False, people=People("students")),
     Arg("state", N_("Was the student present, absent or excused?"), _presence, required=False),
     ButtonOption("counts", arguments.yes_or_no),
     ButtonOption("move", arguments.item_id("K")),

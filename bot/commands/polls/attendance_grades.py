@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -11,6 +10,7 @@ from bot.arguments import assignment_rules
 from bot.arguments.registers import (
     ASKED_REGISTER,
     FIRST_ID,
+    PollShare,
     find_register,
     is_unused_poll_share,
     register_name,
@@ -20,7 +20,8 @@ from bot.client import AttendanceColumn, NewAttendanceGrades, Register
 from bot.commands.polls import router
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.declarations.args import Arg, Option
+from bot.core.declarations.arg_kinds import ItemArg, SkippableChoice
+from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
@@ -49,6 +50,10 @@ async def _column(chat: Chat, values: InRegister) -> AttendanceColumn | None:
         with suppress(BadValue):
             return (await find_register(chat, values["register"])).column
     return None
+
+
+class _GradedRegister(ItemArg, SkippableChoice):
+    pass
 
 
 async def _only_graded_register(chat: Chat, values: object) -> str | None:
@@ -121,7 +126,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     N_("put the attendance into the gradebook"),
     "/gradeattendance 10 2",
     MAY_ASSIGN,
-    replace(ASKED_REGISTER, known=_only_graded_register, is_fixed_by_button=True),
+    _GradedRegister.like(ASKED_REGISTER, known=_only_graded_register),
     Arg(
         "points",
         N_("How many points is full attendance worth?"),
@@ -137,7 +142,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         known=_free_of_column,
         label=N_("Absences that cost nothing"),
     ),
-    Option(
+    PollShare(
         "answered",
         N_(
             "Which share of a meeting's polls must a student answer? For example 75%. With 0%, one is enough."
@@ -146,7 +151,6 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         label=N_("Polls to answer in each meeting (%)"),
         known=_percent_of_column,
         is_prominent=True,
-        is_unused=is_unused_poll_share,
     ),
     confirm=_preview,
     label=N_("Put into the gradebook"),

@@ -10,8 +10,8 @@ from bot.arguments import assignment_rules
 from bot.arguments.registers import (
     ASKED_REGISTER,
     FIRST_ID,
+    PollShare,
     find_register,
-    is_unused_poll_share,
     register_name,
 )
 from bot.chat import Chat
@@ -20,6 +20,7 @@ from bot.commands.polls import router
 from bot.commands.routing import menu_button
 from bot.core.blocks import Facts, facts
 from bot.core.command import Present
+from bot.core.declarations.arg_kinds import SkippableChoice
 from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -39,7 +40,7 @@ _BY_SECTION = Option(
     arguments.yes_or_no,
     label=_BY_SECTION_LABEL,
 )
-_RIGHT = Option(
+_RIGHT = PollShare(
     "right",
     N_("Which share of a meeting's credit is for right answers in polls? For example 50%."),
     assignment_rules.percent,
@@ -48,7 +49,6 @@ _RIGHT = Option(
         "It applies to the polls that you ask from a quiz from now on. Students are told that they count."
     ),
     is_prominent=True,
-    is_unused=is_unused_poll_share,
 )
 
 
@@ -97,13 +97,7 @@ class NewArgs(TypedDict):
     "/newregister Labs sections=yes",
     MAY_ASSIGN,
     _NAME,
-    replace(
-        _BY_SECTION,
-        required=True,
-        known=_no_without_sections,
-        choices=_section_answers,
-        needs_choice=True,
-    ),
+    SkippableChoice.like(_BY_SECTION, required=True, known=_no_without_sections, choices=_section_answers),
     _RIGHT,
     label=N_("Add a register"),
     submit_label=N_("Add"),

@@ -22,8 +22,9 @@ from bot.commands.polls.checklist import LECTURE_ID, Tick, conflict_note, save_t
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
-from bot.core.dates import Calendar, date_arg
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import ButtonOption, DateArg, InPlaceOption, PeopleArg, SkippableChoice
+from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import STAFF
@@ -96,20 +97,28 @@ async def _today(chat: Chat, values: Meeting) -> str | None:
     return None if values["ask"] else TODAY
 
 
+class _Day(DateArg):
+    preset = TODAY
+
+    def canonical(self, value: datetime | str) -> str:
+        return value.date().isoformat() if isinstance(value, datetime) else value
+
+
 def _day(calendar: Calendar) -> Arg:
     def beginning(words: str) -> datetime:
         day = day_of(calendar.parse_nearby(words), calendar)
         return datetime.combine(day, time(), calendar.zone)
 
     prompt = N_("On which day? For example today, yesterday, mon or 30 nov.")
-    return replace(
-        date_arg(calendar, "day", prompt, named=True, label=N_("Day")),
-        parse=beginning,
-        canonical=lambda moment: moment.date().isoformat(),
+    return _Day(
+        "day",
+        prompt,
+        beginning,
+        calendar=calendar,
+        named=True,
+        label=N_("Day"),
         input=Input(Kind.DAY),
-        required=True,
         known=_today,
-        preset=TODAY,
         replaced_by=_BUTTONS,
     )
 
@@ -164,7 +173,7 @@ class TakeArgs(Meeting):
     N_("tick who is present, or name them"),
     "/takeattendance ada, linus day=yesterday",
     STAFF,
-    Arg(
+    PeopleArg(
         "present",
         N_("Who was present? Names, with commas."),
         _usernames,
@@ -188,18 +197,17 @@ class TakeArgs(Meeting):
     ),
     _day,
     replace(ASKED_REGISTER, replaced_by=_BUTTONS),
-    replace(
+    SkippableChoice.like(
         SECTION,
         prompt=N_("Which section?"),
         required=True,
         choices=_audiences,
         known=_usual_audience,
-        needs_choice=True,
         replaced_by=_BUTTONS,
     ),
     ButtonOption("ask", arguments.yes_or_no),
     ButtonOption("list", LECTURE_ID),
-    ButtonOption("tick", _read_tick, replaces_message=True),
+    InPlaceOption("tick", _read_tick),
     ButtonOption("unexcuse", _read_excuse),
     PAGE,
     label=N_("Take attendance"),

@@ -19,7 +19,8 @@ from bot.content.quiz_formats.pictures import picture_files
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Nothing
-from bot.core.declarations.args import ButtonOption, Option
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Option
 from bot.core.declarations.roles import SIGNED_IN, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _

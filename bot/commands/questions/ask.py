@@ -47,7 +47,8 @@ from bot.commands.routing import menu_button
 from bot.content.files.photos import upload_anonymously
 from bot.content.study.requests import StudyQuestion
 from bot.core.bad_values import BadValue, NotThisArgument
-from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.arg_kinds import TextArg
+from bot.core.declarations.args import Arg, Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
@@ -256,8 +257,11 @@ async def _require_on(chat: Chat, recipient: Recipient) -> None:
         raise BadValue(why_off(await chat.lms.get_only(Tutoring)))
 
 
-async def _without_tutor(chat: Chat) -> str:
-    return _("Choose “An instructor” to ask them. Nobody sees who asks.") if await _is_off(chat) else ""
+class _RecipientArg(Arg):
+    async def question(self, chat: Chat, words: Words) -> AnyText:
+        if await _is_off(chat):
+            return _("Choose “An instructor” to ask them. Nobody sees who asks.")
+        return self.prompt
 
 
 async def _is_off(chat: Chat) -> bool:
@@ -351,7 +355,7 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     N_("ask the tutor or an instructor"),
     "/ask tutor What is a term in Raft?",
     STUDENTS | GROUP,
-    Arg(
+    _RecipientArg(
         "to",
         N_(
             "Who should answer: the tutor (immediately, from the course materials) or an "
@@ -360,7 +364,6 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
         ),
         parse=arguments.recipient,
         choices=_recipients,
-        other_prompt=_without_tutor,
         check=_require_on,
         known=_known_recipient,
         other_ways=_to_the_class,
@@ -371,11 +374,10 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
         parse=_anon,
         required=False,
     ),
-    Arg(
+    TextArg(
         "question",
         N_("What is your question?"),
         parse=_QUESTION,
-        rest=True,
         choices=_question_choices,
         replaced_by=("deduction", "step", "explain"),
     ),

@@ -9,7 +9,8 @@ from bot.client import File, Thread
 from bot.content.files.photos import upload_anonymously, upload_for_post
 from bot.core import phrases
 from bot.core.blocks import Attached
-from bot.core.declarations.args import Choice, OptionalFiles, WithFiles
+from bot.core.declarations.arg_kinds import OptionalFiles, WithFiles
+from bot.core.declarations.args import Choice
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Role
 from bot.core.richtext import Content

@@ -47,7 +47,8 @@ from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, PartQuestion
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
@@ -150,11 +151,10 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     "/post Why does a candidate vote for itself?",
     STUDENTS | STAFF,
     Option("about", N_("Which assignment or material is it about?"), arguments.item_id("A", "M")),
-    Arg(
+    TextArg(
         "text",
         N_("What do you want to post to the class?"),
         parse=arguments.bounded(POST_CHARACTERS_MAX),
-        rest=True,
         choices=without_text,
     ),
     FILES,
@@ -255,14 +255,12 @@ async def _latest(chat: Chat, values: object) -> list[Choice]:
     ),
     POST_NUMBER,
     ButtonOption("seen", arguments.bounded(16)),
-    Arg(
+    TextArg(
         "text",
         N_("What is the new text, the reason of the report, or the thread to merge into?"),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
-        rest=True,
         parts=_ask_for_edit,
-        after_files=True,
     ),
     lists=("questions",),
     title=N_("Thread"),

@@ -29,7 +29,8 @@ from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest
 from bot.commands.questions.threads import class_thread, signed_post
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, ButtonOption, Choice, PartQuestion
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Arg, Choice, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import STAFF
@@ -132,11 +133,10 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
         "answer", N_("Which answer? 1 is the first one by an instructor."), 1, ANSWERS_MAX
     ),
     arguments.yes_no_option("notify", N_("Notify those who got the text: yes or no?")),
-    Arg(
+    TextArg(
         "text",
         N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        rest=True,
         parts=_ask_for_text,
         meaning=Meaning(Sort.TEXT, letters="N", separator=" -> "),
     ),
@@ -241,11 +241,10 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion |
     STAFF,
     Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions),
     ButtonOption("part", arguments.one_of("answer")),
-    Arg(
+    TextArg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
         parse=arguments.bounded(POST_CHARACTERS_MAX),
-        rest=True,
         parts=_ask_for_question,
         meaning=Meaning(Sort.TEXT, separator=" -> "),
     ),

@@ -12,7 +12,7 @@ from bot.commands.questions import router
 from bot.commands.questions.answers import handover_button, source_buttons, written_text
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.memory.shown_answers import explanation_key

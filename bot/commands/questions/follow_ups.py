@@ -37,6 +37,7 @@ from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
@@ -155,7 +156,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
         choices=_own_choices,
         meaning=Meaning(Sort.ITEM, letters="Q", is_last_question=True),
     ),
-    Arg("text", N_("What do you want to add?"), parse=_follow_up_text, rest=True, choices=without_text),
+    TextArg("text", N_("What do you want to add?"), parse=_follow_up_text, choices=without_text),
     FILES,
     confirm=preview_follow_up,
     confirms=N_(

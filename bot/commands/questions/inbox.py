@@ -50,7 +50,8 @@ from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
-from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.arg_kinds import TextArg
+from bot.core.declarations.args import Arg, Choice, CountedChoices
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
@@ -221,12 +222,10 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     STAFF,
     replace(
         _QUESTION,
-        choices=_waiting_choices,
-        count_choices=_count_waiting,
-        list_button=lambda: menu_button("inbox"),
+        choices=CountedChoices(_waiting_choices, _count_waiting, lambda: menu_button("inbox")),
     ),
     _INTO_FAQ,
-    Arg("text", N_("What is your answer?"), parse=_WORDS, rest=True, choices=_draft_choice),
+    TextArg("text", N_("What is your answer?"), parse=_WORDS, choices=_draft_choice),
     FILES,
     confirm=preview_answer,
     confirms=N_(
@@ -393,7 +392,7 @@ class CorrectArgs(TypedDict):
     "/correct Q1 A candidate needs a majority of all voters.",
     STAFF,
     _QUESTION,
-    Arg("text", N_("What is the correct answer?"), parse=_WORDS, rest=True),
+    TextArg("text", N_("What is the correct answer?"), parse=_WORDS),
     FILES,
     confirm=_answer_card,
     confirms=N_(

@@ -19,9 +19,9 @@ from bot.commands.questions.personal_threads import message_lines, readers, thre
 from bot.core import phrases
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import facts
-from bot.core.dates import Calendar, continues_date, elapsed
-from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.inputs import Input, Kind
+from bot.core.dates import Calendar, elapsed
+from bot.core.declarations.arg_kinds import DateArg, ItemArg
+from bot.core.declarations.args import Choice
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
@@ -141,7 +141,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     N_("ask for a later due date, under your name"),
     '/moretime A1 "fri 18:00" I have the flu.',
     STUDENTS,
-    Arg(
+    ItemArg(
         "assignment",
         N_("For which assignment do you need more time?"),
         parse=_assignment_id,
@@ -149,20 +149,17 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
         known=arguments.only_choice(_assignment_choices),
         check=_require_assignment,
         label=N_("Assignment"),
-        is_fixed_by_button=True,
         other_ways=_as_personal_message,
     ),
-    lambda calendar: Arg(
+    lambda calendar: DateArg(
         "due",
         N_("Until when? Choose a date, or type one such as fri 18:00."),
         parse=partial(_date, calendar),
-        canonical=calendar.canonical,
-        goes_on=continues_date,
         quoted_before_text=True,
         choices=_date_choices,
         label=N_("New due date"),
-        input=Input(Kind.DATE),
         other_ways=_as_personal_message,
+        calendar=calendar,
     ),
     replace(
         TEXT, prompt=N_("What do you want to add, such as the reason?"), required=False, label=N_("Reason")

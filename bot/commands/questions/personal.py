@@ -13,7 +13,7 @@ from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
 from bot.core import phrases
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply
@@ -26,11 +26,10 @@ from bot.replies import (
 )
 from protos.limits import POST_CHARACTERS_MAX
 
-TEXT = Arg(
+TEXT = TextArg(
     "text",
     N_("What do you want to tell the instructors? It goes under your name."),
     parse=arguments.bounded(POST_CHARACTERS_MAX),
-    rest=True,
     grows_on_card=True,
 )
 

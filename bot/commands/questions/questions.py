@@ -22,7 +22,8 @@ from bot.commands.questions.thread_lists import (
 from bot.commands.questions.threads import thread_card
 from bot.core import phrases
 from bot.core.bad_values import NotThisArgument
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Arg, Choice, Option
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
@@ -77,7 +78,7 @@ class QuestionsArgs(TypedDict):
         N_("Which threads: all, unread, unanswered, mine, faq, review, tutor, sent, or an id such as A1?"),
         parse_view,
     ),
-    Arg("words", WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False, rest=True),
+    TextArg("words", WORD_SEARCH.prompt, parse=WORD_SEARCH.parse, required=False),
     aside=True,
     lists=("questions", "faq"),
     label=N_("Questions"),

@@ -16,7 +16,7 @@ from bot.commands.questions.personal_threads import message_readers
 from bot.commands.questions.thread_lists import SENT, view_button
 from bot.commands.questions.threads import typed_text
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import MAY_ANNOUNCE, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role

@@ -30,7 +30,7 @@ from bot.content.study.items import (
 from bot.content.study.requests import NOT_UNDERSTOOD, Request, StudyQuestion, request_for, subject_words
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.understanding import StudyKind, StudyReading
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed

@@ -25,9 +25,11 @@ from bot.commands.questions.thread_lists import as_choices
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.dates import Calendar, continues_date
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import NoCard
+from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, words_in_all_languages
@@ -115,13 +117,13 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
     "/decide Q1 grant",
     MAY_EXTEND,
     Arg("request", N_("Which request?"), parse=QUESTION_ID, choices=_request_choices),
-    lambda calendar: Arg(
+    lambda calendar: DateArg(
         "decision",
         N_("Until when? Choose or type a date, or type grant or decline."),
         parse=partial(_decision, calendar),
-        canonical=lambda value: calendar.canonical(value) if isinstance(value, datetime) else value,
-        goes_on=continues_date,
         choices=_decision_choices,
+        calendar=calendar,
+        input=Input(Kind.LINE),
     ),
     confirm=preview_decision,
     confirms=N_("Asks for confirmation of another date, and if the extension may not help as expected."),

@@ -19,7 +19,8 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.arg_kinds import ButtonOption, PeopleArg
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
@@ -30,7 +31,7 @@ from protos.limits import EXTRA_TIME_PERCENT_MAX, QUIZ_MINUTES_MAX
 
 NO_EXTRA_TIME = 100
 _FACTOR = re.compile(r"(\d(?:[.,]\d\d?)?)x?", re.ASCII)
-_STUDENT = Arg(
+_STUDENT = PeopleArg(
     "student",
     N_("Which student?"),
     parse=people.person_name,

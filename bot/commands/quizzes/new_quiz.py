@@ -32,6 +32,7 @@ from bot.commands.assignments.change_assignment import send_change, try_change
 from bot.commands.assignments.new_assignment import (
     IN_WEEK,
     created_lines,
+    label_in_week,
     opens_at_night,
     week_button,
 )
@@ -53,7 +54,8 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
 from bot.core.command import Present
 from bot.core.dates import Calendar
-from bot.core.declarations.args import Arg, Choice, Option, OptionalFiles, PartQuestion
+from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
+from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
@@ -203,12 +205,11 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
     *QUIZ_SETTINGS.args(),
     IN_WEEK,
     _ONLY,
-    Arg(
+    TextArg(
         "questions",
         N_("What are the questions?"),
         parse=_checked_text,
         required=False,
-        rest=True,
         label=N_("Questions"),
         hint=N_(
             "Leave an empty line between questions. Below each, begin the right choice with * and wrong ones "
@@ -223,6 +224,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         hint=N_("Also GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word or a table."),
     ),
     confirm=preview_quiz,
+    submit_label=label_in_week,
     label=N_("New quiz"),
 )
 async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
@@ -349,14 +351,12 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> PartQuestion
     ),
     *ATTEMPT_SETTINGS.change_options(),
     _ONLY,
-    Arg(
+    TextArg(
         "questions",
         N_("Send all questions again, with your corrections."),
         parse=_checked_text,
         required=False,
-        rest=True,
         parts=_current_questions,
-        after_files=True,
         label=N_("Questions"),
     ),
     OptionalFiles(

@@ -32,7 +32,8 @@ from bot.commands.quizzes.saving import (
 )
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, ButtonOption, Choice
+from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.args import Choice
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.listeners import Subject
 from bot.core.declarations.meanings import Meaning, Sort
@@ -166,11 +167,10 @@ class QuizArgs(Prepared):
     ButtonOption("draft", _draft_step),
     ButtonOption("step", _step),
     ButtonOption("replaces", _revision),
-    Arg(
+    TextArg(
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
         required=False,
-        rest=True,
         hides_passwords=True,
         meaning=Meaning(Sort.ITEM, letters="M"),
     ),

@@ -24,7 +24,7 @@ from bot.commands.quizzes.quiz_page import Kind
 from bot.commands.quizzes.saving import was_masked
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import ActionRefused
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption, InPlaceOption
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.richtext import plain
@@ -56,9 +56,7 @@ class PageArgs(QuizArgs):
     revisions: list[int] | None
 
 
-@router.released(
-    "quiz", ButtonOption("field", _field), ButtonOption("revisions", _revisions, replaces_message=True)
-)
+@router.released("quiz", ButtonOption("field", _field), InPlaceOption("revisions", _revisions))
 async def from_page(chat: Chat, values: PageArgs) -> Reply:
     asked = None if values["assignment"] == PRACTICE else values["question"]
     if asked and values["field"]:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import RatingGrades, TeamRatings
@@ -22,6 +20,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
+from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Option
 from bot.core.declarations.confirmation import PREPARED, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind, Parser
@@ -145,7 +144,7 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
     N_("turn the ratings of teammates into draft grades"),
     "/ratinggrades A1 cap=105%",
     MAY_ASSIGN,
-    replace(RATED_ASSIGNMENT, is_fixed_by_button=True),
+    ItemArg.like(RATED_ASSIGNMENT),
     Option(
         "column",
         N_("How many points is a column of their own worth? Without one, the teams' grades are multiplied."),

@@ -18,7 +18,8 @@ from bot.commands.ratings import router
 from bot.commands.ratings.score_tables import criterion_names, score_table
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption, Choice
+from bot.core.declarations.arg_kinds import InPlaceOption
+from bot.core.declarations.args import Choice
 from bot.core.declarations.listeners import MayBeAnswer
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Sense
@@ -87,8 +88,8 @@ class RateTeamArgs(TypedDict):
         choices=_choices,
         known=_only_one_meant,
     ),
-    ButtonOption("about", _parse_question, replaces_message=True),
-    ButtonOption("step", arguments.one_of(_COMMENT, _REMOVE, _DONE), replaces_message=True),
+    InPlaceOption("about", _parse_question),
+    InPlaceOption("step", arguments.one_of(_COMMENT, _REMOVE, _DONE)),
     arguments.text_arg(
         "text",
         N_("What do you want to tell the staff about your team?"),

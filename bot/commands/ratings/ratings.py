@@ -17,7 +17,8 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
-from bot.core.declarations.args import ButtonOption, Choice
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Choice
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, decimal, unless_zero
 from bot.core.memory.listed_people import note_list

@@ -17,7 +17,8 @@ from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.declarations.args import Arg, Option
+from bot.core.declarations.arg_kinds import PeopleArg
+from bot.core.declarations.args import Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
@@ -68,7 +69,9 @@ class AssistantsArgs(TypedDict):
     "/assistants barbara allow=release",
     INSTRUCTORS | ADMINISTRATORS,
     PAGE,
-    Arg("username", N_("Which assistant?"), arguments.username, required=False, people=People("everybody")),
+    PeopleArg(
+        "username", N_("Which assistant?"), arguments.username, required=False, people=People("everybody")
+    ),
     replace(
         arguments.list_arg(
             "allow", N_("What may they do from now on? Permissions with commas, or all."), _permissions

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot import arguments
 from bot.arguments.people import named_users
 from bot.arguments.sections import find_section, handle, listed, sections_called
@@ -11,8 +9,10 @@ from bot.arguments.student_lists import STUDENT_LIST, names_of
 from bot.chat import Chat
 from bot.client import NewSections, Section
 from bot.commands.sections import router
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
@@ -25,6 +25,13 @@ from protos.limits import SECTION_CHARACTERS_MAX
 class MoveArgs(Prepared):
     students: list[str]
     section: str
+
+
+class _AnySection(TextArg):
+    @property
+    def kind(self) -> Kind:
+        """The choices are only suggestions, so the field also takes a new name."""
+        return Kind.LINE
 
 
 async def _sections_as_choices(chat: Chat, values: object) -> list[Choice]:
@@ -53,14 +60,14 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
     "/move ada,linus Lab A",
     INSTRUCTORS | ADMINISTRATORS,
     STUDENT_LIST,
-    replace(
-        arguments.text_arg(
-            "section", N_("Which section?"), SECTION_CHARACTERS_MAX, meaning=Meaning(Sort.SECTION)
-        ),
+    _AnySection(
+        "section",
+        N_("Which section?"),
+        arguments.bounded(SECTION_CHARACTERS_MAX),
         label=N_("Section"),
         hint=N_("A new name creates a section."),
         choices=_sections_as_choices,
-        takes_others=True,
+        input=Input(Kind.LINE, meaning=Meaning(Sort.SECTION)),
     ),
     confirm=preview_move,
     title=N_("Move to a section"),

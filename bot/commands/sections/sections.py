@@ -26,6 +26,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.command import Present
+from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
@@ -86,17 +87,15 @@ async def _check_people(chat: Chat, values: SectionsArgs) -> None:
     "/sections Lab A add=ada",
     STAFF | ADMINISTRATORS,
     PAGE,
-    replace(
-        arguments.text_arg(
-            "section",
-            N_("Which section?"),
-            SECTION_CHARACTERS_MAX,
-            required=False,
-            meaning=Meaning(Sort.SECTION),
-        ),
+    ItemArg(
+        "section",
+        N_("Which section?"),
+        arguments.bounded(SECTION_CHARACTERS_MAX),
+        required=False,
+        rest=True,
         label=N_("Section"),
         hint=N_("A new name creates a section."),
-        names_item=True,
+        input=Input(Kind.LINE, meaning=Meaning(Sort.SECTION)),
     ),
     _people_arg("add", N_("Who joins it? Names, with commas."), N_("Add to it")),
     _people_arg(

@@ -13,7 +13,7 @@ from bot.commands.students import router
 from bot.content.tables import workbooks
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply

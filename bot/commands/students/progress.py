@@ -27,7 +27,7 @@ from bot.commands.students import router
 from bot.commands.students.record import Record, record_of
 from bot.core import phrases
 from bot.core.blocks import Badge, Fact, Facts, Listing, Row, facts, row_buttons
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply, Role

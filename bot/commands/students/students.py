@@ -23,7 +23,7 @@ from bot.chat import Chat
 from bot.client import Selection, StudentList, StudentRow
 from bot.commands.students import router
 from bot.core.blocks import Badge, Listing, Row
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import PlaceLink, Reply

@@ -27,7 +27,8 @@ from bot.content.submission_archives.submission_folders import (
 from bot.content.tables import csv_files
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, megabytes, ngettext, unless_zero
 from bot.core.messages import ArchiveMember, Button, OutgoingFile, Reply, StoredFile

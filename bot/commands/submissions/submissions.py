@@ -29,7 +29,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue, NotThisArgument, too_many_words
 from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts, in_panel
 from bot.core.dates import Calendar, elapsed
-from bot.core.declarations.args import Arg, ButtonOption, Option
+from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.roles import MAY_EXTEND, STAFF, STUDENTS
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage

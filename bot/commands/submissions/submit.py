@@ -34,7 +34,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
 from bot.core.dates import Calendar, elapsed
-from bot.core.declarations.args import Arg, Choice, OptionalFiles
+from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
+from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.listeners import with_item
@@ -343,27 +344,21 @@ async def _named_assignment(chat: Chat, caption: str, file_names: Sequence[str])
     return ids.pop() if len(ids) == 1 and ids in in_files and ids <= accepting else ""
 
 
+class _OpenAssignment(Arg):
+    def canonical(self, value: str) -> str:
+        """A draft is found by its assignment's id, however that was typed."""
+        return value
+
+
 @router.command(
     "submit",
     N_("hand in your work"),
     "/submit A1 A leader is elected by a majority.",
     STUDENTS,
-    replace(
-        ASSIGNMENT,
-        choices=_open_choices,
-        known=arguments.only_choice(_open_choices),
-        named_in=_named_assignment,
-        check=_check_open,
-        canonical=str,
+    _OpenAssignment.like(
+        ASSIGNMENT, choices=_open_choices, known=arguments.only_choice(_open_choices), check=_check_open
     ),
-    Arg(
-        "text",
-        N_("Your work, as text."),
-        parse=_typed_work,
-        required=False,
-        rest=True,
-        check=_check_not_title,
-    ),
+    TextArg("text", N_("Your work, as text."), parse=_typed_work, required=False, check=_check_not_title),
     OptionalFiles(
         "files",
         N_("Send your work: photos, files or text."),
@@ -373,6 +368,7 @@ async def _named_assignment(chat: Chat, caption: str, file_names: Sequence[str])
     confirm=preview_submission,
     confirm_label=N_("Hand in"),
     collects=True,
+    item_of_files=_named_assignment,
     why_ended=_why_closed,
     arrange=arranging.change,
     with_controls=arranging.with_controls,

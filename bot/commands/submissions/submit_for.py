@@ -20,8 +20,9 @@ from bot.content.files.photos import describe_files, ready_work
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
-from bot.core.dates import Calendar, date_arg
-from bot.core.declarations.args import Arg, OptionalFiles
+from bot.core.dates import Calendar
+from bot.core.declarations.arg_kinds import DateArg, OptionalFiles, TextArg
+from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, Reply
@@ -66,9 +67,12 @@ async def _now_if_in_time(chat: Chat, values: WhoseWork) -> str | None:
 
 def _received(calendar: Calendar) -> Arg:
     question = N_("When did the work reach you? For example fri 17:30. This time decides whether it is late.")
-    return replace(
-        date_arg(calendar, "received", question, label=N_("Received")),
-        parse=calendar.parse_past,
+    return DateArg(
+        "received",
+        question,
+        calendar.parse_past,
+        calendar=calendar,
+        label=N_("Received"),
         known=_now_if_in_time,
     )
 
@@ -123,12 +127,11 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
     replace(CHOSEN_ASSIGNMENT, check=_check_takes_files),
     STUDENT,
     _received,
-    Arg(
+    TextArg(
         "text",
         N_("The work, as text."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         required=False,
-        rest=True,
         label=N_("Text"),
     ),
     OptionalFiles(

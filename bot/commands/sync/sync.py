@@ -43,7 +43,7 @@ from bot.content.course_folder.student_view import student_view
 from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
 from bot.core.bad_values import BadFiles
-from bot.core.declarations.args import Arg, OptionalFiles
+from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, Card, NoCard, Prepared
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
@@ -130,25 +130,29 @@ def amend_sync(values: SyncArgs, message: str) -> str | None:
     return json.dumps(with_ticks(answers, filter(is_tick, lines), review.files if review else (), targets))
 
 
+class _CourseFiles(OptionalFiles):
+    def claims(self, file_name: str) -> bool:
+        """A course that was exported from another platform is of no use to other commands."""
+        return file_name.endswith((".imscc", ".mbz"))
+
+
 @router.command(
     "sync",
     N_("make the course match a folder, or export it as one"),
     "/sync export",
     INSTRUCTORS,
-    Arg(
+    TextArg(
         "export",
         N_("Type export to get the course as a folder."),
         parse=arguments.one_of(*_EXPORT_WORDS),
         required=False,
-        rest=True,
     ),
-    OptionalFiles(
+    _CourseFiles(
         "file",
         _SEND,
         files_max=UPLOADS_MAX,
         unpacked=True,
         sent_together=True,
-        own_endings=(".imscc", ".mbz"),
     ),
     confirm=preview_sync,
     amend=amend_sync,

@@ -8,7 +8,7 @@ from bot import arguments
 from bot.arguments.people import people_column
 from bot.chat import Chat
 from bot.client import Team, User
-from bot.core.declarations.args import ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.inputs import Input, Kind, Rows
 from bot.core.i18n import N_
 from protos.limits import TEAMS_MAX

@@ -51,7 +51,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.command import Present
-from bot.core.declarations.args import Arg, ButtonOption, Choice, Option, OptionalFiles
+from bot.core.declarations.arg_kinds import ButtonOption, ItemArg, NameArg, OptionalFiles, PeopleArg
+from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
@@ -201,20 +202,18 @@ async def _nothing_to_edit(chat: Chat, values: TeamArgs) -> Present | None:
     N_("hand in an assignment together with others"),
     "/team A1 linus",
     STUDENTS,
-    Arg(
+    ItemArg(
         "assignment",
         N_("Which assignment?"),
         parse=arguments.never_text(arguments.item_id("A", "T")),
         choices=_assignment_choices,
         label=N_("Assignment"),
-        is_fixed_by_button=True,
     ),
-    Arg(
+    NameArg(
         "partners",
         N_("Who hands in with you? Type their names or user names, with commas between them."),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
-        is_name=True,
         label=N_("Partners"),
         meaning=Meaning(Sort.PEOPLE, separator=", "),
     ),
@@ -320,7 +319,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
     "/setteams A1 ada linus, edsger barbara",
     MAY_ASSIGN,
     replace(ASSIGNMENT, parse=arguments.never_text(ASSIGNMENT.parse), choices=assignment_choices),
-    Arg(
+    PeopleArg(
         "teams",
         N_("Who are the teams?"),
         people=People("students", several=True, unless=_names_nobody),

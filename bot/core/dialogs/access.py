@@ -6,6 +6,7 @@ import difflib
 
 from bot.core.chat_state import ChatState
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import PasswordArg
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import ADMINISTRATORS, NOT_SIGNED_IN
 from bot.core.i18n import N_, _, duration
@@ -80,14 +81,12 @@ def signs_in(command: Command) -> bool:
 
 
 def asks_secret(command: Command) -> bool:
-    return any(arg.secret and not arg.inline for arg in command.args)
+    return any(isinstance(arg, PasswordArg) for arg in command.args)
 
 
 def may_hold_secret(registry: Registry, line: str) -> bool:
     """Whether the line may contain a password or a one-time code, even after a misspelt command."""
-    names = {
-        command.name for command in registry.commands.values() if any(arg.secret for arg in command.args)
-    }
+    names = {command.name for command in registry.commands.values() if command.takes_secret}
     harmless = registry.commands.keys() - names
     called = {word[1:41].partition("@")[0].lower() for word in line.split() if word.startswith("/")}
     return any(difflib.get_close_matches(name, names, n=1, cutoff=0.75) for name in called - harmless)

@@ -9,6 +9,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import AMEND, AMENDMENTS
 from bot.core.declarations.naming import UnclearName
@@ -62,16 +63,20 @@ def _is_ready_for_card(command: Command, dialog: Dialog) -> bool:
         files = steps.files_arg(command)
         return bool(dialog.intent and dialog.files and files and files.unasked)
     is_complete = all(arg.name in dialog.words for arg in command.args if arg.required)
-    is_whole_sentence = bool(dialog.intent) and is_complete and text.grows_on_card
+    is_whole_sentence = bool(dialog.intent) and is_complete and text is command.text_on_card
     return is_whole_sentence or (bool(dialog.files) and text.name in dialog.words)
 
 
 def _leaves(command: Command, dialog: Dialog, asked: Arg, line: str) -> bool:
     """ "Cancel" is an answer only where a typed command asks for free text, and not for teams or groups."""
-    answered = (steps.text_arg(command) or steps.message_arg(command) or asked) if asked.files else asked
+    answered = (
+        (steps.text_arg(command) or steps.message_arg(command) or asked)
+        if isinstance(asked, FilesArg)
+        else asked
+    )
     has_form = answered.meaning or answered.declared_input.meaning or answered.people or answered.parts
     is_free_text = not (has_form or dialog.intent)
-    return is_cancel_label(line) and not (is_free_text or asked.secret or command.collects)
+    return is_cancel_label(line) and not (is_free_text or isinstance(asked, SecretArg) or command.collects)
 
 
 class AnswerHandler:
@@ -97,18 +102,24 @@ class AnswerHandler:
             await self._runner.advance(dialog, UNREADABLE, asked)
         elif line and not error and await self._runner.checks.repeats_item(dialog, line):
             await self._runner.advance(dialog)
-        elif asked and command.grades and (asked.rest or asked.files) and self._is_order(line):
+        elif (
+            asked and command.grades and (asked.rest or isinstance(asked, FilesArg)) and self._is_order(line)
+        ):
             await self._runner.advance(dialog, _NO_FEEDBACK, asked)
         elif asked is None and not self._incoming.files:
             await self._answer_card(command, dialog, line)
         elif error and dialog.files == files_before:
             # The caption is sent again with other files.
             await self._runner.advance(dialog, error)
-        elif asked is None or asked.files or (line and self._incoming.files and not asked.takes(line)):
+        elif (
+            asked is None
+            or isinstance(asked, FilesArg)
+            or (line and self._incoming.files and not asked.takes(line))
+        ):
             await self._answer_files(command, dialog, line, error)
         elif error or not line:
             await self._runner.advance(dialog, error)
-        elif cancels(line) and (asked.people or not (asked.secret or asked.takes(line))):
+        elif cancels(line) and (asked.people or not (isinstance(asked, SecretArg) or asked.takes(line))):
             await self._runner.cancel(dialog)
         else:
             await self._runner.answer(dialog, asked, line)
@@ -190,7 +201,7 @@ class AnswerHandler:
                     self._runner.forms.reject(arg, words[arg.name], unclear.question.text)
                 except BadValue as bad:
                     self._runner.forms.reject(arg, words[arg.name], str(bad))
-                    errors.append((str(bad), None if arg.secret else arg))
+                    errors.append((str(bad), None if isinstance(arg, SecretArg) else arg))
         for why, arg in await self._runner.forms.reject_outdated(command, dialog, words):
             dialog, given = steps.without_rejected(dialog, arg), [each for each in given if each is not arg]
             errors.append((why, arg))
@@ -253,7 +264,7 @@ class AnswerHandler:
         """`place` is the argument's index."""
         args = self._commands[dialog.command].args
         arg = next((arg for index, arg in enumerate(args) if str(index) == place), None)
-        if arg is None or (arg.secret and arg.choices is None) or arg.name != dialog.asking:
+        if arg is None or (isinstance(arg, SecretArg) and arg.choices is None) or arg.name != dialog.asking:
             await self._runner.refuse_press(OLD_BUTTON)
         else:
             await self._runner.answer(dialog, arg, value)

@@ -11,7 +11,8 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
-from bot.core.declarations.args import Arg, ButtonOption
+from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, SecretArg, SkippableChoice
+from bot.core.declarations.args import Arg
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.batches import row_line
 from bot.core.dialogs.cards import Cards
@@ -56,8 +57,7 @@ class Asking:
             or self._missing_change(command, dialog)
         )
         if (
-            arg
-            and arg.decides
+            isinstance(arg, DecidingArg)
             and (dialog.intent or (dialog.files and not self._conversation.adapter.capabilities.draws_forms))
             and not (again or self._conversation.incoming.may_be_program)
         ):
@@ -89,10 +89,10 @@ class Asking:
         if arg.known and not (error or unclear):
             known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
-            self._unasked = "" if arg.needs_choice else known
+            self._unasked = "" if isinstance(arg, SkippableChoice) else known
             await self._runner.advance(steps.fill(dialog, arg, known, self._secrets))
             return
-        if isinstance(arg, ButtonOption) and not (arg.decides or arg.label):
+        if isinstance(arg, ButtonOption) and not (isinstance(arg, DecidingArg) or arg.label):
             await self._runner.refuse(f"{error}\n{arg.prompt}")
             return
         if not self._conversation.incoming.private:
@@ -115,7 +115,7 @@ class Asking:
         dialog = steps.without_card(dialog).with_shown(refusals=invalid)
         dialog = replace(dialog, asking=arg.name, effects=None)
         buttons, others = await self._questions.buttons(command, dialog, arg, self._now)
-        choices = choice_values(buttons) if arg.decides else []
+        choices = choice_values(buttons) if isinstance(arg, DecidingArg) else []
         dialog = replace(dialog, on_yes=choices[0] if len(choices) == 1 else "")
         prompt = await self._questions.prompt(command, dialog, arg, given)
         how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
@@ -126,23 +126,33 @@ class Asking:
             with suppress(BadValue, LmsError):
                 if name := await command.subject.name(self._conversation, dialog.words):
                     question = lines(_("For {subject}", subject=name), question)
-        if command.collects and not arg.files:
+        if command.collects and not isinstance(arg, FilesArg):
             question = lines(question, *_collected(command, dialog))
         await self._runner.suspended.drop()
         reply = Reply(question, buttons, awaits=_awaited(arg), refused=refused and bool(error))
-        if choices:
+        if choices and isinstance(arg, DecidingArg):
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
-        shows_unused = arg.rest or arg.files or command.grades or has_number or dialog.asks_on_card
+        shows_unused = (
+            arg.rest or isinstance(arg, FilesArg) or command.grades or has_number or dialog.asks_on_card
+        )
         reply = with_unused(reply, dialog) if shows_unused else reply
-        reply = await self._drafts.with_controls(command, dialog, reply) if arg.files else reply
+        reply = (
+            await self._drafts.with_controls(command, dialog, reply) if isinstance(arg, FilesArg) else reply
+        )
         await self._runner.show_and_open(
             dialog, await self._runner.forms.for_question(command, dialog, reply, prompt, error)
         )
 
     async def _with_card(
-        self, command: Command, dialog: Dialog, question: Reply, arg: Arg, choice: str, reason: AnyText
+        self,
+        command: Command,
+        dialog: Dialog,
+        question: Reply,
+        arg: DecidingArg,
+        choice: str,
+        reason: AnyText,
     ) -> tuple[Dialog, Reply]:
         """Makes the last question the card too. A form would hide the card, and has its own button."""
         answered = steps.fill(dialog, arg, choice, {})
@@ -179,9 +189,9 @@ class Asking:
 
 
 def _awaited(arg: Arg) -> Awaited:
-    if arg.secret:
+    if isinstance(arg, SecretArg):
         return Awaited.SECRET
-    if arg.files:
+    if isinstance(arg, FilesArg):
         return Awaited.FILES
     return Awaited.TEXT if arg.rest else Awaited.ANYTHING
 

@@ -17,6 +17,7 @@ from bot.core.chat_state import Batch, Dialog
 from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
@@ -98,7 +99,7 @@ class Batches:
 
     async def with_only_choice(self, command: Command, row: Dialog, arg: Arg, why: str) -> Dialog | None:
         """Moves a question such as "Overwrite it?" onto the common card. None if it has to be asked."""
-        if not (row.batch and arg.decides and arg.choices) or arg.name in row.words:
+        if not (row.batch and isinstance(arg, DecidingArg) and arg.choices) or arg.name in row.words:
             return None
         choices = await arg.choices(self._chat, steps.values(command, row, {}))
         if len(choices) != 1:
@@ -197,7 +198,11 @@ class Batches:
 def row_line(dialog: Dialog, arg: Arg) -> list[str]:
     """Says which row a question is about, unless its answer is for all."""
     batch = dialog.batch
-    target = batch.target(dialog.words) if batch and (arg.name in batch.differing or arg.decides) else ""
+    target = (
+        batch.target(dialog.words)
+        if batch and (arg.name in batch.differing or isinstance(arg, DecidingArg))
+        else ""
+    )
     return [_("For {subject}", subject=_name(target))] if target else []
 
 

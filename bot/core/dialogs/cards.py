@@ -13,7 +13,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.context import using
 from bot.core.conversation import ChatConversation
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.dialogs import dialog as steps
 from bot.core.errors import BadArgument, LmsError
@@ -114,9 +114,9 @@ class Cards:
         return replace(drawn, dialog=shown, card=card, only_raises_scores=is_typed and _only_raises(preview))
 
     async def around(
-        self, question: Reply, command: Command, answered: Dialog, arg: Arg, reason: AnyText
+        self, question: Reply, command: Command, answered: Dialog, arg: DecidingArg, reason: AnyText
     ) -> tuple[Reply, int] | None:
-        """Puts the card and the effects into a question whose choices confirm (Arg.decides). `answered` has
+        """Puts the card and the effects into a question whose choices confirm (DecidingArg). `answered` has
         the first choice. Returns also the digest of the effects, or None if the card has to come later."""
         is_script = self._conversation.incoming.may_be_program
         if is_script and not (answered.intent and answered.on_yes):
@@ -133,9 +133,8 @@ class Cards:
         effects = self._effect_lines(preview, are_described=True)
         if card is None:
             return replace(question, text=lines(question.text, *effects)), digest
-        if arg.label_on_card and answered.on_yes and reason and not is_script:
+        if answered.on_yes and reason and not is_script and (label := arg.label_on_card(answered.words)):
             # The card asks already, so only the reason for the question is added.
-            label = arg.label_on_card(answered.words)
             question = question.changing_buttons(lambda each: replace(each, label=label).primary)
             question = replace(question, text=plain(reason))
         buttons = (*question.buttons, (Button(_("Cancel"), f"cancel:{steps.tag(answered)}"),))

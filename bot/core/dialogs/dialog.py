@@ -14,7 +14,15 @@ from typing import Any
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog, TextPart
 from bot.core.command import Command
-from bot.core.declarations.args import CHANGE, Arg, ButtonOption
+from bot.core.declarations.arg_kinds import (
+    CHANGE,
+    FilesArg,
+    InPlaceOption,
+    PasswordArg,
+    SecretArg,
+    VersionOption,
+)
+from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
@@ -155,10 +163,7 @@ def name_question(dialog: Dialog, arg: Arg) -> NameQuestion | None:
 
 def repeatable_words(command: Command, dialog: Dialog) -> dict[str, str]:
     """Leaves out what holds only for this target: prepared input, a page, the version of a grade."""
-    once = [
-        arg for arg in command.args if isinstance(arg, ButtonOption) and (arg.decides or arg.replaces_message)
-    ]
-    names = {arg.name for arg in command.args} - {arg.name for arg in once}
+    names = {arg.name for arg in command.args if not isinstance(arg, InPlaceOption | VersionOption)}
     return {name: word for name, word in dialog.words.items() if name in names}
 
 
@@ -178,7 +183,7 @@ def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]
     """Makes the dialog the first of the rows. A draft and a secret are for one row only."""
     if not (names := differing(command, rows)):
         return dialog
-    if command.collects or any(arg.secret for arg in command.args):
+    if command.collects or command.takes_secret:
         return with_unused(dialog, filter(None, (row.get(names[0]) for row in rows[1:])))
     distinct = {frozenset(row.items()): dict(row) for row in rows}
     return replace(dialog, batch=Batch(tuple(distinct.values()), names))
@@ -223,11 +228,12 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
     if dialog.intent and arg.kind is Kind.DATE and word.startswith(PERIOD):
         return replace(dialog, periods={**dialog.periods, arg.name: word.removeprefix(PERIOD)})
     value = arg.parse(word)
-    if arg.secret:
+    if isinstance(arg, SecretArg):
         secrets[arg.name] = word
         return dialog
     dialog = with_name_question(dialog, arg, None)
-    kept = arg.canonical(value) if arg.canonical is not None else word
+    canonical = arg.canonical(value)
+    kept = word if canonical is None else canonical
     filled = replace(dialog, words={**dialog.words, arg.name: kept}, message=message or dialog.message)
     return replace(filled, texts=(TextPart(message, len(kept)),)) if arg.rest else filled
 
@@ -330,7 +336,7 @@ def source_messages(dialog: Dialog) -> list[str]:
     return [part.message for part in dialog.texts] + [file.message for file in dialog.files]
 
 
-def add_files(dialog: Dialog, arg: Arg, sent: Iterable[FileRef]) -> tuple[Dialog, str]:
+def add_files(dialog: Dialog, arg: FilesArg, sent: Iterable[FileRef]) -> tuple[Dialog, str]:
     """Adds the files that fit. Returns also what is wrong with the files that were left out."""
     files, surplus = list(dialog.files), []
     for file in sent:
@@ -363,15 +369,15 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
     """The next argument to ask for."""
     for arg in command.args:
         is_needed = (arg.required and not _is_replaced(command, dialog, arg)) or name_question(dialog, arg)
-        if is_needed and not (arg.files or arg.secret) and arg.name not in dialog.words:
+        if is_needed and arg.is_word and arg.name not in dialog.words:
             return arg
     files = files_arg(command)
     # After the first file the user has to say when all files are there. A text alone needs no files.
     wanted = files is not None and (
-        files.required
-        or dialog.files
-        or (files.unasked and files.asked_for and files.asked_for(dialog.words))
-        or not (files.unasked or has_text(command, dialog) or _is_replaced(command, dialog, files))
+        dialog.files
+        or files.is_wanted(
+            dialog.words, has_substitute=has_text(command, dialog) or _is_replaced(command, dialog, files)
+        )
     )
     if command.collects:
         # The card collects more after the first file or text.
@@ -379,7 +385,7 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
             return files
     elif wanted and not dialog.files_done:
         return files
-    passwords = (arg for arg in command.args if arg.secret and not arg.inline and arg.required)
+    passwords = (arg for arg in command.args if isinstance(arg, PasswordArg) and arg.required)
     return next((arg for arg in passwords if arg.name not in secrets), None)
 
 
@@ -393,14 +399,18 @@ def field_to_change(command: Command, dialog: Dialog) -> Arg | None:
 def _is_replaced(command: Command, dialog: Dialog, arg: Arg) -> bool:
     """Whether the user has chosen the other way to give the argument (Arg.replaced_by)."""
     has_files = bool(dialog.files) and dialog.files_done
-    given = [each for each in command.args if (has_files if each.files else each.name in dialog.words)]
+    given = [
+        each
+        for each in command.args
+        if (has_files if isinstance(each, FilesArg) else each.name in dialog.words)
+    ]
     return any(each.name in arg.replaced_by for each in given) and not any(each.replaced_by for each in given)
 
 
 def earliest(command: Command, *args: Arg | None) -> Arg | None:
     """The argument to ask for first, since later ones can depend on it."""
     found = [arg for arg in args if arg is not None]
-    return min(found, key=lambda arg: (arg.files or arg.secret, command.args.index(arg)), default=None)
+    return min(found, key=lambda arg: (not arg.is_word, command.args.index(arg)), default=None)
 
 
 def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict[str, Any]:
@@ -411,10 +421,10 @@ def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict
     """
     found: dict[str, Any] = {}
     for arg in command.args:
-        if arg.files:
+        if isinstance(arg, FilesArg):
             found[arg.name] = dialog.files
             continue
-        word = (secrets if arg.secret else dialog.words).get(arg.name)
+        word = (secrets if isinstance(arg, SecretArg) else dialog.words).get(arg.name)
         found[arg.name] = None if word is None else arg.parse(word)
     found |= {name: dialog.words[name] for name in (PREPARED, AMENDMENTS) if name in dialog.words}
     if command.collects and sent_at(dialog):
@@ -422,8 +432,8 @@ def values(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -> dict
     return found
 
 
-def files_arg(command: Command) -> Arg | None:
-    return next((arg for arg in command.args if arg.files), None)
+def files_arg(command: Command) -> FilesArg | None:
+    return next((arg for arg in command.args if isinstance(arg, FilesArg)), None)
 
 
 def message_arg(command: Command) -> Arg | None:
@@ -442,12 +452,12 @@ def text_arg(command: Command) -> Arg | None:
 def growing_text(command: Command, dialog: Dialog) -> Arg | None:
     """The text to which a further line is added now, if there is one."""
     asked = command.arg(dialog.asking)
-    if dialog.doubtful or (asked and not asked.files):
+    if dialog.doubtful or (asked and not isinstance(asked, FilesArg)):
         return None
     if asked or command.collects:
         text = text_arg(command)
         return text if text and not text.people else None
-    return next((arg for arg in command.args if arg.grows_on_card), None)
+    return command.text_on_card
 
 
 def has_text(command: Command, dialog: Dialog) -> bool:
@@ -468,10 +478,10 @@ def awaited_text(command: Command, dialog: Dialog) -> Arg | None:
     asked = command.arg(dialog.asking)
     if asked is None or command.collects or asked.name in dialog.words:
         return None
-    if asked.files:
+    if isinstance(asked, FilesArg):
         is_settled = asked.required or dialog.files or dialog.files_done or has_text(command, dialog)
         return asked if text_arg(command) and not is_settled else None
-    return asked if asked.rest and not asked.secret else None
+    return asked if asked.rest and asked.is_word else None
 
 
 def tag(dialog: Dialog) -> str:

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.dates import continues_date
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.registry import Registry
@@ -20,7 +20,7 @@ _CANONICAL = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
 def in_chat_zone(registry: Registry, dialog: Dialog) -> Dialog:
     """Returns the dialog with the same moments, written in the chat's present time zone."""
     command = registry.commands.get(dialog.command)
-    if not (registry.services and command and any(arg.canonical or arg.is_date for arg in command.args)):
+    if not (registry.services and command and any(isinstance(arg, DateArg) for arg in command.args)):
         return dialog
     calendar, words = registry.services.calendar, dict(dialog.words)
     if dialog.zone == calendar.zone.key:
@@ -42,7 +42,6 @@ def _is_moment(arg: Arg, dialog: Dialog) -> bool:
     """A day without a time stays that day."""
     if arg.name not in dialog.words or arg.kind is Kind.DAY:
         return False
-    if arg.is_date:
-        return arg.is_date(dialog.words)
-    takes_dates = arg.kind is Kind.DATE or arg.goes_on is continues_date
-    return bool(takes_dates and _CANONICAL.fullmatch(dialog.words[arg.name]))
+    if isinstance(arg, DateArg):  # it can also have a word, such as "now"
+        return bool(_CANONICAL.fullmatch(dialog.words[arg.name]))
+    return arg.is_date(dialog.words)

@@ -11,6 +11,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
 from bot.core.conversation import ChatConversation, with_term
+from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
@@ -198,7 +199,7 @@ class DialogRunner(DialogReplies):
     async def answer(self, dialog: Dialog, arg: Arg, word: str) -> None:
         """Fill `arg` and continue, or ask for it again."""
         command = self._registry.commands[dialog.command]
-        if arg.secret:
+        if isinstance(arg, SecretArg):
             # If it is rejected, the user may type another one at any time.
             self.expect_secrets(steps.LIFETIME_SECONDS)
             self._note_sign_in(command)
@@ -248,11 +249,13 @@ class DialogRunner(DialogReplies):
     def _question_before(self, command: Command, drawn: Drawn) -> Arg | None:
         """Returns the argument that the command would ask for after its card."""
         arg = command.arg(min(drawn.rejected.violations)) if drawn.rejected else None
-        if arg is None or arg.secret or arg.files:
+        if arg is None or not arg.is_word:
             return None
         if self._conversation.incoming.may_be_program:  # it answers in the order of its release
-            return arg if arg.decides and not drawn.is_own else None
-        return arg if arg.decides or not drawn.dialog.files else None  # a rehearsal reads no files
+            return arg if isinstance(arg, DecidingArg) and not drawn.is_own else None
+        return (
+            arg if isinstance(arg, DecidingArg) or not drawn.dialog.files else None
+        )  # a rehearsal reads no files
 
     async def _confirm(
         self, command: Command, dialog: Dialog, error: AnyText, refusal: Refusal | None
@@ -303,7 +306,7 @@ class DialogRunner(DialogReplies):
             await self.advance(decided)
             return
         self.forms.reject(arg, dialog.words.get(arg.name), why)
-        is_error = bool(error) or not arg.decides
+        is_error = bool(error) or not isinstance(arg, DecidingArg)
         await self.asking.ask(
             command, steps.ask_again(dialog.with_shown(refusals=0), arg), arg, why, refused=is_error
         )
@@ -339,7 +342,7 @@ class DialogRunner(DialogReplies):
         if self._secrets:
             self.expect_secrets(0.0)
         for arg in command.args:
-            if not arg.inline and (password := self._secrets.get(arg.name)):
+            if isinstance(arg, PasswordArg) and (password := self._secrets.get(arg.name)):
                 self._conversation.passwords.add(self._conversation.incoming.chat, password)
         if isinstance(reply, Reply) and reply.next_message:
             await self.suspended.drop()

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, SecretArg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps
@@ -132,7 +133,7 @@ class Failures:
             conversation.state = replace(conversation.state, session=None)
             await self._runner.refuse(NOT_LINKED)
             return
-        with_code = any(arg.inline and arg.name in self._secrets for arg in command.args)
+        with_code = command.has_given(LinkCodeArg, self._secrets)
         if isinstance(error, NotSignedIn):
             await self._runner.refuse(sign_in_first(command))
         elif with_code:  # Codes are too long to be guessed, so wrong ones are not counted.
@@ -145,7 +146,7 @@ class Failures:
                 await self._runner.refuse(_("Five wrong attempts. You can sign in again in ten minutes."))
             else:
                 # Ask at once: the user retypes the password, which must not be taken for an ordinary message.
-                secret = next(arg for arg in command.args if arg.secret)
+                secret = next(arg for arg in command.args if isinstance(arg, SecretArg))
                 self._secrets.clear()
                 message = _("Wrong user name or password. For another user name, use /login.")
                 if self._registry.services and not conversation.ways.passwords:
@@ -173,7 +174,7 @@ class Failures:
         arg = invalid[0][0] if invalid else None
         if arg is None:
             await self._runner.refuse_input(command, dialog, reason)
-        elif arg.files:
+        elif isinstance(arg, FilesArg):
             dialog = steps.without_files(dialog)
             await self._runner.asking.ask_for_files(command, dialog, reason, repeats_question=not sentences)
         elif steps.use_unformatted(arg, self._secrets):

@@ -19,6 +19,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command, Present
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg, InPlaceOption, ItemArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
 from bot.core.dialogs import dialog as steps
@@ -137,7 +138,7 @@ class Forms:
 
     def reject(self, arg: Arg | None, word: str | None, why: AnyText) -> None:
         """The dialog does not keep an invalid word, but its field does. The first reason counts."""
-        if arg and why and not arg.secret:
+        if arg and why and not isinstance(arg, SecretArg):
             rows = why.rows if isinstance(why, ListReason) else {}
             self._rejected.setdefault(arg.name, _Rejected(word, str(why), rows))
 
@@ -197,9 +198,11 @@ class Forms:
         self, command: Command, dialog: Dialog, reply: Reply, prompt: AnyText, error: AnyText
     ) -> Reply:
         asked = command.arg(dialog.asking)
-        if asked is None or asked.secret:
+        if asked is None or isinstance(asked, SecretArg):
             return reply
-        is_needed = asked.required or asked.files or error or steps.name_question(dialog, asked)
+        is_needed = (
+            asked.required or isinstance(asked, FilesArg) or error or steps.name_question(dialog, asked)
+        )
         is_wanted = is_needed or asked is steps.field_to_change(command, dialog)
         if not (is_wanted and (asked.label or asked.replaced_by)):
             return await self.for_card(command, dialog, reply)
@@ -220,7 +223,7 @@ class Forms:
     async def for_result(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
         """A command that needs no argument never asks, so its reply offers the form. So does one that has
         only shown its item."""
-        names = [arg.name for arg in command.args if arg.required or arg.names_item]
+        names = [arg.name for arg in command.args if arg.required or isinstance(arg, ItemArg)]
         item = {name: dialog.words[name] for name in names if name in dialog.words}
         if (names and (dialog.files or item != dialog.words)) or not (
             present := await self._present(command, dialog)
@@ -249,12 +252,14 @@ class Forms:
             return None
         if dialog.batch:  # a form sends only one row
             return None
-        args = sorted(command.fields, key=lambda arg: (not arg.required, arg.files != arg.required))
+        args = sorted(
+            command.fields, key=lambda arg: (not arg.required, isinstance(arg, FilesArg) != arg.required)
+        )
         required = [arg for arg in args if arg.required]
         present = None
         if command.present and not all(arg.name in dialog.words for arg in required):
             # The others depend on the item. Files that were sent must stay in the form.
-            args = [arg for arg in args if arg.required or (arg.files and dialog.files)]
+            args = [arg for arg in args if arg.required or (isinstance(arg, FilesArg) and dialog.files)]
         elif command.present:
             if (present := await self._present(command, dialog)) is None:
                 return None
@@ -264,11 +269,15 @@ class Forms:
         args = [arg for arg in args if await self._needs_field(command, arg, values)]
         fields = [await self._field(command, dialog, arg, values, present) for arg in args]
         is_explained = self._rejected and self._rejected.keys() <= {arg.name for arg in args}
-        others = (arg for arg in command.args if not (arg in args or arg.replaced_by or arg.replaces_message))
+        others = (
+            arg
+            for arg in command.args
+            if not (arg in args or arg.replaced_by or isinstance(arg, InPlaceOption))
+        )
         sent = dialog.words.keys() - (present.implied if present else ())
         has_card = command.always_confirms or (command.confirm and command.present)
         submit = _("Continue") if has_card or asks_secret(command) else _("Save")
-        labels = (arg.submit_label for arg in command.args if arg.submit_label and arg.name in sent)
+        own_label = command.submit_label(sent) if callable(command.submit_label) else command.submit_label
         return Form(
             command=command.name,
             tag=_tag(dialog),
@@ -279,7 +288,7 @@ class Forms:
             kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in sent],
             last=next((arg.name for arg in command.args if arg.rest), ""),
             zone=self._conversation.calendar.zone.key,
-            submit=str(next(labels, command.submit_label or submit)),
+            submit=str(own_label or submit),
             is_change=present is not None,
             error="" if is_explained else str(error),
             question=Text(),
@@ -289,7 +298,7 @@ class Forms:
         )
 
     async def _needs_field(self, command: Command, arg: Arg, values: Mapping[str, object]) -> bool:
-        return not arg.needs_choice or len(await self._choices(command, arg, values)) != 1
+        return not isinstance(arg, SkippableChoice) or len(await self._choices(command, arg, values)) != 1
 
     async def _field(
         self,
@@ -310,12 +319,12 @@ class Forms:
             value = arg.preset
         error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
         if self._conversation.incoming.form and arg.required and not error:
-            is_missing = not (dialog.files if arg.files else value)
+            is_missing = not (value if arg.is_word else dialog.files)
             error = _("This is required.") if is_missing else ""
         is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error
-        is_fixed = (present and arg.required) or (arg.is_fixed_by_button and is_pressed)
+        is_fixed = arg.required and (present or (isinstance(arg, ItemArg) and is_pressed))
         kind = Kind.FIXED if is_fixed else arg.kind
-        has_choices = kind in {Kind.CHOICE, Kind.FIXED} or arg.takes_others
+        has_choices = kind in {Kind.CHOICE, Kind.FIXED} or (arg.kind is Kind.LINE and arg.choices)
         choices = await self._choices(command, arg, values) if has_choices else []
         if unclear and not choices:
             choices = [
@@ -331,7 +340,7 @@ class Forms:
         rows = (present.rows if present else {}).get(arg.name, arg.declared_input.rows)
         by_row = rejected.rows if rejected else {}
         is_rare = not (_is_basic(arg, present) or value or stored or error or arg.name in given)
-        if arg.is_unused and not (is_rare or error):
+        if not (is_rare or error):
             with suppress(LmsError):
                 is_rare = await arg.is_unused(self._conversation, value)
         return Field(
@@ -341,20 +350,24 @@ class Forms:
             hint=_hint(arg, kind, stored),
             required=arg.required,
             is_rare=is_rare,
-            value="" if arg.files else value,
-            present="" if arg.files else stored,
+            value=value if arg.is_word else "",
+            present=stored if arg.is_word else "",
             none=arg.none_word,
             error=error,
             choices=[each for each in choices if kind is not Kind.FIXED or each.value == value],
-            files=[Attached(each.handle, each.name, each.size) for each in dialog.files if arg.files],
-            files_max=arg.files_max,
+            files=[
+                Attached(each.handle, each.name, each.size)
+                for each in dialog.files
+                if isinstance(arg, FilesArg)
+            ],
+            files_max=arg.files_max if isinstance(arg, FilesArg) else FilesArg.files_max,
             time=arg.declared_input.time,
             grid=form_rows.grid(rows, value, stored, by_row) if rows and not unclear else None,
         )
 
     async def _inherited(self, arg: Arg) -> str:
         with suppress(LmsError):
-            return await arg.inherited(self._conversation) if arg.inherited else ""
+            return await arg.inherited(self._conversation)
         return ""
 
     async def _choices(self, command: Command, arg: Arg, values: Mapping[str, object]) -> list[Choice]:
@@ -417,8 +430,8 @@ def _as_shown(arg: Arg, word: str, choices: Sequence[Choice]) -> str:
     if not (word and arg.takes(word)):
         return word
     value = arg.parse(word)
-    if arg.canonical:
-        return arg.canonical(value)
+    if (canonical := arg.canonical(value)) is not None:
+        return canonical
     if arg.kind is Kind.SWITCH:
         return "yes" if value == arg.parse("yes") else ""
     same = (each.value for each in choices if arg.takes(each.value) and arg.parse(each.value) == value)
@@ -427,7 +440,7 @@ def _as_shown(arg: Arg, word: str, choices: Sequence[Choice]) -> str:
 
 def _hint(arg: Arg, kind: Kind, stored: str) -> str:
     """What follows the question in a prompt explains how to type the value, so only typed fields show it."""
-    if arg.files and stored:
+    if isinstance(arg, FilesArg) and stored:
         return _("New files replace {names}.", names=stored)
     if arg.hint:
         return str(arg.hint)

@@ -9,7 +9,8 @@ from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
-from bot.core.declarations.args import Arg, Choice, PartQuestion
+from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
+from bot.core.declarations.args import Arg, Choice, CountedChoices, PartQuestion
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.i18n import AnyText, _
@@ -36,10 +37,9 @@ class Questions:
         part = await self.part(command, dialog, arg)
         if part is not None:
             return part.prompt
-        if arg.other_prompt and (other := await arg.other_prompt(self._conversation)):
-            return other
-        if not (arg.files and dialog.files):
-            return (arg.asked_for and arg.asked_for(dialog.words)) or arg.prompt
+
+        if not (isinstance(arg, FilesArg) and dialog.files):
+            return await arg.question(self._conversation, dialog.words)
         received = [label(file.name) for file in dialog.files]
         received += [_("text")] if steps.has_text(command, dialog) else []
         if any(filled.rest for filled in given):
@@ -60,9 +60,9 @@ class Questions:
     async def incomplete(self, command: Command, dialog: Dialog, missing: Arg | None) -> Arg | None:
         """An argument that still needs a part, before the next `missing` one."""
         for arg in command.args:
-            if arg is missing and not arg.files:
+            if arg is missing and not isinstance(arg, FilesArg):
                 return None
-            is_due = arg.name in dialog.words or (arg.after_files and missing is None)
+            is_due = arg.name in dialog.words or (arg.is_asked_last and missing is None)
             if is_due and await self.part(command, dialog, arg) is not None:
                 return arg
         return None
@@ -75,11 +75,13 @@ class Questions:
         choices = [each for each in found or () if not each.is_extra]
         shown = choices if len(choices) <= CHOICES_MAX else _nearest(choices, now)
         rows = (
-            _done_button(command, dialog, arg) if arg.files else _choice_buttons(command, dialog, arg, shown)
+            _done_button(command, dialog, arg)
+            if isinstance(arg, FilesArg)
+            else _choice_buttons(command, dialog, arg, shown)
         )
         rows += _choice_buttons(command, dialog, arg, [each for each in found or () if each.is_extra])
-        if found is None and arg.list_button is not None:
-            rows += ((arg.list_button(),),)
+        if found is None and isinstance(arg.choices, CountedChoices) and arg.choices.list_button:
+            rows += ((arg.choices.list_button(),),)
         if arg.other_ways is not None:
             others = arg.other_ways(self._conversation, steps.values(command, dialog, self._secrets))
             rows += tuple((button,) for button in others)
@@ -92,7 +94,10 @@ class Questions:
         if arg.choices is None:
             return ()
         given = steps.values(command, dialog, self._secrets)
-        if arg.count_choices is not None and await arg.count_choices(self._conversation, given) > CHOICES_MAX:
+        if (
+            isinstance(arg.choices, CountedChoices)
+            and await arg.choices.count(self._conversation, given) > CHOICES_MAX
+        ):
             return None
         return await arg.choices(self._conversation, given)
 
@@ -103,7 +108,7 @@ class Questions:
         command asks for later. That needs several words: one is more likely a mistyped choice.
         Raises UnclearName.
         """
-        if arg.secret:
+        if isinstance(arg, SecretArg):
             return arg, line
         line = steps.without_formatting(arg, line, self._conversation.incoming)
         if unclear := steps.name_question(dialog, arg):
@@ -113,7 +118,7 @@ class Questions:
             if arg.check is not None:  # After a mistyped answer, the question stays open.
                 await arg.check(self._conversation, arg.parse(value))
             return arg, value
-        if arg.decides and confirms(line, command) and not arg.takes(line):
+        if isinstance(arg, DecidingArg) and confirms(line, command) and not arg.takes(line):
             if not dialog.on_yes:
                 raise BadValue(_("Please choose a button first."))
             return arg, dialog.on_yes
@@ -136,7 +141,7 @@ class Questions:
             given = steps.values(command, dialog, self._secrets)
             named = _named(await arg.choices(self._conversation, given), line)
         if len(named) == 1:
-            return arg, dialog.on_yes if arg.decides and dialog.on_yes else named[0].value
+            return arg, dialog.on_yes if isinstance(arg, DecidingArg) and dialog.on_yes else named[0].value
         text = steps.missing_text(command, dialog) if may_be_text and not named else None
         try:
             with_id = await self._conversation.with_ids(command, arg, line)
@@ -166,7 +171,7 @@ def _nearest(choices: Sequence[Choice], now: float) -> list[Choice]:
     return [each for each in choices if each in nearest]
 
 
-def _done_button(command: Command, dialog: Dialog, arg: Arg) -> tuple[tuple[Button, ...], ...]:
+def _done_button(command: Command, dialog: Dialog, arg: FilesArg) -> tuple[tuple[Button, ...], ...]:
     if command.collects or (not dialog.files and (arg.required or arg.asked_for)):
         return ()
     return ((Button(_("Done"), f"done:{steps.tag(dialog)}"),),)

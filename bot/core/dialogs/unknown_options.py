@@ -15,6 +15,7 @@ from difflib import get_close_matches
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import FilesArg, TextArg
 from bot.core.declarations.args import Arg
 from bot.core.dialogs import dialog as steps
 from bot.core.drafts.draft_versions import with_version
@@ -70,7 +71,7 @@ def find(
                 continue  # it is an option again when its unknown neighbour is left out
             if _resembles_option(option["name"], command):
                 is_doubtful = for_class or option in outer
-            elif arg.has_formulas and is_formula(option[0].rstrip(_PUNCTUATION)):
+            elif isinstance(arg, TextArg) and arg.has_formulas and is_formula(option[0].rstrip(_PUNCTUATION)):
                 is_doubtful = False
             else:
                 is_doubtful = any_name and (option in outer or "\n" not in text[: option.start()])
@@ -165,7 +166,11 @@ def _at_the_ends(text: str, options: Sequence[re.Match[str]]) -> list[re.Match[s
 
 def _resembles_option(name: str, command: Command) -> bool:
     typed = re.sub(r"[-_]", "", name.casefold())
-    optional = (arg for arg in command.args if arg.named or not (arg.required or arg.rest or arg.files))
+    optional = (
+        arg
+        for arg in command.args
+        if arg.named or not (arg.required or arg.rest or isinstance(arg, FilesArg))
+    )
     names = [arg.name for arg in optional]
     begins_alike = any(len(each) >= PREFIX_CHARACTERS_MIN and typed.startswith(each) for each in names)
     return begins_alike or bool(get_close_matches(typed, names, n=1, cutoff=SIMILARITY_MIN))

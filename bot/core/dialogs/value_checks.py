@@ -9,6 +9,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
@@ -46,7 +47,9 @@ class ValueChecks:
         command = self._registry.commands[dialog.command]
         arg = next((each for each in command.args if each.known and each.name in dialog.words), None)
         asked = command.arg(dialog.asking)
-        may_repeat = len(dialog.words) == 1 or (asked and not asked.files and not asked.takes(line))
+        may_repeat = len(dialog.words) == 1 or (
+            asked and not isinstance(asked, FilesArg) and not asked.takes(line)
+        )
         if not (arg and arg.choices and may_repeat) or self._conversation.incoming.may_be_program:
             return False
         with suppress(BadValue, LmsError):
@@ -86,10 +89,7 @@ class ValueChecks:
         """Why the classroom or another argument rules out the value of `arg`; empty if it is valid."""
         try:
             self._forms.check_zone(dialog, arg)
-            if arg.check_with_others is not None:
-                arg.check_with_others(steps.values(command, dialog, self._secrets))
-            if arg.check is not None:
-                await arg.check(self._conversation, steps.values(command, dialog, self._secrets)[arg.name])
+            await arg.validate(self._conversation, lambda: steps.values(command, dialog, self._secrets))
         except BadValue as bad:
             return str(bad)
         return ""

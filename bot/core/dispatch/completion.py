@@ -19,6 +19,7 @@ from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.context import SHARED_READS, using
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.registry import Registry
 from bot.core.errors import LmsError
@@ -90,7 +91,7 @@ class Completer:
         if dialog is None or (command := self.registry.commands.get(dialog.command)) is None:
             return []
         arg = command.arg(dialog.asking)
-        if arg is None or arg.secret:
+        if arg is None or isinstance(arg, SecretArg):
             return []
         key = (command.name, arg.name, repr(dialog.words))
         place = await self._cached(
@@ -137,7 +138,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
             given = await conversation.arguments(command, before[: key.start() if key else None].strip())
     except (BadLine, TimeoutError):
         return _Place()
-    typed = [arg for arg in command.args if not (arg.secret or arg.files)]
+    typed = [arg for arg in command.args if arg.is_word]
     free = [arg for arg in typed if arg.name not in given.words]
     last = command.arg([*given.words][-1]) if given.words else None
     if key:
@@ -193,7 +194,7 @@ async def _place_of(
 
 def _values(command: Command, words: dict[str, str]) -> dict[str, object]:
     """The valid values so far; None for the others."""
-    values: dict[str, object] = {arg.name: () if arg.files else None for arg in command.args}
+    values: dict[str, object] = {arg.name: arg.absent for arg in command.args}
     for arg in command.args:
         with suppress(BadValue):
             if arg.name in words:

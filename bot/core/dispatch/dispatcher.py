@@ -9,6 +9,7 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, Prompt
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import LinkCodeArg
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.understanding import Sense
@@ -441,7 +442,7 @@ def may_hold_secret(call: Call, line: str, registry: Registry) -> bool:
     if command is None:
         return len(line.split()) > 1 and access.may_hold_secret(registry, line)
     given = parser.parse_arguments(call.body, command.args)
-    has_code = any(arg.inline and arg.name in given.words for arg in command.args)
+    has_code = command.has_given(LinkCodeArg, given.words)
     return has_code or (access.asks_secret(command) and bool(given.surplus))
 
 

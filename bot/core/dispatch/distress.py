@@ -13,6 +13,7 @@ from dataclasses import replace
 
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.listeners import KEEPS_ESSAY
 from bot.core.declarations.understanding import Reading, Sense, Signs, StudyKind, Understanding
 from bot.core.dialogs import dialog as steps
@@ -143,7 +144,7 @@ async def _in_one_sentence(understanding: Understanding, essay: str) -> Signs | 
 def _text_of(call: Call, command: Command | None) -> str:
     """The command's free text, or else the words after its name if there are several."""
     args = command.args if command else ()
-    if any(arg.secret for arg in args):
+    if any(isinstance(arg, SecretArg) for arg in args):
         return ""
     with suppress(BadLine):
         words = parser.parse_arguments(call.body, args).words
@@ -167,7 +168,7 @@ async def _is_work(conversation: ChatConversation, text: str) -> bool:
     command = registry.commands[dialog.command]
     asked = command.arg(dialog.asking)
     if command.collects:
-        return (asked is None or asked.files) and not is_short(text)
+        return (asked is None or isinstance(asked, FilesArg)) and not is_short(text)
     return command.takes_any_text and asked is not None and asked.rest
 
 

@@ -13,6 +13,7 @@ from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import InPlaceOption
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs import access
@@ -155,7 +156,7 @@ class GroupDispatcher:
             lacks_link = self._conversation.state.session is None and Role.ANYONE not in command.roles
             await self._runner.refuse(NOT_LINKED if lacks_link else str(bad))
             return
-        if any(arg.replaces_message and arg.name in given.words for arg in command.args):
+        if command.has_given(InPlaceOption, given.words):
             self._conversation.replaces = self._incoming.pressed_on
         await self._runner.advance(dialog)
 

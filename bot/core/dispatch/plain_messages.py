@@ -15,8 +15,10 @@ from dataclasses import dataclass, replace
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import MayBeAnswer
+from bot.core.declarations.meanings import Sort
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs import dialog as steps
@@ -287,7 +289,9 @@ class PlainMessages:
         words, kept = correction.words, steps.repeatable_words(command, dialog)
         is_other_target = any(arg.name in words for arg in command.args[:1])
         for arg in command.args:
-            if words.get(arg.name) == "" or (is_other_target and arg.decides and arg.name not in kept):
+            if words.get(arg.name) == "" or (
+                is_other_target and isinstance(arg, DecidingArg) and arg.name not in kept
+            ):
                 dialog = steps.without(dialog, arg)
         if not (dialog.intent or command.collects):
             dialog = replace(dialog, intent=steps.FOLLOW_UP if dialog.asking else steps.INSTEAD)
@@ -324,7 +328,7 @@ class PlainMessages:
         is_plain = not (self._incoming.files or dialog.doubtful or is_press)
         if is_plain and asked and await self._is_about_card(dialog, asked, line):
             dialog, asked = steps.without_card(dialog), None
-        best = await self.read(line, dialog) if is_plain and not (asked and asked.secret) else None
+        best = await self.read(line, dialog) if is_plain and not isinstance(asked, SecretArg) else None
         is_yes_or_no = (confirms(line, command) or cancels(line)) and not self._incoming.files
         decides = is_yes_or_no or (best is not None and _surely_cancels(best))
         agrees = is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command)  # "yes, send it"
@@ -382,7 +386,7 @@ class PlainMessages:
         )
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         is_prose = command.collects and best.sense is Sense.COMMAND and self._may_be_work(line)
-        may_be_points = bool(asked and asked.takes_all) and line[:1].isdigit()
+        may_be_points = _takes_points(asked) and line[:1].isdigit()
         # A list that asks about an unclear name gives way to another request for it.
         is_repeated = best.command == command.name and not (command.aside and dialog.unclear)
         if _surely_cancels(best) and may_interpret:
@@ -392,7 +396,9 @@ class PlainMessages:
             await self.answers.handle(replace(dialog, intent=steps.INSTEAD), line)
         elif best.sense in _CORRECTIONS and is_short(line) and (command.collects or not is_valid_answer):
             await self._correct(dialog, best, line)
-        elif command.collects and (asked is None or asked.files or len(line) >= WORK_CHARACTERS_MIN):
+        elif command.collects and (
+            asked is None or isinstance(asked, FilesArg) or len(line) >= WORK_CHARACTERS_MIN
+        ):
             await self._while_collecting(dialog, line, best)
         elif _changes_values(dialog, best) and not is_valid_answer:
             await self._change(dialog, best, line)
@@ -428,7 +434,7 @@ class PlainMessages:
             is_other = reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}
         if is_other or self._incoming.ends_with_question_mark or word_count(line) <= 2:
             return None
-        return next((arg for arg in command.args if arg.grows_on_card), None)
+        return command.text_on_card
 
     async def _answer_as_read(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> None:
         others = {name: word for name, word in reading.words.items() if name != asked.name}
@@ -437,7 +443,7 @@ class PlainMessages:
         is_only_remark = all(arg.rest for arg in command.args if arg.name in others)
         if is_only_remark and await self.answers.takes_with_remark(dialog, asked, line):
             return
-        if asked.takes_all and (asked.takes_all(line) or any(map(str.isdigit, "".join(reading.unused)))):
+        if _takes_points(asked) and (asked.takes_all(line) or any(map(str.isdigit, "".join(reading.unused)))):
             # The model must not choose among the numbers of a grade.
             await self.runner.answer(dialog, asked, line)
             return
@@ -468,7 +474,7 @@ class PlainMessages:
             await self.runner.cancel(dialog)
 
     async def _takes(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> bool:
-        if asked.files:
+        if isinstance(asked, FilesArg):
             return steps.text_arg(self._registry.commands[dialog.command]) is not None
         # Any word has the form of a name, but only "tutor" and a few others have that of a recipient.
         is_known_word = asked.takes(line) and not asked.takes(f"{line}x")
@@ -521,7 +527,7 @@ class PlainMessages:
         return [
             each
             for each in allowed
-            if any((arg.offered and is_person) or (arg.files and not arg.unasked) for arg in each.args)
+            if (files := steps.files_arg(each)) and files.is_offered and (is_person or not files.unasked)
         ]
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:
@@ -530,7 +536,7 @@ class PlainMessages:
         may_reply = self.conversation.is_reply_likely and not self._incoming.may_be_program
         if not caption and len(self._incoming.files) == 1:
             name = self._incoming.files[0].name.lower()
-            owners = [each for each in commands if any(name.endswith(arg.own_endings) for arg in each.args)]
+            owners = [each for each in commands if (arg := steps.files_arg(each)) and arg.claims(name)]
             commands = owners or commands
         item = await self._named_item(commands, caption)
         if item and reading and _is_likely_offer(reading, commands[0]):
@@ -567,13 +573,13 @@ class PlainMessages:
 
     async def _named_item(self, commands: Sequence[Command], caption: str) -> dict[str, str]:
         """What the message says its files are for, by argument. They may also belong to a waiting draft."""
-        arg = commands[0].args[0] if len(commands) == 1 else None
-        if arg is None or arg.named_in is None or self._incoming.may_be_program or self.conversation.drafts:
+        item_of_files = commands[0].item_of_files if len(commands) == 1 else None
+        if item_of_files is None or self._incoming.may_be_program or self.conversation.drafts:
             return {}
-        naming = arg.named_in(self.conversation, caption, [file.name for file in self._incoming.files])
+        naming = item_of_files(self.conversation, caption, [file.name for file in self._incoming.files])
         with suppress(LmsError, TimeoutError):  # the dialog keeps the files, and asks
             if named := await asyncio.wait_for(naming, END_CHECK_SECONDS):
-                return {arg.name: named}
+                return {commands[0].args[0].name: named}
         return {}
 
     def _wants_files(self, reading: Reading) -> bool:
@@ -631,6 +637,10 @@ def _changes_values(dialog: Dialog, reading: Reading) -> bool:
 def _changes_nothing(dialog: Dialog, reading: Reading) -> bool:
     changes = only_changes(reading, dialog)
     return reading.sense is Sense.ANSWER and not (reading.words and _changes_values(dialog, changes))
+
+
+def _takes_points(arg: Arg | None) -> bool:
+    return bool(arg and arg.meaning and arg.meaning.sort is Sort.MARKS)
 
 
 def _surely_cancels(reading: Reading) -> bool:

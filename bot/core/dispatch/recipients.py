@@ -16,6 +16,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import SecretArg, SkippableChoice
 from bot.core.declarations.registry import Registry
 from bot.core.dialogs import dialog as steps
 from bot.core.dispatch import prompts
@@ -57,8 +58,8 @@ def open_recipient(registry: Registry, state: ChatState, expected: str, now: flo
 def _takes_text(command: Command, dialog: Dialog) -> bool:
     """Other cards take only a decision or a correction."""
     if asked := command.arg(dialog.asking):
-        return not asked.secret
-    return command.collects or command.takes_amendments or any(arg.grows_on_card for arg in command.args)
+        return not isinstance(asked, SecretArg)
+    return command.collects or command.takes_amendments or command.text_on_card is not None
 
 
 def _press(command: Command, dialog: Dialog) -> str:
@@ -81,7 +82,7 @@ async def name_of(conversation: ChatConversation, command: Command, words: Mappi
     if subject := await subject_of(conversation, command, words):
         return _("Grade for {work}", work=subject) if command.grades else capitalize(subject)
     # A choice that forms may leave out, such as the only register, is no part of the name either.
-    has_item = command.args and not command.args[0].needs_choice
+    has_item = command.args and not isinstance(command.args[0], SkippableChoice)
     word = words.get(command.args[0].name, "") if has_item else ""
     item = item_label(word)
     if command.recipient and (name := command.recipient(words, item if item != word else "")):

@@ -10,6 +10,7 @@ from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
@@ -44,7 +45,7 @@ class CommandStarter:
                 self._conversation.change_role(await self._conversation.lms.account())
         given = await self._conversation.arguments(command, call.body)
         for arg in command.args:
-            if may_keep_text and arg.hides_passwords and arg.name in given.words:
+            if may_keep_text and isinstance(arg, TextArg) and arg.hides_passwords and arg.name in given.words:
                 given.words[arg.name] = await self._conversation.hide_passwords(given.words[arg.name])
         await self._start(command, given, expired)
 
@@ -86,7 +87,7 @@ class CommandStarter:
         suffix: str = "",
     ) -> None:
         takes_secret = access.asks_secret(command)
-        code = any(arg.inline and arg.name in given.words for arg in command.args)
+        code = command.has_given(LinkCodeArg, given.words)
         if code or (takes_secret and given.surplus):
             await self._conversation.delete_incoming()
         is_continued = (
@@ -111,7 +112,7 @@ class CommandStarter:
         dialog = replace(dialog, message=message, unused=given.unused)
         if reading is not None:
             dialog = steps.with_rows(command, dialog, reading.rows)
-        if any(arg.replaces_message and arg.name in given.words for arg in command.args):
+        if command.has_given(InPlaceOption, given.words):
             self._conversation.replaces = self._incoming.pressed_on
         await self._answers.fill(command, dialog, given.words)
         await self.resume_dialog()
@@ -197,12 +198,12 @@ class CommandStarter:
         dialog = self._dialog
         if dialog is None or (command := self._commands.get(dialog.command)) is None:
             return False
-        return any(arg.secret and arg.name == dialog.asking for arg in command.args)
+        return any(isinstance(arg, SecretArg) and arg.name == dialog.asking for arg in command.args)
 
 
 def _loses_input(command: Command, dialog: Dialog, words: Mapping[str, str]) -> bool:
     """Whether `dialog` has input that is not in the `words` of the same command, entered again."""
-    if command.aside or any(arg.secret for arg in command.args):
+    if command.aside or command.takes_secret:
         return False
     return bool(dialog.files or dialog.batch) or any(
         words.get(name) != word for name, word in dialog.words.items()

@@ -180,7 +180,7 @@ def after_reply(chat: ChatConversation, running: Dialog, reply: Reply) -> Sight:
 
 def _request_of(command: Command, dialog: Dialog) -> Reading | None:
     """None for what no later message may repeat: secrets, distress, work, and questions for the tutor."""
-    is_private = dialog.intent == DISTRESS_INTENT or any(arg.secret for arg in command.args)
+    is_private = dialog.intent == DISTRESS_INTENT or command.takes_secret
     if is_private or command.collects or command.begun_by_question:
         return None
     first, *more = steps.rows_of(command, dialog)

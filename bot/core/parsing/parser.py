@@ -16,6 +16,7 @@ from dataclasses import dataclass, field, replace
 
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.command import Command
+from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import _
 from bot.core.messages import FileRef
@@ -175,10 +176,9 @@ class Arguments:
 def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
     """Assign the words of a call to its arguments.
 
-    Files and secrets are never taken from the line, except secrets that are `inline`. Raises BadLine if a
-    quote is not closed.
+    Raises BadLine if a quote is not closed.
     """
-    places = [arg for arg in args if not arg.files and (arg.inline or not arg.secret)]
+    places = [arg for arg in args if arg.is_on_line]
     words: dict[str, str] = {}
     starts: dict[str, int] = {}
     at = _skip(body, 0)
@@ -194,7 +194,7 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
             if not free:
                 return Arguments(words, body[at:], starts=starts)
             if any(arg.rest for arg in free):
-                free = [arg for arg in free if not arg.quoted_before_text or _stands_apart(arg, body, at)]
+                free = [arg for arg in free if not _needs_quotes(arg) or _stands_apart(arg, body, at)]
             arg = free[0] if free[0].rest else _arg_of(_word(body, at)[0], free)
         starts[arg.name] = at
         if arg.rest:
@@ -205,6 +205,10 @@ def parse_arguments(body: str, args: Sequence[Arg]) -> Arguments:
             words[arg.name], at = _whole_word(arg, body, at, names)
         at = _skip(body, at)
     return Arguments(words, starts=starts)
+
+
+def _needs_quotes(arg: Arg) -> bool:
+    return isinstance(arg, DateArg) and arg.quoted_before_text
 
 
 def _stands_apart(arg: Arg, body: str, at: int) -> bool:
@@ -254,7 +258,7 @@ def _arg_of(word: str, free: Sequence[Arg]) -> Arg:
     if any(arg.rest for arg in free):
         for arg in free:
             # `_stands_apart` has read the whole value, whose first word alone may be none: "next friday".
-            if arg.rest or arg.quoted_before_text:
+            if arg.rest or _needs_quotes(arg):
                 return arg
             try:
                 arg.parse(word)
@@ -276,7 +280,7 @@ def split_answer(arg: Arg, line: str) -> tuple[str, str]:
 
 def _whole_word(arg: Arg, body: str, at: int, names: Collection[str]) -> tuple[str, int]:
     """The value of `arg` at `at`, and its end: a word, and without quotes also the words that continue it."""
-    if arg.takes_all is not None and arg.takes_all(body[at:]):
+    if arg.takes_all(body[at:]):
         return body[at:].strip(), len(body)
     word, end = _word(body, at)
     if body[at : at + 1] in _CLOSING or arg.goes_on is None:

@@ -34,7 +34,7 @@ def fault_of(tag: str, intent: Intent) -> str:
     if span.arg in GENERAL_TAGS:
         return ""
     arg = commands()[intent.templates[0].command].arg(span.arg) if intent.templates else None
-    if arg is None or arg.secret or arg.files:
+    if arg is None or not arg.is_word:
         return f"{span.arg} is no argument that can be said"
     if span.fixed and not span.part and span.fixed not in REFERENCES and not arg.takes(span.fixed):
         return f"{span.arg} does not take {span.fixed}"
@@ -42,4 +42,4 @@ def fault_of(tag: str, intent: Intent) -> str:
 
 
 def arguments_to_say(command: Command) -> set[str]:
-    return {arg.name for arg in command.args_for_people if not (arg.secret or arg.files)}
+    return {arg.name for arg in command.args_for_people if arg.is_word}

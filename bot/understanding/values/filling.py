@@ -126,7 +126,7 @@ async def _with_author(source: Source) -> Source:
 
 
 def _sayable(job: Job) -> list[Arg]:
-    return [arg for arg in job.command.args if not (arg.secret or arg.files)]
+    return [arg for arg in job.command.args if arg.is_word]
 
 
 async def _read_rows(job: Job, start: Row) -> list[Row]:
@@ -161,7 +161,7 @@ async def _read_rows(job: Job, start: Row) -> list[Row]:
 async def _rows_with(slot: Slot) -> list[Row]:
     """The slot's row, once for each of its values. A value that was corrected in vain is removed."""
     job, name = slot.job, slot.arg.name
-    if slot.arg.is_date and slot.arg.is_date(slot.row):
+    if slot.meaning.sort is not Sort.DATE and slot.arg.is_date(slot.row):
         slot = replace(slot, meaning=Meaning(Sort.DATE))
     may_shrink = READERS[slot.meaning.sort].subtracts and (
         job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD))

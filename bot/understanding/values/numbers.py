@@ -8,6 +8,7 @@ from decimal import Decimal
 from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
 from bot.client import Assignment, Grade, Thread
+from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.meanings import Unit
 from bot.core.errors import unless_failed
 from bot.core.phrases import plain_points
@@ -51,7 +52,9 @@ def _changed(slot: Slot, start: Decimal | None) -> list[str]:
 
 
 async def read_count(slot: Slot) -> list[str]:
-    replaces_file = any(slot.arg.name in arg.replaced_by for arg in slot.job.command.args if arg.files)
+    replaces_file = any(
+        slot.arg.name in arg.replaced_by for arg in slot.job.command.args if isinstance(arg, FilesArg)
+    )
     if replaces_file and len(said := dict.fromkeys(slot.words(""))) > 1:
         return [", ".join(said)]  # so that the command asks for this number, and not for the file
     if slot.has("student") or slot.one() == "latest":

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 
-from bot.core.dates import continues_date
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Sort
@@ -81,14 +80,8 @@ TARGETS = (Sort.ITEM, Sort.WEEK, Sort.PEOPLE, Sort.SECTION)
 
 
 def meaning_of(arg: Arg) -> Meaning:
-    if declared := arg.meaning or arg.declared_input.meaning:
+    if declared := arg.declared_meaning:
         return declared
-    if arg.people and not arg.people.after_item:
-        return Meaning(Sort.PEOPLE, separator=", " if arg.people.several else "")
-    if arg.kind in {Kind.DATE, Kind.DAY} or arg.goes_on is continues_date:
-        return Meaning(Sort.DATE)
-    if arg.declared_input.kind in {Kind.NUMBER, Kind.DECIMAL}:
-        return Meaning(Sort.NUMBER)
     # The parser is asked, so that one which wraps `item_id` need not repeat its letters.
     letters = "".join(letter for letter in LETTERS if arg.takes(f"{letter}1"))
     if letters not in {"", LETTERS}:

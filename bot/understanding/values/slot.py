@@ -78,7 +78,7 @@ class Job:
 
     def values(self, row: Mapping[str, str]) -> dict[str, Any]:
         """The values for the command's hooks. An invalid one counts as missing."""
-        values: dict[str, Any] = {arg.name: () if arg.files else None for arg in self.command.args}
+        values: dict[str, Any] = {arg.name: arg.absent for arg in self.command.args}
         for arg in self.command.args:
             if arg.name in row:
                 with suppress(BadValue):

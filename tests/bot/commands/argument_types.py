@@ -10,7 +10,8 @@ from typing import Any, Literal, TypeVar, Union, get_args, get_origin, get_type_
 
 from bot.commands.routing import Translating
 from bot.core.command import Command
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import FilesArg, SecretArg
+from bot.core.declarations.args import Arg, CountedChoices
 from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Parser
@@ -43,11 +44,14 @@ def parsed_types(parse: Function) -> Types:
 
 def given_types(command: Command, asked: Arg | None = None) -> dict[str, Types]:
     """While an argument is `asked` for, it and the later ones can be missing."""
-    order = sorted(command.args, key=lambda arg: (arg.after_files or not arg.required, arg.secret, arg.files))
+    order = sorted(
+        command.args,
+        key=lambda arg: (not arg.required, isinstance(arg, SecretArg), isinstance(arg, FilesArg)),
+    )
     missing = order[order.index(asked) :] if asked else []
 
     def types(arg: Arg) -> Types:
-        if arg.files:
+        if isinstance(arg, FilesArg):
             return {tuple[FileRef, ...]}
         is_there = arg.required and not arg.replaced_by and arg not in missing
         return parsed_types(arg.parse) | (set() if is_there else {NoneType})
@@ -58,17 +62,15 @@ def given_types(command: Command, asked: Arg | None = None) -> dict[str, Types]:
 def _hooks(owner: Command | Arg) -> Iterator[Function]:
     names = {
         Command: ("run", "confirm", "amend", "present"),
-        Arg: (
-            "choices",
-            "count_choices",
-            "other_ways",
-            "parts",
-            "known",
-            "check_with_others",
-        ),
+        Arg: ("choices", "other_ways", "parts", "known"),
     }
     for hook in filter(None, (getattr(owner, name) for name in names.get(type(owner), names[Arg]))):
-        yield from (hook.handler, hook.translation) if isinstance(hook, Translating) else (hook,)
+        if isinstance(hook, Translating):
+            yield from (hook.handler, hook.translation)
+        elif isinstance(hook, CountedChoices):
+            yield from (hook.read, hook.count)
+        else:
+            yield hook
 
 
 def functions(command: Command) -> Iterator[tuple[Function, dict[str, Types]]]:
@@ -77,8 +79,7 @@ def functions(command: Command) -> Iterator[tuple[Function, dict[str, Types]]]:
         yield hook, given_types(command)
     for arg in command.args:
         for hook in _hooks(arg):
-            own = {arg.name: parsed_types(arg.parse)} if hook is arg.check_with_others else {}
-            yield hook, given_types(command, arg) | own
+            yield hook, given_types(command, arg)
 
 
 def mistakes(command: Command) -> Iterator[str]:

@@ -224,7 +224,7 @@ class Chat:
         return shown
 
     def _complete(self, name: str, values: dict[str, Any]) -> dict[str, Any]:
-        empty = {arg.name: () if arg.files else None for arg in self.command(name).args}
+        empty = {arg.name: arg.absent for arg in self.command(name).args}
         return {**empty, **values}
 
 

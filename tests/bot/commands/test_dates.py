@@ -8,13 +8,14 @@ import pytest
 
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar, continues_date
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import LANGUAGES, N_, using_language
 from bot.core.parsing import parser
 from tests.bot.commands.conftest import Clock
 
 _DUE = Arg("due", N_("When?"), goes_on=continues_date)
-_TEXT = Arg("text", N_("What?"), rest=True)
+_TEXT = TextArg("text", N_("What?"))
 
 
 @pytest.mark.parametrize(

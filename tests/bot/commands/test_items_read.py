@@ -226,4 +226,4 @@ async def test_choices_are_counted_as_they_are_listed(
         await Released(client.as_user(person.token)).ask_staff("own-question", "What is a tick?")
     arg = next(each for each in grace.command(command).args if each.name == name)
     values = {name: None}
-    assert await arg.count_choices(grace, values) == len(await arg.choices(grace, values)) == 3
+    assert await arg.choices.count(grace, values) == len(await arg.choices(grace, values)) == 3

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import pytest
 
-from bot.core.declarations.args import Arg
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.i18n import N_
 from bot.core.parsing import parser
 from bot.replies import PAGE, PAGE_ITEMS, paginate
 
-WORDS = Arg("which", N_("Which?"), required=False, rest=True)
+WORDS = TextArg("which", N_("Which?"), required=False)
 
 
 def test_a_short_list_has_no_pages() -> None:

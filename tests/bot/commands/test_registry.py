@@ -15,6 +15,7 @@ from bot.commands.topics import TOPICS
 from bot.core import phrases
 from bot.core.chat_state import ChatState, Session
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.arg_kinds import FilesArg, PasswordArg
 from bot.core.declarations.registry import Registry
 from bot.core.dispatch.completion import Completer
 from bot.core.i18n import LANGUAGES, using_language
@@ -193,7 +194,7 @@ def test_what_files_alone_can_be_for_has_a_button(registry: Registry) -> None:
         role: [
             command.name
             for command in registry.for_roles(frozenset({role}))
-            if any(arg.files and not arg.unasked for arg in command.args)
+            if any(isinstance(arg, FilesArg) and not arg.unasked for arg in command.args)
         ]
         for role in Role
     }
@@ -215,4 +216,4 @@ def test_the_usage_shows_what_is_needed_and_never_a_password(registry: Registry)
 
 def test_a_command_that_takes_a_password_is_for_private_chats(registry: Registry) -> None:
     for command in registry.commands.values():
-        assert not (command.works_in_groups and any(arg.secret and not arg.inline for arg in command.args))
+        assert not (command.works_in_groups and any(isinstance(arg, PasswordArg) for arg in command.args))

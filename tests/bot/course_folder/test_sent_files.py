@@ -12,6 +12,7 @@ import pytest
 from bot.client import Assignment
 from bot.content.course_folder.names import Meant, meant_by
 from bot.content.course_folder.screening import Doubt
+from bot.core.declarations.arg_kinds import FilesArg
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced
@@ -48,7 +49,10 @@ async def test_every_command_that_takes_files_asks_about_solutions(chat: Chats, 
         "changeassignment": {"assignment": "A1", "field": "files", "value": "new"},
     }
     args = {
-        each.name: arg.name for each in grace.registry.commands.values() for arg in each.args if arg.files
+        each.name: arg.name
+        for each in grace.registry.commands.values()
+        for arg in each.args
+        if isinstance(arg, FilesArg)
     }
     advice = "A command that publishes files screens them with sent_files. Add it to one of the lists."
     assert args.keys() == {*publishing, "sync", *NOT_FOR_THE_CLASS}, advice

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.core.command import FIELDS_MIN
+from bot.core.declarations.arg_kinds import InPlaceOption, SecretArg
 from bot.core.dialogs import dialog
 from bot.core.dialogs.forms import asks_secret
 from bot.core.messages import Incoming
@@ -160,7 +161,7 @@ def test_a_command_with_many_arguments_has_a_form_or_a_reason() -> None:
     lacking = {
         command.name
         for command in full_registry().commands.values()
-        if sum(not (arg.secret or arg.replaces_message) for arg in command.args) >= FIELDS_MIN
+        if sum(not isinstance(arg, SecretArg | InPlaceOption) for arg in command.args) >= FIELDS_MIN
         and not command.has_form
     }
     assert lacking == set(" ".join(WITHOUT_FORM.values()).split())

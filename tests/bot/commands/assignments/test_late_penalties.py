@@ -67,7 +67,7 @@ async def test_a_new_assignment_gets_the_penalty_that_its_card_shows(chat: Chats
     grace = await chat("grace")
 
     async def created(command: str, **values: Any) -> LatePolicy | None:
-        missing = {arg.name: () if arg.files else None for arg in grace.command(command).args}
+        missing = {arg.name: arg.absent for arg in grace.command(command).args}
         values = missing | {"title": "Clocks", "points": 10, "due": clock() + DAY} | values
         await grace.run("latedays", late="10%/day", min="40%")
         card = await grace.preview(command)(values)

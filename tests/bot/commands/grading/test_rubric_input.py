@@ -17,6 +17,7 @@ from bot.commands.grading.rubric_input import (
     split_by_rubric,
 )
 from bot.core.bad_values import BadValue
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import N_, using_language
 from bot.core.parsing import parser
@@ -234,7 +235,7 @@ def test_who_gives_a_whole_or_names_a_line_is_not_asked_line_by_line(word: str) 
 def test_points_are_read_as_people_write_them(line: str, points: int, feedback: str | None) -> None:
     args = (
         Arg("points", N_("How many?"), parse=parse_marks, goes_on=marks_continue),
-        Arg("feedback", N_("What?"), rest=True),
+        TextArg("feedback", N_("What?")),
     )
     words = parser.parse_arguments(line, args).words
     assert split_by_rubric((), parse_marks(words["points"])).points == points

@@ -31,7 +31,7 @@ async def assign(chat: Chats, clock: Clock) -> str:
 
 async def card(chat: Chat, command: str, **values: object) -> Card:
     confirm = chat.preview(command)
-    every = {arg.name: () if arg.files else None for arg in chat.command(command).args}
+    every = {arg.name: arg.absent for arg in chat.command(command).args}
     shown = await confirm({**every, **values})
     assert isinstance(shown, Card)
     return shown
