@@ -17,6 +17,7 @@ from bot.core.declarations.args import Arg, Choice, Choices, Option
 from bot.core.declarations.inputs import Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.running_chat import Conversation
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
@@ -302,12 +303,17 @@ def only_choice(choices: Choices) -> Callable[[Conversation[Any], object], Await
     """Returns an Arg.known that spares people a question with one choice. The next question names it."""
 
     async def known(chat: Conversation[Any], values: object) -> str | None:
-        with suppress(BadValue):
-            if not chat.incoming.may_be_program and len(found := await choices(chat, values)) == 1:
-                return found[0].value
-        return None
+        return await value_of_only_choice(chat, choices, values)
 
     return known
+
+
+@Replaceable
+async def value_of_only_choice(chat: Conversation[Any], choices: Choices, values: object) -> str | None:
+    with suppress(BadValue):
+        if len(found := await choices(chat, values)) == 1:
+            return found[0].value
+    return None
 
 
 @contextmanager

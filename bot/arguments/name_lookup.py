@@ -20,6 +20,7 @@ from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import NameQuestion, People, UnclearName
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
@@ -181,14 +182,13 @@ class NameLookup:
     async def _ask_about_namesakes(
         self, arg: Arg, people: People, username: str, before: str, after: str
     ) -> None:
-        """Raises UnclearName if "ben" may mean several people, and the command saves at once. In a script, a
+        """Raises UnclearName if "ben" may mean several people, and the command saves at once. In a
         button and the answer to this question, a username means its owner."""
         chat = self._chat
         if asked := chat.name_question(arg):
             is_open = len(after) < len(asked.after)  # the rest of a list
         else:
-            is_typed = not (chat.incoming.may_be_program or chat.incoming.pressed_on)
-            is_open = is_typed and username in _WORD_IN_LIST.findall(chat.incoming.text)
+            is_open = may_be_given_name(chat, username)
         if not is_open or people.harmless or self._command.always_confirms:
             return
         if people.several:  # one read for the whole list
@@ -302,3 +302,9 @@ def _question(arg: Arg, typed: str, labels: dict[str, str]) -> NameQuestion:
     if len(labels) == 1:
         return NameQuestion(arg.name, _("Does “{words}” mean {name}?", words=typed, name=names), labels)
     return NameQuestion(arg.name, _("“{words}” fits {names}. Which one?", words=typed, names=names), labels)
+
+
+@Replaceable
+def may_be_given_name(chat: Chat, username: str) -> bool:
+    """Whether the user has typed this word, and so may not know that it is somebody's username."""
+    return not chat.incoming.pressed_on and username in _WORD_IN_LIST.findall(chat.incoming.text)

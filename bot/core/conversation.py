@@ -616,7 +616,7 @@ class ChatConversation:
                 self.on_reply[INVITED_REPLY] = reply.on_reply
             elif reply.line_below is LineBelow.ALLOWED:
                 self.on_reply[INVITED_REPLY] = ONLY_ALLOWED + reply.on_reply
-            if reply.on_files and not (self.to_remember or self.incoming.may_be_program):
+            if reply.on_files and not self.to_remember:
                 self.to_remember = AwaitedFiles(reply.on_files)
             if reply.next_message is not None:
                 self.on_reply[NEXT_MESSAGE] = reply.next_message

@@ -18,6 +18,7 @@ from bot.core.blocks import Attached, Search, row_buttons
 from bot.core.declarations.arg_kinds import InPlaceOption
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring
 from bot.core.files.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -293,16 +294,21 @@ async def attached_files(
     return [await download_file(chat, item_id, file, with_content=with_content) for file in files]
 
 
+@Replaceable
+def seconds_to_wait_for(chat: Chat, files: Sequence[File]) -> float | None:
+    """A file has no size while the nodes are making its students' copy. Other files have no time limit."""
+    return None if all(file.size for file in files) else COPY_SECONDS
+
+
 async def files_or_buttons(
     chat: Chat, command: str, word: str, item_id: str, files: Sequence[File]
 ) -> tuple[list[OutgoingFile], list[Button]]:
     """For a card that is of use without its files. If they cannot come with it, each has a button, which
     sends it or says why not. `command` and `word` open the card."""
-    is_preparing = not all(file.size for file in files) and not chat.incoming.may_be_program
     sent = []
     try:
         with suppress(TimeoutError):
-            async with asyncio.timeout(COPY_SECONDS if is_preparing else None):
+            async with asyncio.timeout(seconds_to_wait_for(chat, files)):
                 sent = await attached_files(chat, item_id, files)
     except LmsError as error:
         if error.reason not in ONLY_ABOUT_FILE:

@@ -16,6 +16,7 @@ from bot.client import Assignment, current_term
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import SkippableChoice
 from bot.core.declarations.args import Arg, Choice, Choices
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -51,14 +52,10 @@ def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Cal
     return GROUP.arg(SkippableChoice, choices=choices, known=propose, hint=hint)
 
 
-def may_propose(chat: Chat) -> bool:
-    """A sentence gets a proposal wherever it is typed, because the bot guesses its meaning anyway."""
-    return chat.began_plainly or not chat.incoming.may_be_program
-
-
+@Replaceable
 async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:
     """The likely group for work with this title."""
-    if not (title and may_propose(chat)):
+    if not title:
         return ""
     with current_term():
         if (weights := await chat.lms.grade_weights()) is None:
@@ -66,6 +63,13 @@ async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> s
         return likely_group(
             title, weights, await chat.lms.get_all(Assignment, without_counts=True), is_quiz=is_quiz
         )
+
+
+@Replaceable
+async def of_original(chat: Chat, assignment_id: str) -> str:
+    """The likely group for a copy of this assignment. The group of a past term may be gone."""
+    name = (await chat.lms.get(Assignment, assignment_id)).rules.group
+    return next((each.value for each in await group_choices(chat) if each.value == name), "")
 
 
 async def choose(chat: Chat, named: str | None, proposal: str) -> Chosen:

@@ -52,6 +52,7 @@ from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice, PartQuestion, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _, unless_zero
@@ -215,12 +216,12 @@ async def _ask_for_value(chat: Chat, values: ChangeAssignmentArgs) -> PartQuesti
 
 
 async def _field_of_files(chat: Chat, values: ChangeAssignmentArgs) -> str | None:
-    return "files" if values["files"] and not chat.incoming.may_be_program else None
+    return "files" if values["files"] else None
 
 
 async def _first_files(chat: Chat, values: ChangeAssignmentArgs) -> str | None:
     """An assignment without files has none to keep or remove."""
-    if values["field"] != "files" or chat.incoming.may_be_program:
+    if values["field"] != "files":
         return None
     return None if (await find_assignment(chat, values["assignment"])).rules.files else NEW
 
@@ -230,18 +231,16 @@ def _files_question(words: Mapping[str, str]) -> AnyText:
     return _SEND_FILES if is_wanted else ""
 
 
-def _file_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
-    if chat.incoming.may_be_program:
-        return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
+def _file_choices(values: ChangeAssignmentArgs) -> list[Choice]:
     removal = [] if values["files"] else [Choice(NONE, _("Remove them"))]
     return [Choice(NEW, _("Replace them")), *removal, Choice(ADD, _("Add to them"))]
 
 
-async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
+async def values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
     """Scripts press buttons by number, so a question for a number must not get a new one."""
     match values["field"]:
         case "files":
-            return _file_choices(chat, values)
+            return _file_choices(values)
         case "cutoff" | "attempts":
             return [Choice(NONE, _("No limit"))]
         case "late" | "rubric" | "instructions":
@@ -276,7 +275,7 @@ def _group_option(calendar: Calendar) -> Arg:
         "value",
         N_("What is the new value? Type none to remove a rule."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        choices=_values_as_choices,
+        choices=values_as_choices,
         known=_first_files,
         parts=_ask_for_value,
         replaced_by=_OPTIONS,
@@ -345,18 +344,22 @@ async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Rep
     )
 
 
+@Replaceable
 async def try_change(
     chat: Chat, change: str, method: Rescoring | None, argument: str
 ) -> tuple[str, ChangedAssignment]:
     """Returns the request with the method that its card names for graded work, and what it would do."""
-    lms = chat.lms.previewing
     try:
-        changed = (await send_change(chat, lms, with_rescoring(change, method), argument)).item
+        return await try_with_method(chat, change, method, argument)
     except (BadArgument, BadArguments):
-        if chat.incoming.may_be_program:
-            raise
         # If the points that were given exceed the new maximum, the card offers to scale them.
-        changed = (await send_change(chat, lms, with_rescoring(change, Rescoring.SCALE), argument)).item
+        return await try_with_method(chat, change, Rescoring.SCALE, argument)
+
+
+async def try_with_method(
+    chat: Chat, change: str, method: Rescoring | None, argument: str
+) -> tuple[str, ChangedAssignment]:
+    changed = (await send_change(chat, chat.lms.previewing, with_rescoring(change, method), argument)).item
     return with_rescoring(change, changed.effects.rescoring), changed
 
 

@@ -166,11 +166,9 @@ class CopyAssignmentArgs(Prepared):
 
 
 async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
-    """That of a past term may be gone."""
-    if not values["assignment"] or values["resit"] is not None or not total_group.may_propose(chat):
+    if not values["assignment"] or values["resit"] is not None:
         return ""
-    name = (await chat.lms.get(Assignment, values["assignment"])).rules.group
-    return next((each.value for each in await total_group.group_choices(chat) if each.value == name), "")
+    return await total_group.of_original(chat, values["assignment"])
 
 
 def _opening_of_copy(calendar: Calendar) -> Arg:

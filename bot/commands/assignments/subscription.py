@@ -10,6 +10,7 @@ from bot.client import NewCalendarFeed
 from bot.commands.assignments import router
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
@@ -62,18 +63,21 @@ async def set_subscription(chat: Chat, *, on: bool) -> Reply:
             _("Remove the calendar from your apps: they get no more changes."),
             buttons=subscribe_buttons(chat),
         )
-    links: list[Content] = [_("Or subscribe with one tap:")]
-    links += (link(app.label, app.url) for app in _links(chat, secret))
     return card(
         _("Your calendar's address"),
         # Telegram copies code at a tap, and fetches no preview of it.
         code(_web_url(chat) + feed_path(secret)),
         _("Copy it into your calendar app, under “Subscribe” or “From URL”."),
-        *([] if chat.incoming.may_be_program else links),
+        *links_to_apps(chat, secret),
         _("Some apps need a day to show a change."),
         _("Anybody who has the address can read your due dates."),
         buttons=[button(_("Revoke the address"), "assignments", "subscribe=no")],
     )
+
+
+@Replaceable
+def links_to_apps(chat: Chat, secret: str) -> list[Content]:
+    return [_("Or subscribe with one tap:"), *(link(app.label, app.url) for app in _links(chat, secret))]
 
 
 def _is_private(chat: Chat) -> bool:

@@ -83,7 +83,7 @@ class TestsSoFar(TypedDict):
 
 async def _only_assignment(chat: Chat, values: TestsSoFar) -> str | None:
     """If it has tests already, or if tests are tried, they may be for one that is not published yet."""
-    if chat.incoming.may_be_program or values["action"] or values["trial"]:
+    if values["action"] or values["trial"]:
         return None
     found = await _for_programs(chat)
     return found[0].id if len(found) == 1 and not found[0].autograded else None
@@ -136,7 +136,7 @@ class TestsArgs(TypedDict):
     files: tuple[FileRef, ...]
 
 
-def _action(values: TestsArgs) -> str:
+def chosen_action(values: TestsArgs) -> str:
     """Files and options alone set the tests. Without an assignment, tests are sent before their solution."""
     has_tests = values["assignment"] != NONE or values["archive"] or values["trial"]
     if values["action"] == TRY and not has_tests:
@@ -151,7 +151,7 @@ def _action(values: TestsArgs) -> str:
 
 async def _present(chat: Chat, values: TestsArgs) -> Present | None:
     """Only setting the tests has a form. It leaves out "set", which would ask for new files."""
-    if (action := _action(values)) not in {SET, ""}:
+    if (action := chosen_action(values)) not in {SET, ""}:
         return None
     _current, base = await _stored_settings(chat, values)
     if not (base or action or chat.incoming.form or values["assignment"] == NONE):
@@ -161,7 +161,7 @@ async def _present(chat: Chat, values: TestsArgs) -> Present | None:
 
 
 async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
-    action = _action(values)
+    action = chosen_action(values)
     if action == TRY:
         return await _trial_question(chat, values)
     if action == SET and values["assignment"] != NONE:
@@ -170,10 +170,9 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
         return await _accept_question(chat, values["assignment"])
     if action not in {RERUN, REMOVE}:
         return None
-    tests = await _existing(chat, values["assignment"])
+    tests = await existing_tests(chat, values["assignment"])
     if action == RERUN:
-        question = _("Test all work for {assignment} again?", assignment=overview.title(tests))
-        return card(question, *_rerun_lines()) if chat.incoming.may_be_program else None
+        return None
     return card(
         _("Remove the tests of {assignment}?", assignment=overview.title(tests)),
         _("Their reports are deleted. Grades stay."),
@@ -227,10 +226,10 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
     confirms=N_("Asks for confirmation before it changes or tries tests."),
     lists=("assignments",),
     label=N_("Tests"),
-    only_shows=lambda chat, values: _action(values) not in {SET, TRY, ACCEPT, RERUN, REMOVE},
+    only_shows=lambda chat, values: chosen_action(values) not in {SET, TRY, ACCEPT, RERUN, REMOVE},
 )
 async def manage_tests(chat: Chat, values: TestsArgs) -> Reply:  # noqa: PLR0911 -- one for each action
-    action, assignment_id = _action(values), values["assignment"]
+    action, assignment_id = chosen_action(values), values["assignment"]
     if action == SET:
         return await (_offer_trial if assignment_id == NONE else _save)(chat, values)
     if action == TRY:
@@ -247,7 +246,7 @@ async def manage_tests(chat: Chat, values: TestsArgs) -> Reply:  # noqa: PLR0911
         return saved_card(receipt, headline)
     if not action:
         return await _overview(chat, await find_assignment(chat, assignment_id))
-    tests = await _existing(chat, assignment_id)
+    tests = await existing_tests(chat, assignment_id)
     if action == CHANGES:
         return _changes(tests, values["page"])
     file = await download_file(chat, tests.id, tests.settings.tests)
@@ -367,7 +366,7 @@ async def _set(chat: Chat, values: TestsArgs, settings: AutograderSettings) -> A
 def _about_argument(error: LmsError, values: TestsArgs) -> Exception:
     names = {each.field: name for name, each in OPTIONS.items()}
     for field, why in error.violations.items():
-        if "tests" in field.split(".") and values["files"] and _action(values) == SET:
+        if "tests" in field.split(".") and values["files"] and chosen_action(values) == SET:
             not_found = FIELD_ERRORS["NO_TESTS_FOUND"], FIELD_ERRORS["NO_KNOWN_TESTS"]
             lacks_command = isinstance(why, LazyText) and why.message in not_found
             hint = [_('To give one, begin again and add command="…".')] if lacks_command else []
@@ -430,7 +429,7 @@ async def _trial_report(chat: Chat, trial_id: str | None) -> Reply:
 
 
 async def _undecided(chat: Chat, assignment_id: str) -> Autograder:
-    tests = await _existing(chat, assignment_id)
+    tests = await existing_tests(chat, assignment_id)
     if not tests.failed_checks:
         raise BadValue(_("No check of these tests waits for a decision."))
     return tests
@@ -459,7 +458,7 @@ async def _accept(chat: Chat, assignment_id: str) -> Reply:
     )
 
 
-def _rerun_lines() -> list[str]:
+def rerun_lines() -> list[str]:
     return [
         _("New points are draft grades: a released grade stays until you release it again."),
         _("A grade that a person gave stays."),
@@ -475,7 +474,7 @@ async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
         receipt,
         ngettext("Testing {count} submission again", "Testing {count} submissions again", count),
         _("I will tell you whose points change."),
-        *_rerun_lines(),
+        *rerun_lines(),
     )
 
 
@@ -515,7 +514,7 @@ async def _settings(
     if tests := await _upload_tests(chat, files) if files else values["archive"]:
         base = options.with_tests(base, tests)
     if base is None:
-        if _action(values) == SET:
+        if chosen_action(values) == SET:
             raise BadFiles(_("There are no tests yet."))
         raise _without_tests(values["assignment"])
     return current, options.changed(base, values)
@@ -533,7 +532,7 @@ async def _upload_tests(chat: Chat, files: Sequence[FileRef]) -> File:
         return await chat.lms.upload(ARCHIVE_NAME, ZIP, await asyncio.to_thread(packed, contents))
 
 
-async def _existing(chat: Chat, assignment_id: str) -> Autograder:
+async def existing_tests(chat: Chat, assignment_id: str) -> Autograder:
     if assignment_id == NONE or not (await find_assignment(chat, assignment_id)).autograded:
         raise _without_tests(assignment_id)
     return await chat.lms.get(Autograder, assignment_id)

@@ -130,11 +130,10 @@ async def show_help(chat: Chat, values: HelpArgs) -> Reply:
             )
         )
     command = available[name]
-    line = usage(command, for_program=chat.incoming.may_be_program)
     return card(
         phrases.capitalize(command.summary),
         *([str(command.confirms)] if command.confirm is not None else []),
-        facts((_("Usage"), code(line)), (_("Example"), code(command.example))),
+        facts((_("Usage"), code(usage(command))), (_("Example"), code(command.example))),
         Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args_for_people]),
         *_manual_link(chat, name),
         buttons=[menu_button("help")],
@@ -208,11 +207,14 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
     return replace(card(headline, content), buttons=(*in_rows(steps, _BUTTONS_IN_ROW), *in_rows(runs)))
 
 
-def usage(command: Command, *, for_program: bool = False) -> str:
-    """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line.
-    A program learns from this line what it may send, so it gets the options of buttons too."""
-    words = [f"/{command.name}"]
-    for arg in command.args if for_program else command.args_for_people:
+def usage(command: Command) -> str:
+    return usage_line(command.name, command.args_for_people)
+
+
+def usage_line(command: str, args: Sequence[Arg]) -> str:
+    """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line."""
+    words = [f"/{command}"]
+    for arg in args:
         if not isinstance(arg, PasswordArg):
             name = f"{arg.name}=" if arg.named else _argument_name(arg)
             words.append(f"<{name}>" if arg.required else f"[{name}]")

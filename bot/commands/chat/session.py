@@ -409,14 +409,13 @@ def _has_other_way(chat: Chat, user: User) -> bool:
     return provider.is_connected(chat, user) or (gets_links and not user.email_unproved)
 
 
-async def _warn_without_password(chat: Chat, values: object) -> Reply | None:
+async def warn_without_password(chat: Chat, values: object) -> Reply | None:
     """People sign out as a matter of course."""
     if chat.incoming.delay.was_offline:
         return None  # The next person at the computer would get the question, and the account.
-    can_answer = chat.has_history or not chat.incoming.may_be_program
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
-            user = await chat.lms.account() if can_answer and chat.signed_in else None
+            user = await chat.lms.account() if chat.signed_in else None
             if user is not None and user.without_password and not _has_other_way(chat, user):
                 password = [menu_button("password")] if _needs_password(chat, user) else []
                 return card(
@@ -432,7 +431,7 @@ async def _warn_without_password(chat: Chat, values: object) -> Reply | None:
     N_("sign out"),
     "/logout",
     SIGNED_IN,
-    confirm=_warn_without_password,
+    confirm=warn_without_password,
     confirms=N_("Asks first if you have no password."),
     confirm_label=N_("Sign out"),
     label=N_("Sign out"),

@@ -9,18 +9,15 @@ from bot.commands.course import router
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
-from bot.replies import card, saved_card
+from bot.replies import saved_card
 
-_MAY_REVEAL = N_(
+MAY_REVEAL = N_(
     "As an instructor who is also an administrator, you can look up who asked a question, which is recorded."
 )
 
 
-async def preview_teaching(chat: Chat, values: object) -> Reply | None:
-    """Only a script is asked, because it answers by position."""
-    if not chat.incoming.may_be_program or (await chat.lms.account()).administers:
-        return None
-    return card(_("Teach this course, too?"), _MAY_REVEAL)
+async def _no_card(chat: Chat, values: object) -> None:
+    """A person is not asked. The help has the sentence about scripts only for a command with `confirm`."""
 
 
 @router.command(
@@ -28,7 +25,7 @@ async def preview_teaching(chat: Chat, values: object) -> Reply | None:
     N_("become an instructor as well"),
     "/teach",
     ADMINISTRATORS,
-    confirm=preview_teaching,
+    confirm=_no_card,
     confirms=N_("Asks a script for confirmation the first time."),
     label=N_("Teach this course"),
 )
@@ -40,6 +37,6 @@ async def teach(chat: Chat, values: object) -> Reply:
         receipt,
         _("You can now teach this course, too."),
         _("You have the commands of instructors and administrators. /help lists them."),
-        _MAY_REVEAL,
+        MAY_REVEAL,
         buttons=first_steps(chat.roles),
     )

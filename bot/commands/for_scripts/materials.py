@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.arguments import number_of
 from bot.chat import Chat
+from bot.client import SearchHit
 from bot.commands.for_scripts import scripts
-from bot.commands.materials.replacement import REPLACES
+from bot.commands.materials.replacement import REPLACES, UploadArgs, doubts_about_replacement
+from bot.commands.materials.search import Result, is_in_material, result_card
 from bot.content.reading.display import published_materials
 from bot.core.chat_state import Dialog
 from bot.core.dialogs.dialog import values
 from bot.core.dialogs.questions import choice_data
-from bot.core.messages import ForScripts, Reply
+from bot.core.messages import FileRef, ForScripts, Reply
+
+scripts.always_ask("upload", "notify")
 
 
 @scripts.reply
@@ -28,3 +34,21 @@ async def _new_material_by_default(chat: Chat, dialog: Dialog, reply: Reply) -> 
     titles = {each.title.casefold() for each in await published_materials(chat)}
     is_unused = title is not None and title.casefold() not in titles
     return replace(reply, for_scripts=ForScripts(if_unanswered=as_new, is_answer_clear=is_unused))
+
+
+@scripts.instead_of(doubts_about_replacement)
+async def _replace_recording_without_card(chat: Chat, file: FileRef, values: UploadArgs) -> list[str]:
+    return []
+
+
+@scripts.instead_of(result_card)
+def _materials_first(chat: Chat, typed: str, result: Result) -> Reply:
+    pages = [replace(page, items=_in_released_order(page.items)) for page in result.items]
+    return result_card.for_people(chat, typed, replace(result, items=pages))
+
+
+def _in_released_order(hits: Sequence[SearchHit]) -> list[SearchHit]:
+    """Up to 0.7.0, the list had each material once, the oldest first."""
+    best = {hit.item_id: hit for hit in reversed(hits) if is_in_material(hit)}
+    first = [best[item_id] for item_id in sorted(best, key=number_of)]
+    return [*first, *(hit for hit in hits if hit not in first)]

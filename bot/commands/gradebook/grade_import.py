@@ -55,6 +55,7 @@ from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
@@ -122,19 +123,20 @@ async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | Non
     if not values["file"]:
         return None
     sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
-    # A script gets no question about columns that it expects to be skipped.
-    may_create = bool(chat.roles & MAY_ASSIGN and (values["columns"] or not chat.incoming.may_be_program))
-    return guess_columns(
-        sheet,
-        *await _assignments_and_users(chat, sheet, {}),
-        may_create=may_create,
-        for_script=chat.incoming.may_be_program,
-    )
+    return await guessed_columns(chat, sheet, values)
+
+
+@Replaceable
+async def guessed_columns(
+    chat: Chat, sheet: ImportedTable, values: ImportGradesArgs
+) -> GuessedColumns | None:
+    assignments, users = await assignments_and_users(chat, sheet, {})
+    return guess_columns(sheet, assignments, users, may_create=bool(chat.roles & MAY_ASSIGN))
 
 
 async def _ask_about_penalty(chat: Chat, values: ImportGradesArgs) -> PenaltyQuestion:
     columns = values["columns"] or {}
-    if values["deduct"] is not None or not values["file"] or NEW in columns or chat.incoming.may_be_program:
+    if values["deduct"] is not None or not values["file"] or NEW in columns:
         return PenaltyQuestion()
     return await penalty_question(chat, await chat.fetch(values["file"][0]), columns)
 
@@ -152,7 +154,7 @@ async def penalty_question(chat: Chat, content: bytes, columns: Mapping[str, str
     return PenaltyQuestion()
 
 
-async def _assignments_and_users(
+async def assignments_and_users(
     chat: Chat, sheet: ImportedTable, columns: Mapping[str, str]
 ) -> tuple[list[Assignment], list[User]]:
     """The assignments and users that the sheet can refer to."""
@@ -350,7 +352,7 @@ async def run_import(
 
 async def _gradebook_for(chat: Chat, sheet: ImportedTable, columns: Mapping[str, str]) -> Gradebook:
     """Loads only the grades that the sheet can change. Raises BadSheet and NoGrades."""
-    assignments, users = await _assignments_and_users(chat, sheet, columns)
+    assignments, users = await assignments_and_users(chat, sheet, columns)
     book = empty_gradebook(users, assignments)
     grades: list[Grade] = []
     for id_, students in students_by_assignment(read_grades(sheet, book, columns).grades).items():

@@ -43,6 +43,7 @@ from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
 from bot.core.context import SECTIONS
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLink, Reply
@@ -122,23 +123,35 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     book = await read_gradebook(chat)
     if not book.students:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
-    released = {place: grade for place, grade in book.grades.items() if grade.released}
-    drafts = len(book.grades) - len(released)
-    unreleased = sum(each.drafts > 0 for each in book.assignments)
-    if is_for_students and drafts and with_drafts is None and not chat.incoming.may_be_program:
-        return _whether_drafts(form, drafts, unreleased)
-    if with_drafts is False:
-        book = replace(book, grades=released)
-    if form == CANVAS:
-        reply = _for_canvas(book, chat.calendar.now(), with_drafts=with_drafts is not False)
-    elif is_for_students:
-        reply = _for_moodle(book, chat.calendar.now(), with_drafts=with_drafts, whole=form == MOODLE_WHOLE)
-    else:
-        reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
-    if is_for_students and book.totals and reply.files and not chat.incoming.may_be_program:
+    if is_for_students:
+        return await export_for_students(chat, book, form, with_drafts=with_drafts)
+    reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
+    return await with_open_work(chat, reply, assignments_with_drafts(book))
+
+
+@Replaceable
+async def export_for_students(chat: Chat, book: Gradebook, form: str, *, with_drafts: bool | None) -> Reply:
+    """Students see the grades in Canvas or Moodle, so it asks before it exports draft grades."""
+    drafts = sum(not grade.released for grade in book.grades.values())
+    if drafts and with_drafts is None:
+        return _whether_drafts(form, drafts, assignments_with_drafts(book))
+    reply = files_for_students(book, form, chat.calendar.now(), with_drafts=with_drafts)
+    if book.totals and reply.files:
         reply = reply.with_line(_("Totals and letters are in the Excel workbook."))
         reply = replace(reply, buttons=((button(_("Excel workbook"), "gradebook", XLSX),), *reply.buttons))
-    return await with_open_work(chat, reply, unreleased)
+    return await with_open_work(chat, reply, assignments_with_drafts(book))
+
+
+def files_for_students(book: Gradebook, form: str, now: datetime, *, with_drafts: bool | None) -> Reply:
+    if with_drafts is False:
+        book = replace(book, grades={place: grade for place, grade in book.grades.items() if grade.released})
+    if form == CANVAS:
+        return _for_canvas(book, now, with_drafts=with_drafts is not False)
+    return _for_moodle(book, now, with_drafts=with_drafts, whole=form == MOODLE_WHOLE)
+
+
+def assignments_with_drafts(book: Gradebook) -> int:
+    return sum(each.drafts > 0 for each in book.assignments)
 
 
 async def _for_staff(chat: Chat, book: Gradebook, form: str, *, wants_minimums: bool | None) -> Reply:
@@ -216,8 +229,7 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         document=document,
     )
     reply = replace(reply, chart=partial(_picture, headline, book, shown.items))
-    unreleased = sum(each.drafts > 0 for each in book.assignments)
-    return await with_open_work(chat, reply.at("gradebook", words=words), unreleased)
+    return await with_open_work(chat, reply.at("gradebook", words=words), assignments_with_drafts(book))
 
 
 def export_buttons(chat: Chat) -> list[Button]:

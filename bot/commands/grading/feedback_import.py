@@ -73,7 +73,7 @@ class ImportFeedbackArgs(Prepared):
 
 
 async def _ask_about_penalty(chat: Chat, values: ImportFeedbackArgs) -> PenaltyQuestion:
-    if values["deduct"] is not None or not values["files"] or chat.incoming.may_be_program:
+    if values["deduct"] is not None or not values["files"]:
         return PenaltyQuestion()
     for sheet in await ReturnedArchives(chat, values["files"]).sheets():
         if (question := await penalty_question(chat, sheet, {})).part:

@@ -485,7 +485,7 @@ async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
             _not_released(draft),
             buttons=[release_one_button(draft, regrade.student_name)],
         )
-    if reply and regrade.student_disabled and not chat.incoming.may_be_program:
+    if reply and regrade.student_disabled:
         return card(_("Answer the request about {work}?", work=_work(regrade)), *reply)
     return None
 

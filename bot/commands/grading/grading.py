@@ -54,12 +54,12 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
 from bot.core.declarations.args import Arg, Choice, Choices, Words
-from bot.core.declarations.roles import MAY_RELEASE, STAFF
+from bot.core.declarations.replaceable import Replaceable
+from bot.core.declarations.roles import STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply, Weight
-from bot.core.previews.effects import remember, with_digest
 from bot.core.previews.rehearsal import REHEARSING
 from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
@@ -119,7 +119,7 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
         assignment = await chat.lms.get(Assignment, grade.assignment_id)
         onward = await _next_to_grade(chat, assignment)
         releases = (
-            [await _release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
+            [await release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
         )
     except LmsError as error:
         log.info("cannot read the queue: %s %s", error.code, error.reason)
@@ -147,7 +147,7 @@ async def release_buttons(chat: Chat, assignment_ids: Sequence[str]) -> list[But
     """A button for each of the assignments that has drafts."""
     assignments = [await chat.lms.get(Assignment, each) for each in assignment_ids]
     buttons = [
-        await _release_button(chat, each, count)
+        await release_button(chat, each, count)
         for each in assignments
         if (count := await drafts_of(chat, each))
     ]
@@ -158,25 +158,16 @@ async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
     return release_warnings(await chat.lms.get(Autograder, assignment.id)) if assignment.autograded else []
 
 
-async def _release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
-    """It leads to the card with the scores, because a release cannot be undone. For a program, it releases
-    the drafts as they are now, unless the card would have a warning."""
+@Replaceable
+async def release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
+    """It leads to the card with the scores, because a release cannot be undone."""
     label = ngettext(
         "Release {count} grade of {assignment}",
         "Release {count} grades of {assignment}",
         count,
         assignment=phrases.item_label(assignment.id),
     )
-    release = button(label, "release", assignment.id)
-    is_direct = chat.incoming.may_be_program and chat.roles & MAY_RELEASE
-    if not is_direct or await missing_test_runs(chat, assignment):
-        return release
-    if (await sent_earlier.read_waiting(chat, assignment.id)).total:  # only the card names held work
-        return release
-    preview = await chat.lms.effects_of_release(assignment.id)
-    if sum(each.listed for each in preview.effects) != count:
-        return release
-    return with_digest(release, remember(preview))
+    return button(label, "release", assignment.id)
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:
@@ -219,14 +210,10 @@ class VersionArgument:
         the others."""
         if error.code != "ABORTED":
             return error
-        # A script's "yes" to the card of a sentence must not replace the grade of a colleague or a team.
-        needs_own_answer = REHEARSING.get() and chat.incoming.may_be_program
-        if team := await self._team(chat, work):
-            return error if needs_own_answer else BadArgument(self.name, describe_grades(team))
+        if team := await self.team(chat, work):
+            return BadArgument(self.name, describe_grades(team))
         current = await self.grade(chat, work)
         if current is None:
-            return error
-        if needs_own_answer and {current.grader, *current.other_graders} != {(await chat.lms.account()).name}:
             return error
         # The grader gave the points. Somebody else may have written the feedback.
         points, when = grade_points(current), chat.calendar.absolute(current.graded_at)
@@ -243,12 +230,12 @@ class VersionArgument:
             message += " " + _("Its feedback: “{feedback}”", feedback=feedback)
         return BadArgument(self.name, message)
 
-    async def _team(self, chat: Chat, work: str) -> Sequence[MemberGrade]:
+    async def team(self, chat: Chat, work: str) -> Sequence[MemberGrade]:
         return await team_grades(chat, work) if self.for_teams and work.startswith("S") else ()
 
     async def choices(self, chat: Chat, work: str, label: Callable[[Grade], str]) -> list[Choice]:
         """`label` is for the button that confirms the overwriting."""
-        if team := await self._team(chat, work):
+        if team := await self.team(chat, work):
             return whose_grades(team)
         current = await self.grade(chat, work)
         return [] if current is None else [Choice(version_word(current), label(current))]
@@ -277,7 +264,7 @@ def _feedback_label(current: Grade, values: FeedbackArgs) -> str:
 
 
 async def _versions_for_feedback(chat: Chat, values: FeedbackArgs) -> list[Choice]:
-    return await _VERSION_FOR_FEEDBACK.choices(
+    return await VERSION_FOR_FEEDBACK.choices(
         chat, values["submission"] or "", lambda current: _feedback_label(current, values)
     )
 
@@ -289,7 +276,7 @@ async def _latest_graded(chat: Chat, values: object) -> list[Choice]:
     return [Choice(each.id, submission_label(each, for_staff=True)) for each in latest.items if each.graded]
 
 
-_VERSION_FOR_FEEDBACK = VersionArgument("replaces", grade_of, CONTINUE_ANYWAY_PROMPT, for_teams=True)
+VERSION_FOR_FEEDBACK = VersionArgument("replaces", grade_of, CONTINUE_ANYWAY_PROMPT, for_teams=True)
 
 
 _CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
@@ -316,7 +303,7 @@ async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:
         parse=SUBMISSION_ID,
         choices=_latest_graded,
     ),
-    _VERSION_FOR_FEEDBACK.arg(_versions_for_feedback),
+    VERSION_FOR_FEEDBACK.arg(_versions_for_feedback),
     points_arg(required=False),
     arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
@@ -338,7 +325,7 @@ async def give_feedback(chat: Chat, values: FeedbackArgs) -> Reply:
         if error.code == "FAILED_PRECONDITION":
             # There is no grade yet: ask for the points, and save the feedback with them.
             raise BadArgument("points", error.message) from error
-        raise await _VERSION_FOR_FEEDBACK.conflict(error, chat, values["submission"]) from error
+        raise await VERSION_FOR_FEEDBACK.conflict(error, chat, values["submission"]) from error
     return await _feedback_card(chat, receipt, with_points=values["points"] is not None)
 
 
@@ -374,7 +361,7 @@ def grade_saved(grade: Grade, students: str) -> str:
     return _("Graded {work}: {points}", work=graded_label(grade, students), points=grade_points(grade))
 
 
-_VERSION_TO_OVERWRITE = VersionArgument(
+VERSION_TO_OVERWRITE = VersionArgument(
     "replaces", grade_of_work, N_("Overwrite it? (/cancel keeps the current grade.)"), for_teams=True
 )
 
@@ -435,7 +422,7 @@ async def grading_state(chat: Chat, wanted: str, ungraded: int) -> tuple[list[Co
     assignments = await _listed_assignments(chat, wanted)
     unreleased = [(each, count) for each in assignments if (count := await drafts_of(chat, each))]
     partly = partly_graded(sum(each.partly_graded for each in assignments))
-    releases = [await _release_button(chat, each, count) for each, count in unreleased]
+    releases = [await release_button(chat, each, count) for each, count in unreleased]
     if len(releases) == 1 and not (ungraded or shares):
         releases = [releases[0].primary]
     sent, sent_buttons = await sent_earlier.waiting(chat, wanted)
@@ -453,11 +440,16 @@ def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission], words: str)
     rows: dict[str, list[Row]] = {}
     for each in waiting:
         row = _waiting_row(chat, each)
-        if chat.hides_names and not (words or chat.incoming.may_be_program):
-            label = numbered_label(original_id(each))
-            row = replace(row, title=label, button=button(label, "gradenext", f"submission={each.id}"))
+        if chat.hides_names and not words:
+            row = row_without_name(chat, row, each)
         rows.setdefault(each.assignment_id, []).append(row)
     return [Listing(each, phrases.item_label(assignment_id)) for assignment_id, each in rows.items()]
+
+
+@Replaceable
+def row_without_name(chat: Chat, row: Row, work: Submission) -> Row:
+    label = numbered_label(original_id(work))
+    return replace(row, title=label, button=button(label, "gradenext", f"submission={work.id}"))
 
 
 def _waiting_row(chat: Chat, work: Submission) -> Row:
@@ -506,7 +498,7 @@ class GradeArgs(TypedDict):
 
 
 async def _versions_to_overwrite(chat: Chat, values: GradeArgs) -> list[Choice]:
-    return await _VERSION_TO_OVERWRITE.choices(chat, values["submission"], _overwrite_label)
+    return await VERSION_TO_OVERWRITE.choices(chat, values["submission"], _overwrite_label)
 
 
 class _OverwrittenGrade(VersionOption):
@@ -521,7 +513,7 @@ class _OverwrittenGrade(VersionOption):
     STAFF,
     work_arg(_ungraded),
     points_arg(required=True),
-    _OverwrittenGrade.like(_VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
+    _OverwrittenGrade.like(VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
     confirm=_preview_files,
@@ -542,7 +534,7 @@ async def give_grade(chat: Chat, values: GradeArgs) -> Reply:
     except LmsError as error:
         if redirect := await _redirect_to_newest(error, chat, work):
             return redirect
-        raise await _VERSION_TO_OVERWRITE.conflict(error, chat, values["submission"]) from error
+        raise await VERSION_TO_OVERWRITE.conflict(error, chat, values["submission"]) from error
     grade = receipt.item
     graded = await recipients(chat, grade)
     better = await _better_attempt(chat, grade)

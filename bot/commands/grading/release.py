@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Sequence
 from typing import TypedDict, TypeVar
 
 from bot import arguments
@@ -34,6 +34,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
@@ -45,16 +46,25 @@ from bot.replies.grade_lines import grade_details, grade_points
 
 T = TypeVar("T")
 
-_VERSION = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
+VERSION_TO_RELEASE = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
 _UNCHECKED = "RELEASES_UNCHECKED_PAPER"
 
 
-async def _shown_tests(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
-    if chat.incoming.may_be_program or not (await chat.lms.get(Assignment, assignment_id)).autograded:
-        return []
-    tests = await chat.lms.get(Autograder, assignment_id)
-    return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
+@Replaceable
+async def warnings_about_work(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
+    """Whether the student could have seen the tests or the solution before they handed in."""
+    warnings = []
+    if (await chat.lms.get(Assignment, assignment_id)).autograded:
+        tests = await chat.lms.get(Autograder, assignment_id)
+        warnings = shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
+    return [*warnings, *await work_after_solution(chat.lms, assignment_id, submission_id)]
+
+
+@Replaceable
+def is_count_enough(chat: Chat, *, has_doubt: bool, has_work_after_solution: bool) -> bool:
+    """Whether typing the right number of grades takes the place of the card."""
+    return not (has_doubt or has_work_after_solution)
 
 
 class ReleaseArgs(Prepared):
@@ -73,9 +83,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         return await all_assignments.preview_releases(chat)
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
-        shown = await _shown_tests(chat, one.item.assignment_id, item) if one and one.item else []
-        if one and one.item and not chat.incoming.may_be_program:
-            shown += await work_after_solution(chat.lms, one.item.assignment_id, item)
+        shown = await warnings_about_work(chat, one.item.assignment_id, item) if one and one.item else []
         if _unsaved(chat, effects):
             return card(_("Release the grade as it was last saved?"), *map(bold, shown))
         return (
@@ -92,13 +100,9 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
     after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
-    has_doubt = (
-        warnings
-        or unsaved
-        or effects.effect(_UNCHECKED)
-        or (after_solution and not chat.incoming.may_be_program)
-    )
-    if not count or (count == values["count"] and not has_doubt):
+    has_doubt = bool(warnings or unsaved or effects.effect(_UNCHECKED))
+    is_enough = is_count_enough(chat, has_doubt=has_doubt, has_work_after_solution=bool(after_solution))
+    if not count or (count == values["count"] and is_enough):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
@@ -136,27 +140,36 @@ class ReleaseSoFar(TypedDict):
 
 
 async def _only_one_with_drafts(chat: Chat, values: ReleaseSoFar) -> str | None:
-    if chat.incoming.may_be_program or values["count"] is not None:  # with a count, no card follows
+    if values["count"] is not None:  # with a count, no card follows
         return None
     found = [each.id for each in await chat.lms.get_all(Assignment) if each.drafts and not each.withdrawn]
     return found[0] if len(found) == 1 else None
 
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
-    """The assignments with their number of draft grades."""
-    assignments = await chat.lms.get_all(Assignment)
-    if not assignments:
-        raise BadValue(_("There are no assignments yet."))
-    drafts = {each.id: each.drafts for each in assignments if each.drafts and not each.withdrawn}
-    if not chat.incoming.may_be_program:  # a script presses buttons by their number
-        assignments = [each for each in assignments if each.id in drafts]
-    if not assignments:
+    assignments = await existing_assignments(chat)
+    with_drafts = [each for each in assignments if each.drafts and not each.withdrawn]
+    if not with_drafts:
         raise BadValue(
             _(
                 "There are no draft grades to release. Students already see their released grades and their "
                 "course total. /gradebook has all totals, and exports them."
             )
         )
+    return choices_with_drafts(with_drafts)
+
+
+async def existing_assignments(chat: Chat) -> list[Assignment]:
+    """Raises BadValue if there are none."""
+    assignments = await chat.lms.get_all(Assignment)
+    if not assignments:
+        raise BadValue(_("There are no assignments yet."))
+    return assignments
+
+
+def choices_with_drafts(assignments: Sequence[Assignment]) -> list[Choice]:
+    """The assignments with their number of draft grades."""
+    drafts = {each.id: each.drafts for each in assignments if each.drafts and not each.withdrawn}
     return [
         Choice(
             each.id,
@@ -178,7 +191,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
             _("Release {points} to {student}", points=grade_points(grade), student=grade.student_name)
         )
 
-    return await _VERSION.choices(chat, values["item"], label)
+    return await VERSION_TO_RELEASE.choices(chat, values["item"], label)
 
 
 @router.command(
@@ -194,7 +207,7 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
         known=_only_one_with_drafts,
     ),
     arguments.number_option("count", N_("How many grades do you expect to release?")),
-    _VERSION.arg(_versions),
+    VERSION_TO_RELEASE.arg(_versions),
     SECTION,
     confirm=preview_release,
     confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
@@ -236,7 +249,7 @@ async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:
             chat.request_id, values["item"], values["version"] or 0, team=bool(team)
         )
     except LmsError as error:
-        raise await _VERSION.conflict(error, chat, values["item"]) from error
+        raise await VERSION_TO_RELEASE.conflict(error, chat, values["item"]) from error
     grade = released.item
     graded, points = recipients_in(team, grade), grade_points(grade)
     return saved_card(

@@ -111,8 +111,8 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
     if values["request"]:
         return await opening.open_request(chat, values["request"])
     part = values["part"] or (values["of"].part if values["of"] else None)
-    if part is None and (chat.incoming.may_be_program or released_desk.has_sent(chat)):
-        part = 0  # For scripts and for that desk, no part means whole submissions.
+    if part is None and released_desk.has_sent(chat):
+        part = 0  # For that desk, no part means whole submissions.
     sections = await chosen_sections(chat, values["section"]) if values["section"] else None
     opened = await opening.begin(
         chat,

@@ -18,11 +18,13 @@ from bot.commands.grading_queue.parts import part_called, parts_of
 from bot.commands.grading_queue.piece_cards import request_lines
 from bot.commands.grading_queue.work import Work, pile_button
 from bot.commands.routing import menu_button
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import button, card, file_card
 
 
+@Replaceable
 async def begin(
     chat: Chat,
     assignment_id: str | None,
@@ -76,9 +78,14 @@ async def claim_next(
         sections=sections,
         hides_names=chat.hides_names or hides_names,
     )
-    if piece.hides_names and not chat.incoming.may_be_program:
-        chat.hides_names = True
+    hide_names_as_on_other_devices(chat, piece)
     return piece
+
+
+@Replaceable
+def hide_names_as_on_other_devices(chat: Chat, piece: Piece) -> None:
+    if piece.hides_names:
+        chat.hides_names = True
 
 
 async def where_to_resume(

@@ -26,6 +26,7 @@ from bot.content.autograder import runs
 from bot.content.files.previews import preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, in_panel
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Awaited, Button, Document, Reply
 from bot.core.previews.effects import with_digest
@@ -95,6 +96,12 @@ async def offered_comments(chat: Chat, work: Work) -> list[Comment]:
     return [each for each in known if not part or all(name == part for name, _amount in amounts(each))]
 
 
+@Replaceable
+def digest_for_saving(chat: Chat, piece: Piece) -> int:
+    """Without a digest, the button leads to a card with all effects, which names the ungraded parts."""
+    return 0 if piece.undecided_parts else piece.effects_digest
+
+
 async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, explain: bool = False) -> Reply:
     """The card with the points and one page of comments. What the user types next is for this piece."""
     submission, assignment = work.submission, work.assignment
@@ -109,9 +116,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         return work.button(label, f"{change}={comment.id}", f"page={page}")
 
     save = work.button(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
-    asks_first = piece.undecided_parts and not chat.incoming.may_be_program
-    # Without a digest, the button leads to a card with all effects.
-    actions = [with_digest(save, 0 if asks_first else piece.effects_digest).primary]
+    actions = [with_digest(save, digest_for_saving(chat, piece)).primary]
     if assignment.rules.pass_percent and not piece.part:
         actions.append(_other_result(piece, work))
     leaving = [work.button(_("Skip"), "then=skip"), work.button(_("Stop"), "then=stop")]

@@ -19,6 +19,7 @@ from bot.commands.grading_queue.requests import LeavePiece, SavePiece, SeenMarks
 from bot.commands.grading_queue.work import Work, current_piece, marks_of, note_left, open_part
 from bot.core import phrases
 from bot.core.blocks import facts
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
@@ -84,16 +85,17 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
     return await changed_piece(chat, work)
 
 
+@Replaceable
+async def send_grade(
+    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool
+) -> Receipt[GradedPiece]:
+    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops, check_parts=True)
+
+
 async def save(
     chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "", *, stops: bool = False
 ) -> Outcome:
-    saved = await chat.lms.grade_piece(
-        request_id or chat.request_id,
-        work.key,
-        given,
-        stop=stops,
-        check_parts=not chat.incoming.may_be_program,
-    )
+    saved = await send_grade(chat, request_id or chat.request_id, work, given, stops=stops)
     note_left(chat, work)
     receipt = await _receipt(chat, work, saved)
     if work.scope.is_regrade:  # The request still needs its answer.

@@ -362,7 +362,7 @@ class _Notification(DecidingArg):
 
 async def _known_notification(chat: Chat, values: UploadArgs) -> str | None:
     """Nobody is asked whether to notify an empty class, or about captions."""
-    if chat.incoming.may_be_program or values["at"]:
+    if values["at"]:
         return None
     if await only_adds_captions(chat, values):
         return "no"

@@ -26,6 +26,7 @@ from bot.content.files.caption_names import distance, is_captions
 from bot.content.reading.display import published_materials
 from bot.core import phrases
 from bot.core.declarations.args import Choice, Option, PartQuestion
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
@@ -64,13 +65,10 @@ def _is_recording(material: Material) -> bool:
     return bool(material.file and recording_type(material.file.name))
 
 
+@Replaceable
 async def doubts_about_replacement(chat: Chat, file: FileRef, values: UploadArgs) -> list[str]:
     """Teams also offers its transcript as a Word file, which somebody may send as captions."""
-    if (
-        chat.incoming.may_be_program
-        or recording_type(file.name)
-        or not await _replaced_recording(chat, values)
-    ):
+    if recording_type(file.name) or not await _replaced_recording(chat, values):
         return []
     return [_("{file} would replace the recording. Captions must be a VTT or SRT file.", file=file.name)]
 

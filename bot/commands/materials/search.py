@@ -17,6 +17,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.declarations.confirmation import Prepared
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
@@ -50,34 +51,27 @@ async def search(chat: Chat, values: Prepared, words: str, page: int | None) -> 
 
 def material_titled(words: str, result: Result) -> str:
     """The id of the only material with this whole title, or nothing. Such titles are the first hits."""
-    hits = [hit for shown in result.items for hit in shown.items if _is_in_material(hit)]
+    hits = [hit for shown in result.items for hit in shown.items if is_in_material(hit)]
     return id_of(words, [_Titled(hit.item_id, hit.title, hit.withdrawn) for hit in hits])
 
 
+@Replaceable
 def result_card(chat: Chat, typed: str, result: Result) -> Reply:
     words = phrases.shorten(result.words)
     if not result.items:
         headline = _("Nothing in the course matches “{words}”.", words=words)
         return card(headline, search_field(typed), buttons=[menu_button("materials")])
     (shown,) = result.items
-    hits = _in_released_order(shown.items) if chat.incoming.may_be_program else shown.items
     return shown.card(
         ngettext("{count} result for “{words}”", "{count} results for “{words}”", shown.total, words=words),
         search_field(result.words),
         *result.read_as,
-        Listing(hit_rows(chat, hits, in_page=chat.incoming.draws_blocks)),
+        Listing(hit_rows(chat, shown.items, in_page=chat.incoming.draws_blocks)),
         buttons=result.as_typed,
     ).at("materials", words=typed)
 
 
-def _in_released_order(hits: Sequence[SearchHit]) -> list[SearchHit]:
-    """A script presses by position. Up to 0.7.0, the list had each material once, the oldest first."""
-    best = {hit.item_id: hit for hit in reversed(hits) if _is_in_material(hit)}
-    first = [best[item_id] for item_id in sorted(best, key=arguments.number_of)]
-    return [*first, *(hit for hit in hits if hit not in first)]
-
-
-def _is_in_material(hit: SearchHit) -> bool:
+def is_in_material(hit: SearchHit) -> bool:
     return arguments.is_item_id(hit.item_id, "M")
 
 
@@ -130,7 +124,7 @@ def _call(hit: SearchHit, *, in_page: bool) -> tuple[str, ...]:
             return ("grades", hit.counts_for) if hit.counts_for else ("submissions", hit.item_id)
         case "Q":
             return "questions", hit.item_id, f"{AT.name}={hit.post}"
-    command = "materials" if _is_in_material(hit) else "assignments"
+    command = "materials" if is_in_material(hit) else "assignments"
     if not (hit.marks or hit.position or hit.file_number):  # only the title matches
         return command, hit.item_id
     spot = Spot(hit.file_number or None, page_of(hit.place), second_of(hit.place), hit.position)

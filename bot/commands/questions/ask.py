@@ -44,7 +44,7 @@ from bot.commands.questions.study import ONESELF, STEP, WHICH_STEP, both_ways, p
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
-from bot.content.files.photos import upload_anonymously
+from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.study.requests import StudyQuestion
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
@@ -406,7 +406,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         raise BadValue(WHICH_STEP)
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
-        files = await upload_anonymously(chat, values["files"], to_staff=True)
+        files = await upload_anonymously_for_staff(chat, values["files"])
         receipt = await asking(chat).post(
             chat.request_id,
             NewThread(text=typed, audience=ThreadAudience.STAFF, files=files, publishable=not private),

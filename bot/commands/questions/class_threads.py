@@ -44,7 +44,7 @@ from bot.commands.questions.thread_steps import (
 )
 from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
 from bot.content.course_folder.sent_files import doubts_about_new
-from bot.content.files.photos import upload_anonymously
+from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
@@ -192,7 +192,7 @@ async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: b
     if thread.started_for_class:
         files = await upload_post_files(chat, values["files"], thread_id, named=named)
     elif thread.posts[0].anonymous:
-        files = await upload_anonymously(chat, values["files"], to_staff=True)
+        files = await upload_anonymously_for_staff(chat, values["files"])
     else:
         files = await upload_files(chat, values["files"])
     receipt = await asking(chat).post(

@@ -172,8 +172,7 @@ _ONLY = Option(
 
 
 async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
-    """A script expects the question for the title."""
-    if values["files"] and not chat.incoming.may_be_program:
+    if values["files"]:
         with suppress(BadValue, BadFiles, FileUnavailable):  # the card reports it
             return group_name((await _read_questions(chat, values, Pictures())).title) or None
     return None

@@ -23,6 +23,7 @@ from bot.content.quiz_formats.display import (
     lettered_choices,
     to_answer,
 )
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Awaited, Poll, Reply
@@ -34,6 +35,7 @@ EXPLANATION_UNITS_MAX = 200
 """Telegram's limits for a poll. Longer questions are shown as text with buttons."""
 
 
+@Replaceable
 def ask_question(
     chat: Chat,
     assignment: Assignment,
@@ -61,8 +63,6 @@ def ask_question(
         introduction = lines(introduction, in_a_row(_("Your answer:"), given_answer(question, given)))
         if question.essay:
             introduction = lines(introduction, _("A message is added to it. To begin again, press “Clear”."))
-    # Console scripts rely on a reply being the whole essay.
-    may_go_on = question.essay and (is_chosen or chat.has_history or not chat.incoming.may_be_program)
     choices = () if question.choose_all or question.items else choice_buttons(question, answer)
     ways, poll = (
         review.ways_from(assignment, quiz, place, is_chosen=is_chosen),
@@ -72,7 +72,7 @@ def ask_question(
         lines(introduction, to_answer(question, quiz.questions)),
         (choices, *ways) if choices else ways,
         awaits=Awaited.ANYTHING if choices else Awaited.TEXT,
-        on_reply=text_answers.as_draft(answer, question) if may_go_on else answer,
+        on_reply=text_answers.as_draft(answer, question) if question.essay else answer,
         next_message=text_answers.as_draft(answer, question) if question.takes_text else answer,
         poll=poll and replace(poll, buttons=ways),
     )

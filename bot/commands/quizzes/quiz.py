@@ -37,6 +37,7 @@ from bot.core.declarations.args import Choice
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.listeners import Subject
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import N_, _, words_in_all_languages
@@ -238,16 +239,23 @@ async def _for_question(
     return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
 
 
+@Replaceable
+def confirm_after_time_limit(chat: Chat, assignment: Assignment, quiz: Quiz, attempt: int) -> Reply | None:
+    """Telegram drops presses while the bot is away, so a student must be able to repeat one."""
+    if not (assignment.limit_minutes and has_long_ended(chat, quiz, attempt)):
+        return None
+    return card(
+        _("Your time for {quiz} is up", quiz=assignment.label),
+        _("This answer is not saved. Send it only if you gave it in time and it did not arrive."),
+        buttons=chat.choices({text_answers.SAVE: _("Send it as a late answer")}, {}),
+    )
+
+
 def _confirm_if_late(
     chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str, replaces: int | None
 ) -> Reply | None:
-    if assignment.limit_minutes and has_long_ended(chat, quiz, asked[1]) and not chat.incoming.may_be_program:
-        # Telegram drops presses while the bot is away, so a student must be able to repeat one.
-        return card(
-            _("Your time for {quiz} is up", quiz=assignment.label),
-            _("This answer is not saved. Send it only if you gave it in time and it did not arrive."),
-            buttons=chat.choices({text_answers.SAVE: _("Send it as a late answer")}, {}),
-        )
+    if time_is_up := confirm_after_time_limit(chat, assignment, quiz, asked[1]):
+        return time_is_up
     is_new = all(each.question != asked[0] for each in quiz.answers)
     if (is_new or replaces) and _would_make_late(chat, assignment, quiz, asked, words):
         save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})

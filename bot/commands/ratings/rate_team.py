@@ -62,11 +62,7 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
 
 async def _only_one_meant(chat: Chat, values: object) -> str | None:
     """The only ratings that the student owes, or else the only ones that they can give."""
-    owed = (
-        []
-        if chat.incoming.may_be_program
-        else [each for each in await chat.lms.get_all(TeamRatings) if each.is_owed]
-    )
+    owed = [each for each in await chat.lms.get_all(TeamRatings) if each.is_owed]
     return owed[0].id if len(owed) == 1 else await arguments.only_choice(_choices)(chat, values)
 
 

@@ -13,6 +13,7 @@ from bot.content.files.photos import is_picture, joined_photos, ready_work
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.declarations.confirmation import AMEND
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs.dialog import tag
 from bot.core.drafts.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _
@@ -61,7 +62,7 @@ async def change(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
         return await last_attempt.added_to(chat, draft)
     if chat.incoming.press and line.startswith(_LIST):
         return draft
-    if line.lower() in {_PREVIEW, _("Preview").lower()} and _has_preview(chat, draft):
+    if line.lower() in {_PREVIEW, _("Preview").lower()} and has_preview(chat, draft):
         await _send_preview(chat, draft)
         return draft.out_of_sight()
     return await _follow_order(chat, draft, line)
@@ -78,10 +79,11 @@ async def _follow_order(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
     return await sheet.moved(chat, draft, at, _new_place(order["place"], at, len(draft.files)))
 
 
-def _has_preview(chat: Chat, draft: Dialog) -> bool:
+@Replaceable
+def has_preview(chat: Chat, draft: Dialog) -> bool:
     """Only joined and rotated photos differ from what the chat shows. A page has its own preview."""
     differs = bool(joined_photos(draft.files)) or any(each.turns for each in draft.files)
-    return differs and not (chat.has_history or chat.incoming.may_be_program)
+    return differs and not chat.has_history
 
 
 async def _send_preview(chat: Chat, draft: Dialog) -> None:
@@ -141,9 +143,8 @@ def _new_place(word: str, at: int, count: int) -> int:
 
 
 async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
-    """For the card, and the question for the first part. A script gets no further buttons to count."""
-    is_reopened = not chat.incoming.request_id
-    if (chat.incoming.may_be_program and not is_reopened) or not assignment_of(draft):
+    """For the card, and the question for the first part."""
+    if not assignment_of(draft):
         return reply
     assignment = await find_assignment(chat, assignment_of(draft))
     reply = replace(reply, hands_in=assignment.id)
@@ -155,7 +156,7 @@ async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
         reply = replace(reply, text=lines(reply.text, block))
     elif draft.files:
         reply = _with_buttons(chat, draft, reply)
-    if _has_preview(chat, draft):
+    if has_preview(chat, draft):
         reply = replace(reply, buttons=(*reply.buttons, (_button(draft, _("Preview"), _PREVIEW),)))
     if assignment.submissions and not last_attempt.is_in(draft):
         again = _("Add my last attempt") if draft.files or draft.texts else _("Start from my last attempt")

@@ -56,6 +56,7 @@ from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.confirmation import PREPARED, Card, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF, STUDENTS
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
@@ -151,20 +152,20 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
         buttons=[
             *([menu_button("setteams", *of)] if instructor else []),
             menu_button("assignments"),
-            *await _rating_offers(chat, assignment, has_teams=bool(shown.total or words)),
+            *await rating_offers(chat, assignment, has_teams=bool(shown.total or words)),
         ],
     )
 
 
-async def _rating_offers(chat: Chat, assignment: Assignment | None, *, has_teams: bool) -> list[Button]:
+@Replaceable
+async def rating_offers(chat: Chat, assignment: Assignment | None, *, has_teams: bool) -> list[Button]:
     """Leads to the ratings of the listed teams. Staff also get there to switch them on."""
-    is_staff = chat.role is Role.INSTRUCTOR
-    if is_staff and not chat.incoming.may_be_program:
+    if chat.role is Role.INSTRUCTOR:
         of = [assignment.id] if assignment else []
         return [menu_button("ratings", *of)] if has_teams else [*map(draw_button, of)]
     if assignment:
         return rating_buttons(chat, assignment)
-    can_rate = has_teams and not is_staff and any(each.teams for each in await chat.lms.get_all(TeamRatings))
+    can_rate = has_teams and any(each.teams for each in await chat.lms.get_all(TeamRatings))
     return [menu_button("rateteam")] if can_rate else []
 
 
@@ -286,7 +287,7 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     elif team_max > 1:
         headline = _("Let students form teams for {assignment}?", assignment=title)
         details = [*team_size(replace(assignment, team_max=team_max)), *_pair_warning(assignment, [team_max])]
-        buttons = [] if chat.incoming.may_be_program else [draw_button(assignment.id, team_max)]
+        buttons = [draw_button(assignment.id, team_max)]
     else:
         headline = _("Let every student hand in {assignment} alone?", assignment=title)
         details = [_("Existing teams end. What they have handed in stays.")]

@@ -14,6 +14,7 @@ from typing import NamedTuple
 from bot.chat import Chat
 from bot.client import AnswerPlace, File, MarkPlace
 from bot.client.uploads import described
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.files.file_content import Spool, digest_of, spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef, FileUnavailable
@@ -129,11 +130,17 @@ async def _without_location(file: FileRef, content: Content) -> Content:
         return b""
 
 
+@Replaceable
+async def upload_anonymously_for_staff(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
+    """For a question that only staff read."""
+    return await upload_anonymously(chat, files)
+
+
 async def upload_anonymously(
-    chat: Chat, files: Sequence[FileRef], *, to_staff: bool = False
+    chat: Chat, files: Sequence[FileRef], *, takes_any_file: bool = False
 ) -> tuple[File, ...]:
-    """Uploads the files without their metadata. Raises FileUnavailable if that cannot be removed, but a
-    script's question `to_staff` takes any file, as in earlier releases."""
+    """Uploads the files without their metadata. Raises FileUnavailable if that cannot be removed. With
+    `takes_any_file`, such a file is uploaded as it is."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
@@ -146,7 +153,7 @@ async def upload_anonymously(
             ending = ".jpg" if picture_type == JPEG else ".png"
             name = PurePath(file.name).stem + ending if picture_type else file.name
             ready = ReadyFile(await described(name, picture_type or file.media_type, bare), bare, file)
-        elif not (to_staff and chat.incoming.may_be_program):
+        elif not takes_any_file:
             why = _(
                 "{name} can have your name in its properties, and I cannot remove them. Attach a PDF, a "
                 "screenshot or single files of code. With /personal, the instructors get any file under "

@@ -62,29 +62,3 @@ def _abbreviates(short: str, long: str) -> bool:
         return long.startswith(short)
     remaining = iter(long)
     return short[0] == long[0] and all(letter in remaining for letter in short)
-
-
-def guesses_for_script(
-    titles: Mapping[str, str], assignments: Sequence[Assignment], known: Mapping[str, str]
-) -> dict[str, Assignment | None]:
-    """A script answers "yes" to the guesses that its author has checked with an earlier release: by half of
-    a title's words, or "HW 2" for A2. `known` has the titles in the other columns, by assignment id."""
-    by_number = all(_id_by_number(title) in {"", id_} for id_, title in known.items())
-    result = {}
-    for name, title in titles.items():
-        words = set(plain_words(title))
-        shared = {each.id: len(words.intersection(plain_words(each.title))) for each in assignments}
-        most = max(shared.values(), default=0)
-        guess = next((each for each in assignments if shared[each.id] == most), None)
-        if guess and 2 * most < len(plain_words(guess.title)):
-            guess = next(
-                (each for each in assignments if by_number and each.id == _id_by_number(title)), None
-            )
-        result[name] = guess
-        assignments = [each for each in assignments if each is not guess]
-    return result
-
-
-def _id_by_number(title: str) -> str:
-    number = re.search(r"\d+", title)
-    return f"A{int(number[0])}" if number else ""

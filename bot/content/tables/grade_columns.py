@@ -7,13 +7,13 @@ Systems add something to the titles of assignments: `Clocks (448213)` is from Ca
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.arguments import YES_WORDS
 from bot.arguments.titles import id_of
 from bot.client import Assignment, User
-from bot.content.tables.column_guesses import guesses, guesses_for_script
+from bot.content.tables.column_guesses import guesses
 from bot.content.tables.columns import (
     NAME_CHARACTERS_READ,
     PERSON_COLUMNS,
@@ -179,7 +179,7 @@ class GuessedColumns:
             names = [chosen] if chosen in self.new else [each.strip() for each in chosen.split(",")]
         if not names or not set(names) <= set(self.new):
             raise BadValue(str(NO_NEW_COLUMN))
-        return list(dict.fromkeys(map(_title_in, names)))
+        return list(dict.fromkeys(map(title_in, names)))
 
     def _guess_lines(self) -> list[str]:
         examples = [f"{phrases.quoted(each.title)}: {name}" for name, each in self.grades.items() if each]
@@ -225,17 +225,28 @@ class GuessedColumns:
         return ", ".join(f"{meaning}: {name}" for meaning, name in {**student, **chosen}.items())
 
 
+GuessAssignments = Callable[
+    [Sequence[str], Sequence[Assignment], Mapping[str, str]], dict[str, Assignment | None]
+]
+"""Gets the unknown columns, the assignments without a column, and the columns of the other assignments by
+their ids. Returns a guess for each unknown column."""
+
+
+def _by_titles(
+    columns: Sequence[str], assignments: Sequence[Assignment], known: Mapping[str, str]
+) -> dict[str, Assignment | None]:
+    return guesses({name: title_in(_AROUND_TITLE.sub("", _shortened(name))) for name in columns}, assignments)
+
+
 def guess_columns(
     sheet: ImportedTable,
     assignments: Sequence[Assignment],
     students: Sequence[User],
     *,
     may_create: bool = False,
-    for_script: bool = False,
+    guess_assignments: GuessAssignments = _by_titles,
 ) -> GuessedColumns | None:
-    """Guesses what unknown columns contain. Returns None if there is nothing to ask the user.
-
-    A script relies on the question and on the bolder guesses that its author has seen."""
+    """Guesses what unknown columns contain. Returns None if there is nothing to ask the user."""
     if has_row_per_grade(long_columns(sheet.columns)):
         return None
     columns = find_grade_columns(sheet, assignments, students, {})
@@ -243,16 +254,10 @@ def guess_columns(
     unmatched = [each for each in assignments if each.id not in known and not each.withdrawn]
     others = [sheet.columns[place] for place in columns.others if _has_numbers(sheet.rows, place)]
     named = [name for name in others if not _COMPUTED.fullmatch(_shortened(name))]
-    new = [name for name in named if may_create and 0 < len(_title_in(name)) <= TITLE_CHARACTERS_MAX]
+    new = [name for name in named if may_create and 0 < len(title_in(name)) <= TITLE_CHARACTERS_MAX]
     if not named and not known:  # the export of one assignment, where the total is its points
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
-    if for_script:
-        known_titles = {id_: _title_in(name) for id_, name in known.items()}
-        grades = guesses_for_script({name: _title_in(name) for name in named}, unmatched, known_titles)
-    else:
-        grades = guesses(
-            {name: _title_in(_AROUND_TITLE.sub("", _shortened(name))) for name in named}, unmatched
-        )
+    grades = guess_assignments(named, unmatched, known)
     student = ""
     if not columns.student:
         free = (place for place in columns.others if sheet.columns[place] not in grades)
@@ -301,19 +306,19 @@ def _shortened(name: str) -> str:
     return " ".join(name[:NAME_CHARACTERS_READ].split())
 
 
-def _title_in(name: str) -> str:
+def title_in(name: str) -> str:
     return _AFTER_TITLE.sub("", _shortened(name))
 
 
 def _numbers_agree(name: str, title: str) -> bool:
     """False if the column and the title both have numbers, but share none."""
-    of_name, of_title = ({*map(int, re.findall(r"\d+", each))} for each in (_title_in(name), title))
+    of_name, of_title = ({*map(int, re.findall(r"\d+", each))} for each in (title_in(name), title))
     return not (of_name and of_title and of_name.isdisjoint(of_title))
 
 
 def _is_sibling(name: str, title: str) -> bool:
     """Such as "Test 2" and "Test 1"."""
-    of_name, of_title = ([*filter(str.isalpha, each.casefold())] for each in (_title_in(name), title))
+    of_name, of_title = ([*filter(str.isalpha, each.casefold())] for each in (title_in(name), title))
     return of_name == of_title and not _numbers_agree(name, title)
 
 

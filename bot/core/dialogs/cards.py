@@ -204,8 +204,7 @@ class Cards:
             # The card of a grade is only about its files.
             if reader and command.grades and (understood := await reader.card(self._conversation, dialog)):
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
-            incoming = self._conversation.incoming
-            repeats = only_repeats_input and incoming.form is not None and not incoming.may_be_program
+            repeats = only_repeats_input and self._conversation.incoming.form is not None
             return Drawn(
                 dialog, card, command.confirm_label, tuple(previews), is_own=True, repeats_form=repeats
             )

@@ -523,12 +523,7 @@ class PlainMessages:
 
     def _commands_with_files(self) -> list[Command]:
         allowed = self._registry.for_roles(self.conversation.roles)
-        is_person = not self._incoming.may_be_program
-        return [
-            each
-            for each in allowed
-            if (files := steps.files_arg(each)) and files.is_offered and (is_person or not files.unasked)
-        ]
+        return [each for each in allowed if (files := steps.files_arg(each)) and files.is_offered]
 
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""
@@ -574,7 +569,7 @@ class PlainMessages:
     async def _named_item(self, commands: Sequence[Command], caption: str) -> dict[str, str]:
         """What the message says its files are for, by argument. They may also belong to a waiting draft."""
         item_of_files = commands[0].item_of_files if len(commands) == 1 else None
-        if item_of_files is None or self._incoming.may_be_program or self.conversation.drafts:
+        if item_of_files is None or self.conversation.drafts:
             return {}
         naming = item_of_files(self.conversation, caption, [file.name for file in self._incoming.files])
         with suppress(LmsError, TimeoutError):  # the dialog keeps the files, and asks

@@ -7,11 +7,11 @@ from decimal import Decimal
 
 from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
-from bot.client import Assignment, Grade, Thread
+from bot.client import Assignment, Thread
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.meanings import Unit
-from bot.core.errors import unless_failed
 from bot.core.phrases import plain_points
+from bot.understanding.stored_grades import stored_grade, stored_points
 from bot.understanding.values.dates import days_since
 from bot.understanding.values.items import work_parts
 from bot.understanding.values.names import names_like
@@ -137,12 +137,6 @@ async def read_signed_points(slot: Slot) -> list[str]:
     return [f"{name}{sign}{each}" if each[:1].isdecimal() else each for each in amounts]
 
 
-async def _grade(slot: Slot) -> Grade | None:
-    is_submission = arguments.is_item_id(slot.subject, "S")
-    grade = await unless_failed(slot.chat.lms.get(Grade, slot.subject)) if is_submission else None
-    return None if grade is None or grade.excused else grade
-
-
 async def read_marks(slot: Slot) -> list[str]:
     assignment_id, _student = await work_parts(slot, slot.subject)
     assignment = next((each for each in slot.course.assignments if each.id == assignment_id), None)
@@ -156,9 +150,7 @@ async def read_marks(slot: Slot) -> list[str]:
         maximums = [100 * line.points for line in assignment.rules.rubric] or [assignment.maximum]
         points = ",".join(plain_points(round(maximum * percent / 100)) for maximum in maximums)
     if not slot.has("", "number", "word"):
-        # With a rubric, the user has to say which criterion changes. A script answers the question.
-        grade = None if slot.chat.incoming.may_be_program else await _grade(slot)
-        stored = plain_points(grade.earned) if grade and not grade.rubric else ""
+        stored = await stored_points(slot.chat, slot.subject)
         points = "".join(_changed(slot, read_number(slot.earlier.partition("/")[0] or stored)))
     if points and slot.has("bonus"):
         earned, slash, maximum = points.partition("/")
@@ -170,7 +162,7 @@ async def read_marks(slot: Slot) -> list[str]:
 async def _by_criterion(slot: Slot, assignment: Assignment | None) -> list[str]:
     """The criteria that are not named keep their points."""
     criteria = [typed_criterion(line.criterion) for line in assignment.rules.rubric] if assignment else []
-    grade = await _grade(slot)
+    grade = await stored_grade(slot.chat, slot.subject)
     scores = (
         {typed_criterion(each.criterion): plain_points(each.earned) for each in grade.rubric} if grade else {}
     )

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.client import User
+from bot.commands.for_scripts.gradebook import bold_guesses
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet
 from bot.content.tables.grade_columns import guess_columns
@@ -17,11 +18,11 @@ WIDE = "username,A1,A2\nada,7,8\nlinus,5,9\n"
 LONG = "username,assignment,points\nada,A1,7\nlinus,A1,5\nada,A2,8\nlinus,A2,9\n"
 
 
-def proposed(columns: str, titles: str, *, for_script: bool = False) -> list[str]:
+def proposed(columns: str, titles: str, **options) -> list[str]:
     numbered = enumerate(titles.split(","), start=1)
     assignments = [replace(assignment(f"A{number}"), title=title) for number, title in numbered]
     sheet = csv_files.read(f"username,{columns}\nada{',7' * len(columns.split(','))}".encode())
-    guessed = guess_columns(sheet, assignments, BOOK.students, for_script=for_script)
+    guessed = guess_columns(sheet, assignments, BOOK.students, **options)
     assert guessed is not None
     return [each.title for each in guessed.grades.values() if each]
 
@@ -64,7 +65,7 @@ def test_a_shorter_or_longer_title_is_proposed(column: str, title: str) -> None:
 
 
 def test_a_script_keeps_the_guess_to_which_it_answers_yes() -> None:
-    assert proposed("HW 2", "Clocks,Logs", for_script=True) == ["Logs"]
+    assert proposed("HW 2", "Clocks,Logs", guess_assignments=bold_guesses) == ["Logs"]
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,66 @@
+"""/assignments, /changeassignment and the commands that create work, for scripts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.commands.assignments.change_assignment import (
+    NEW,
+    ChangeAssignmentArgs,
+    try_change,
+    try_with_method,
+    values_as_choices,
+)
+from bot.commands.assignments.new_assignment import NewAssignmentArgs, preview_assignment
+from bot.commands.assignments.subscription import links_to_apps
+from bot.commands.for_scripts import scripts
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Card
+from bot.core.i18n import _
+from bot.core.richtext import Content
+from bot.replies import total_group
+from bot.settings.setting import NONE
+
+scripts.always_ask("changeassignment", "field")
+scripts.always_ask("changeassignment", "value")
+# A maximum below the points that were given is refused, and no card offers to scale them.
+scripts.instead_of(try_change)(try_with_method)
+
+
+@scripts.argument("changeassignment", "value")
+def _two_choices_for_files(arg: Arg) -> Arg:
+    async def choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
+        if values["field"] == "files":
+            return [Choice(NEW, _("New files")), Choice(NONE, _("No files"))]
+        return await values_as_choices(chat, values)
+
+    return replace(arg, choices=choices)
+
+
+@scripts.command("newassignment")
+def _card_also_after_a_form(command: Command) -> Command:
+    async def confirm(chat: Chat, values: NewAssignmentArgs) -> Card:
+        card = await preview_assignment(chat, values)
+        return replace(card, only_repeats_input=False)
+
+    return replace(command, confirm=confirm)
+
+
+@scripts.instead_of(links_to_apps)
+def _only_the_calendars_address(chat: Chat, secret: str) -> list[Content]:
+    return []
+
+
+@scripts.instead_of(total_group.by_title)
+async def _group_by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:
+    """New work is in no group unless the command names one. A sentence gets a proposal wherever it is
+    typed, because the bot guesses its meaning anyway."""
+    return await total_group.by_title.for_people(chat, title, is_quiz=is_quiz) if chat.began_plainly else ""
+
+
+@scripts.instead_of(total_group.of_original)
+async def _group_of_copy(chat: Chat, assignment_id: str) -> str:
+    """A copy gets the original's group only if a sentence has asked for it."""
+    return await total_group.of_original.for_people(chat, assignment_id) if chat.began_plainly else ""

@@ -1,0 +1,113 @@
+"""/grade, /feedback, /pending and /release for scripts."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.chat import Chat
+from bot.client import Assignment, LmsError, Submission
+from bot.commands.assignments import sent_earlier
+from bot.commands.for_scripts import scripts
+from bot.commands.grading.grading import (
+    VERSION_FOR_FEEDBACK,
+    VERSION_TO_OVERWRITE,
+    VersionArgument,
+    missing_test_runs,
+    release_button,
+    row_without_name,
+)
+from bot.commands.grading.release import (
+    VERSION_TO_RELEASE,
+    choices_with_drafts,
+    existing_assignments,
+    is_count_enough,
+    warnings_about_work,
+)
+from bot.core.blocks import Row
+from bot.core.command import Command
+from bot.core.declarations.args import Arg, Choice, Declared
+from bot.core.declarations.roles import MAY_RELEASE
+from bot.core.errors import BadArgument
+from bot.core.messages import Button, Reply, StreamedReply
+from bot.core.previews.effects import remember, with_digest
+from bot.core.previews.rehearsal import REHEARSING
+
+scripts.always_ask("release", "item")
+
+
+@scripts.argument("release", "item")
+def _assignments_without_drafts_too(arg: Arg) -> Arg:
+    async def choices(chat: Chat, values: object) -> list[Choice]:
+        return choices_with_drafts(await existing_assignments(chat))
+
+    return replace(arg, choices=choices)
+
+
+@scripts.instead_of(warnings_about_work)
+async def _no_warning_about_one_grade(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
+    return []
+
+
+@scripts.instead_of(is_count_enough)
+def _no_card_for_work_after_solution(chat: Chat, *, has_doubt: bool, has_work_after_solution: bool) -> bool:
+    return not has_doubt
+
+
+@scripts.instead_of(release_button)
+async def _release_without_card(chat: Chat, assignment: Assignment, count: int) -> Button:
+    """The button releases the drafts as they are now, unless the card would have a warning."""
+    release = await release_button.for_people(chat, assignment, count)
+    if not chat.roles & MAY_RELEASE or await missing_test_runs(chat, assignment):
+        return release
+    if (await sent_earlier.read_waiting(chat, assignment.id)).total:  # only the card names held work
+        return release
+    preview = await chat.lms.effects_of_release(assignment.id)
+    if sum(each.listed for each in preview.effects) != count:
+        return release
+    return with_digest(release, remember(preview))
+
+
+@scripts.instead_of(row_without_name)
+def _names_stay_in_the_list(chat: Chat, row: Row, work: Submission) -> Row:
+    return row
+
+
+@scripts.command("grade")
+def _grade(command: Command) -> Command:
+    return _with_conflict_after_card(command, VERSION_TO_OVERWRITE, "submission")
+
+
+@scripts.command("feedback")
+def _feedback(command: Command) -> Command:
+    return _with_conflict_after_card(command, VERSION_FOR_FEEDBACK, "submission")
+
+
+@scripts.command("release")
+def _release(command: Command) -> Command:
+    return _with_conflict_after_card(command, VERSION_TO_RELEASE, "item")
+
+
+def _with_conflict_after_card(command: Command, version: VersionArgument, work_arg: str) -> Command:
+    """A person gets the card of a sentence and "Overwrite it?" as one question. A script's "yes" to the card
+    must not replace the grade of a colleague or a team, so the card's rehearsal hides that question."""
+
+    async def run(chat: Chat, values: Declared) -> Reply | StreamedReply:
+        try:
+            return await command.run(chat, values)
+        except BadArgument as question:
+            conflict = question.__cause__
+            is_conflict = isinstance(conflict, LmsError) and conflict.code == "ABORTED"
+            if not (conflict and is_conflict and version.name in question.violations and REHEARSING.get()):
+                raise
+            if await _is_own_grade(chat, version, values[work_arg]):
+                raise
+            raise conflict from None
+
+    return replace(command, run=run)
+
+
+async def _is_own_grade(chat: Chat, version: VersionArgument, work: str) -> bool:
+    """Whether it is one student's grade, and nobody but the user has given it."""
+    if await version.team(chat, work) or (current := await version.grade(chat, work)) is None:
+        return False
+    return {current.grader, *current.other_graders} == {(await chat.lms.account()).name}
