@@ -19,15 +19,17 @@ PAUSE_SECONDS_MAX = 0.2
 async def eventually(probe: Callable[[], Awaitable[T] | T], seconds: float = DEADLINE_SECONDS) -> T:
     """Calls `probe`, which may be async, until it returns a true value. Returns that value. Raises
     TimeoutError."""
+    clock = asyncio.get_running_loop().time
+    started = clock()
     async with asyncio.timeout(seconds):
         while True:
-            began = time.process_time()
+            cpu_before = time.process_time()
             result = probe()
             if inspect.isawaitable(result):
                 result = await result
             if result:
                 return result
-            await asyncio.sleep(_pause_after(time.process_time() - began))
+            await asyncio.sleep(_pause(time.process_time() - cpu_before, clock() - started))
 
 
 async def eventually_in_thread(probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
@@ -37,16 +39,16 @@ async def eventually_in_thread(probe: Callable[[], T], seconds: float = DEADLINE
 
 def wait_until(probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
     """Like `eventually`, for code without an event loop."""
-    deadline = time.monotonic() + seconds
+    started = time.monotonic()
     while True:
-        began = time.process_time()
+        cpu_before = time.process_time()
         if result := probe():
             return result
-        if time.monotonic() > deadline:
+        if (waited := time.monotonic() - started) > seconds:
             raise TimeoutError(f"not within {seconds} s")
-        time.sleep(_pause_after(time.process_time() - began))
+        time.sleep(_pause(time.process_time() - cpu_before, waited))
 
 
-def _pause_after(cpu_seconds: float) -> float:
-    """An expensive probe is called less often, so that it leaves the CPU to the code under test."""
-    return min(max(10 * cpu_seconds, PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX)
+def _pause(probe_cpu_seconds: float, waited_seconds: float) -> float:
+    """An expensive probe and a long wait get longer pauses, which leave the CPU to the code under test."""
+    return min(max(10 * probe_cpu_seconds, waited_seconds / 100, PAUSE_SECONDS_MIN), PAUSE_SECONDS_MAX)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
-import time
 from collections import defaultdict
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager
@@ -23,6 +21,7 @@ from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.tutor import Tutor
 from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.waiting import eventually
 from tests.world import PEOPLE
 
 NOW = datetime(2026, 11, 3, 12, 0, tzinfo=UTC)
@@ -60,10 +59,7 @@ class Conversations:
         await self._engine.handle(Incoming("place", speaker, str(next(self._numbers)), press=data))
 
     async def hears(self, speaker: str, words: str) -> None:
-        deadline = time.monotonic() + 120
-        while not any(words in said.text.plain for said in self.told(speaker)):
-            assert time.monotonic() < deadline, f"{speaker} never heard {words}"
-            await asyncio.sleep(0.01)
+        await eventually(lambda: any(words in said.text.plain for said in self.told(speaker)), 120)
 
     def told(self, speaker: str) -> list[Reply]:
         return [reply for chat, reply in self.place.said if chat == speaker]

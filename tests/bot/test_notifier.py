@@ -425,13 +425,6 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
 ) -> None:
     # A busy machine reads the burst slowly.
     monkeypatch.setattr("bot.notifications.notifier.BURST_SECONDS", 15.0)
-    send = bot.place.send
-
-    async def slow(chat: str, reply: Reply) -> tuple[str, ...]:
-        await asyncio.sleep(0.05)
-        return await send(chat, reply)
-
-    monkeypatch.setattr(bot.place, "send", slow)
     bot.notifier.session_changed("c1", ADA)
     await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in range(1, 251):

@@ -20,6 +20,7 @@ from bot.core.i18n import N_
 from bot.core.messages import OutgoingFile, Refused, Reply, StreamedReply
 from bot.core.richtext import Text, plain
 from tests.bot.place import Chatting, as_shown
+from tests.waiting import DEADLINE_SECONDS
 
 
 @pytest.fixture(autouse=True)
@@ -60,8 +61,8 @@ async def test_a_bot_that_ends_before_it_was_told_tells_it_when_it_is_back(chatt
     chatting.place.refuses = lambda reply: True
     incoming = chatting.incoming("/grade S1 18")
     hearing = asyncio.create_task(chatting.engine.handle(incoming))
-    async with asyncio.timeout(10):
-        while not chatting.classroom.acts:  # noqa: ASYNC110 -- any condition, not one event
+    async with asyncio.timeout(DEADLINE_SECONDS):
+        while not chatting.classroom.acts:  # noqa: ASYNC110 -- it has to look in each turn of the loop
             await asyncio.sleep(0)
     hearing.cancel()
     await asyncio.wait([hearing])

@@ -15,6 +15,7 @@ from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
 from tests.bot.telegram.server import TOKEN, BotApiServer
 from tests.chaos import timed_bot
 from tests.chaos.bot_turns import Request
+from tests.waiting import eventually
 
 BOTS = ("bot1", "bot2")
 WEBS = ("web1", "web2")
@@ -68,9 +69,8 @@ class ChatProcesses:
         variables = {"TELEGRAM_BOT_TOKEN": TOKEN, "TELEGRAM_BASE_URL": url, "TELEGRAM_STANDBY": "1"}
         self.all[name].start({**os.environ, **variables, "TELEGRAM_WEBHOOK_URL": ""})
 
-    async def until_listening(self, name: str) -> None:
-        while not is_listening(self.addresses[name]):  # noqa: ASYNC110
-            await asyncio.sleep(0.1)
+    async def until_listening(self, name: str, seconds: float) -> None:
+        await eventually(lambda: is_listening(self.addresses[name]), seconds)
 
     async def kill(self, name: str, *, loses_disk: bool = False) -> None:
         await asyncio.to_thread(self.all[name].kill)

@@ -14,8 +14,8 @@ import aiohttp
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.web.client import Page, Refused, buttons_of, text_of
+from tests.waiting import eventually
 
-LOOK_SECONDS = 0.1
 RETRY_SECONDS = 0.5
 
 
@@ -55,8 +55,7 @@ class ChatUser(ABC):
         with suppress(TimeoutError):
             async with asyncio.timeout(seconds):
                 await self.say(text)
-                while not any(words in each for each in self.shown[known:]):  # noqa: ASYNC110
-                    await asyncio.sleep(LOOK_SECONDS)
+                await eventually(lambda: any(words in each for each in self.shown[known:]), seconds)
                 return True
         return False
 

@@ -10,7 +10,8 @@ from contextlib import suppress
 from random import Random
 
 from bot.client import Submission
-from tests.chaos.chat_users import LOOK_SECONDS, ChatUser, Shown
+from tests.chaos.chat_users import ChatUser, Shown
+from tests.waiting import eventually
 
 REPLY_SECONDS = 30.0
 THINK_SECONDS = (1.0, 2.5)
@@ -43,8 +44,7 @@ class ChatWork:
             with suppress(TimeoutError):
                 async with asyncio.timeout(REPLY_SECONDS):
                     await self.take_next_step()
-                    while not self._unread():  # noqa: ASYNC110
-                        await asyncio.sleep(LOOK_SECONDS)
+                    await eventually(self._unread, REPLY_SECONDS)
             await asyncio.sleep(random.uniform(*THINK_SECONDS))
 
     async def take_next_step(self) -> None:

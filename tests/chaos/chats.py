@@ -21,6 +21,7 @@ from tests.chaos.chat_work import NEWS, ChatWork
 from tests.chaos.classroom import GRADERS, STUDENTS, Classroom, add_assignment
 from tests.chaos.record import Record
 from tests.chaos.verdict import all_submissions, judge_times
+from tests.waiting import eventually
 from tests.world import PEOPLE
 
 SECONDS_MAX = 180.0
@@ -80,7 +81,7 @@ class Chats:
             self._processes.start(name)
         urls = [f"http://{address}/" for address in self._processes.addresses.values()]
         async with asyncio.timeout(SECONDS_MAX):
-            await asyncio.gather(*map(self._processes.until_listening, WEBS))
+            await asyncio.gather(*(self._processes.until_listening(name, SECONDS_MAX) for name in WEBS))
             for number, username in enumerate(STUDENTS[:2]):
                 page = await self._open.enter_async_context(
                     BalancedPage(urls[number:] + urls[:number], ORIGIN)
@@ -154,13 +155,13 @@ class Chats:
                     self._record.accuse(f"a user of the chat has failed: {ended!r}")
 
     async def _gets_receipt(self, work: ChatWork, after: str) -> bool:
-        known, ends = len(work.receipts), time.monotonic() + SECONDS_MAX
-        while len(work.receipts) == known:
-            if time.monotonic() > ends:
-                replies = [reply.text for reply in work.replies[-6:]]
-                self._record.accuse(f"{work.user.name} has got no receipt after {after}: {replies}")
-                return False
-            await asyncio.sleep(0.5)
+        known = len(work.receipts)
+        try:
+            await eventually(lambda: len(work.receipts) != known, SECONDS_MAX)
+        except TimeoutError:
+            replies = [reply.text for reply in work.replies[-6:]]
+            self._record.accuse(f"{work.user.name} has got no receipt after {after}: {replies}")
+            return False
         return True
 
     async def _break_web(self, kind: str, random: Random) -> None:
@@ -168,7 +169,7 @@ class Chats:
         await self._processes.kill(name, loses_disk=kind == "disk lost")
         await asyncio.sleep(random.uniform(*DOWN_SECONDS))
         self._processes.start(name)
-        await self._processes.until_listening(name)
+        await self._processes.until_listening(name, SECONDS_MAX)
 
     async def _break_bot(self, kind: str, random: Random) -> None:
         name = self._telegram.acting
@@ -178,8 +179,7 @@ class Chats:
             await self._processes.kill(name, loses_disk=kind == "disk lost")
         since = time.monotonic()
         try:
-            while self._telegram.acting == name:  # noqa: ASYNC110
-                await asyncio.sleep(0.1)
+            await eventually(lambda: self._telegram.acting != name, SECONDS_MAX)
             self.figures.takeover_seconds.append(time.monotonic() - since)
             await asyncio.sleep(random.uniform(*DOWN_SECONDS))
             if kind == "SIGSTOP":
@@ -223,13 +223,14 @@ class Chats:
             self._record.accuse(f"{user.name} is no longer signed in: {user.shown[-3:]}")
         if not await user.ask("/settings", f"Time zone: {ZONE}", SECONDS_MAX):
             self._record.accuse(f"{user.name} has lost the settings: {user.shown[-3:]}")
-        ends = time.monotonic() + SECONDS_MAX
-        while True:
-            got = Counter(NEWS.findall("\n".join(user.shown)))
-            missing = [each for each in self._announced if each not in got]
-            if not missing or time.monotonic() > ends:
-                break
-            await asyncio.sleep(1.0)
+
+        def news() -> Counter[str]:
+            return Counter(NEWS.findall("\n".join(user.shown)))
+
+        with suppress(TimeoutError):
+            await eventually(lambda: news().keys() >= set(self._announced), SECONDS_MAX)
+        got = news()
+        missing = [each for each in self._announced if each not in got]
         self.figures.notifications += len(got)
         self.figures.repeated += sum(times > 1 for times in got.values())
         if missing:

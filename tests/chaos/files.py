@@ -20,10 +20,11 @@ from tests.chaos.cluster import ChaosCluster, State
 from tests.chaos.node import DIES_BEFORE_ROW, DIES_BEFORE_SYNC, FULL
 from tests.chaos.record import Record
 from tests.storage.faults.own_copies import CHUNK_BYTES, chunks_of, intact_chunks
+from tests.waiting import eventually_in_thread
 
 T = TypeVar("T")
 
-POLL_SECONDS = 0.2
+RETRY_SECONDS = 0.2
 SECONDS_MAX = 120.0
 ERASURE_PAUSE_SECONDS = 30.0
 PASSWORD = "correct horse of a leaver"
@@ -94,7 +95,9 @@ class FileFaults:
         await self._hand_in(self._random.randbytes(20 * CHUNK_BYTES))
         missed = max([status.commit_index for each in others if (status := await cluster.status(each))])
         await self._erase_beside_upload()
-        await _until(lambda: all(_has_compacted(cluster, other, missed) for other in others))
+        await eventually_in_thread(
+            lambda: all(_has_compacted(cluster, other, missed) for other in others), SECONDS_MAX
+        )
         with self._armed([victim], DIES_BEFORE_ROW):
             cluster.launch(victim)
             await self._deaths([victim])
@@ -134,8 +137,9 @@ class FileFaults:
 
     async def _deaths(self, nodes: Sequence[NodeId]) -> None:
         """Waits for half of them, without which the others may commit nothing more."""
-        await _until(
-            lambda: 2 * sum(not self._cluster.local.node(each).pid() for each in nodes) >= len(nodes)
+        await eventually_in_thread(
+            lambda: 2 * sum(not self._cluster.local.node(each).pid() for each in nodes) >= len(nodes),
+            SECONDS_MAX,
         )
 
     async def _restart(self, nodes: Sequence[NodeId], kind: str) -> None:
@@ -166,7 +170,7 @@ class FileFaults:
                 is_full = self._is_full and error.reason == "DISK_ALMOST_FULL"
                 if not (is_full or self._record.is_explained(error, since)):
                     raise
-            await asyncio.sleep(POLL_SECONDS)
+            await asyncio.sleep(RETRY_SECONDS)
 
 
 async def judge_copies(cluster: ChaosCluster, record: Record) -> None:
@@ -184,7 +188,7 @@ async def judge_copies(cluster: ChaosCluster, record: Record) -> None:
         if any(alarm.value in log.read_text() for alarm in (Alarm.FILES_REPAIRED, Alarm.FILES_DAMAGED)):
             record.accuse(f"{log.stem} has found a chunk missing or damaged")
     try:
-        await _until(lambda: not erased())
+        await eventually_in_thread(lambda: not erased(), SECONDS_MAX)
     except TimeoutError:
         record.accuse(f"chunks of erased students are left: {erased()}")
 
@@ -192,9 +196,3 @@ async def judge_copies(cluster: ChaosCluster, record: Record) -> None:
 def _has_compacted(cluster: ChaosCluster, node_id: NodeId, index: int) -> bool:
     status = cluster.local.status(node_id)
     return status is not None and status.first_index > index
-
-
-async def _until(holds: Callable[[], bool]) -> None:
-    async with asyncio.timeout(SECONDS_MAX):
-        while not await asyncio.to_thread(holds):  # noqa: ASYNC110 -- it watches other processes
-            await asyncio.sleep(POLL_SECONDS)

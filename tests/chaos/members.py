@@ -4,7 +4,6 @@ clocks."""
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
 from datetime import timedelta
@@ -14,12 +13,12 @@ from protos.lms_pb2 import ChangeMembershipRequest
 from raft import NodeId
 from tests.chaos.cluster import ChaosCluster, State
 from tests.chaos.schedule import Fault
+from tests.waiting import eventually
 
 SECONDS_MAX = 300.0
 """The timeout for these, while other faults are active. Every new leader restarts a snapshot transfer, so a
 large one may only complete after the last fault."""
 TRANSFER_SECONDS = 10.0
-POLL_SECONDS = 0.2
 NOTICED_SECONDS = 2.0
 """After this time, the leader knows that a node is down."""
 MISTAKE_SECONDS = 3.0
@@ -137,11 +136,10 @@ async def _patiently(
     is_done: Callable[[ChaosCluster, NodeId], Awaitable[bool]],
 ) -> bool:
     """Returns whether it happens in time. `otherwise` is the violation to report."""
-    deadline = time.monotonic() + SECONDS_MAX
-    while not await is_done(cluster, node_id):
-        if time.monotonic() > deadline:
-            words = cluster.local.node(node_id).last_lines(15)
-            cluster.accuse(f"{node_id} {otherwise} within {SECONDS_MAX:.0f} s. Its last words:\n{words}")
-            return False
-        await asyncio.sleep(POLL_SECONDS)
+    try:
+        await eventually(lambda: is_done(cluster, node_id), SECONDS_MAX)
+    except TimeoutError:
+        words = cluster.local.node(node_id).last_lines(15)
+        cluster.accuse(f"{node_id} {otherwise} within {SECONDS_MAX:.0f} s. Its last words:\n{words}")
+        return False
     return True

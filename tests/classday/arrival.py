@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import re
-import time
 import zlib
 from collections.abc import Awaitable, Callable
 from itertools import cycle
 
 from bot.core.messages import Role
 from tests.classday.chat import Person, RecordingAdapter, Unexpected, everything_shown
-from tests.classday.course import POLL_SECONDS, WAIT_SECONDS, Course, concurrently, id_in
+from tests.classday.course import WAIT_SECONDS, Course, concurrently, id_in
+from tests.waiting import eventually
 
 
 def number_of(person: Person) -> str:
@@ -84,10 +84,9 @@ class Arrival:
 
     async def _take_notification(self, person: Person, words: str, times: int | None = 1) -> None:
         """Waits for it, and removes it from those that the model counts. `times`: None for any number."""
-        received, deadline = self._adapter.notifications[person.chat], time.monotonic() + WAIT_SECONDS
-        while not received:
-            if time.monotonic() > deadline:
-                raise Unexpected(f"{person.chat} was not notified: {words}")
-            await asyncio.sleep(POLL_SECONDS)
+        try:
+            received = await eventually(lambda: self._adapter.notifications[person.chat], WAIT_SECONDS)
+        except TimeoutError:
+            raise Unexpected(f"{person.chat} was not notified: {words}") from None
         for _ in range(times or len(received)):
             self._course.expect(received.pop(0), words)

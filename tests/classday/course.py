@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import re
-import time
 from collections import Counter
 from collections.abc import Callable, Coroutine, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -15,11 +14,11 @@ from typing import Any
 from bot.core.messages import Reply, Role
 from tests.classday.chat import ZONE, Person, Unexpected, everything_shown
 from tests.classday.model import DAY, Model, Notice
+from tests.waiting import eventually
 
 AT_ONCE = 8
 """People who type at the same time."""
 WAIT_SECONDS = 60.0
-POLL_SECONDS = 0.05
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,11 +92,14 @@ class Course:
 
     async def wait_notified(self, kind: str = "") -> None:
         """Until everybody has the notifications of this kind, or all. Raises Unexpected."""
-        deadline = time.monotonic() + WAIT_SECONDS
-        while missing := [key for key in self.model.notices - self.sent() if kind in ("", key[1][0])]:
-            if time.monotonic() > deadline:
-                raise Unexpected(f"missing notifications after {WAIT_SECONDS:.0f} s: {missing}")
-            await asyncio.sleep(POLL_SECONDS)
+
+        def missing() -> list[object]:
+            return [key for key in self.model.notices - self.sent() if kind in ("", key[1][0])]
+
+        try:
+            await eventually(lambda: not missing(), WAIT_SECONDS)
+        except TimeoutError:
+            raise Unexpected(f"missing notifications after {WAIT_SECONDS:.0f} s: {missing()}") from None
 
     def expect(self, reply: Reply, *parts: str) -> None:
         """Checks that the reply or its files contain these texts."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import os
-import time
 from collections.abc import AsyncIterator
 from hashlib import sha256
 from pathlib import Path
@@ -14,9 +13,8 @@ import pytest
 from documents import worker
 from documents.errors import ExtractionError
 from documents.extraction import format_named
-from documents.large_files import LargeFile
 from documents.model import Section
-from documents.worker.limits import USUAL_LIMITS, Limits
+from documents.worker.limits import Limits
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from tests.documents.reading import extract, markdown_sections
 from tests.lms_cluster import course_files
@@ -231,18 +229,16 @@ async def test_a_file_that_exceeds_a_limit_is_refused_with_the_reason(limits: Li
     await extractor.close()
 
 
-@pytest.mark.long
-async def test_a_material_keeps_its_text_if_the_machine_holds_up_its_reading(extractor: Extractor) -> None:
-    pdf, delays = course_files.pdf(["A majority decides."]), [USUAL_LIMITS.wall_seconds + 1]
+async def test_a_material_keeps_its_text_if_the_machine_holds_up_its_reading(
+    extractor: Extractor, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async def on_busy_machine(job, limits: Limits, imports):
+        """The reading gets a twentieth of a CPU, and needs all the CPU time that it may use."""
+        assert limits.wall_seconds >= 20 * limits.cpu_seconds
+        return job()
 
-    def read_late(offset: int, length: int) -> bytes:
-        time.sleep(delays.pop() if delays else 0)
-        return pdf[offset : offset + length]
-
-    async def fetched() -> LargeFile:
-        return LargeFile(len(pdf), read_late)
-
-    (page,) = await extractor.sections("notes.pdf", sha256(pdf).hexdigest(), fetched)
+    monkeypatch.setattr(worker, "run_async", on_busy_machine)
+    (page,) = await read(extractor, "notes.pdf", course_files.pdf(["A majority decides."]))
     assert page.text == "A majority decides."
 
 

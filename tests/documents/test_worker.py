@@ -8,7 +8,7 @@ import shutil
 import signal
 import socket
 import stat
-import time
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
@@ -20,6 +20,7 @@ from documents import worker
 from documents.confinement import can_confine
 from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
 from documents.worker.limits import Limits
+from tests.waiting import DEADLINE_SECONDS
 
 pytestmark = pytest.mark.slow
 
@@ -124,14 +125,14 @@ def test_a_job_shares_no_pipe_with_the_next_one():
     assert (len(first), first & second) == (2, set())
 
 
-def sleep_through_alarms() -> None:
+def wait_through_alarms() -> None:
     signal.signal(signal.SIGALRM, signal.SIG_IGN)
-    time.sleep(60)
+    threading.Event().wait(DEADLINE_SECONDS)
 
 
 def test_a_job_cannot_extend_its_time():
     with pytest.raises(ExtractionError) as failure:
-        worker.run(partial(sleep_through_alarms), Limits(wall_seconds=0.5))
+        worker.run(partial(wait_through_alarms), Limits(wall_seconds=0.5))
     assert failure.value.reason == TOO_SLOW
 
 

@@ -23,6 +23,7 @@ from protos.shared.tls import CLIENT, RUNNER, Certificate, open_channel, start_s
 from protos.shared.tls_roles import runner_fence
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from tests.certificates import issue
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -205,15 +206,12 @@ async def test_the_log_names_an_expired_certificate_once(
 ) -> None:
     monkeypatch.setattr(tls_certificate, "WATCH_SECONDS", 0.001)
     caplog.set_level(logging.INFO, "watch")
-    watching = asyncio.create_task(
-        Certificate(issue(folder, days=-1), "n1").watch(logging.getLogger("watch"))
-    )
-    async with asyncio.timeout(30):
-        while not caplog.messages:  # noqa: ASYNC110
-            await asyncio.sleep(0.05)
-        issue(folder)
-        while "was renewed" not in caplog.text:  # noqa: ASYNC110
-            await asyncio.sleep(0.01)
+    certificate = Certificate(issue(folder, days=-1), "n1")
+    with patch.object(Certificate, "problems", autospec=True, side_effect=Certificate.problems) as checks:
+        watching = asyncio.create_task(certificate.watch(logging.getLogger("watch")))
+        await eventually(lambda: checks.call_count >= 3)
+    issue(folder)
+    await eventually(lambda: "was renewed" in caplog.text)
     watching.cancel()
     assert caplog.text.count("n1: the certificate expired on") == 1
 

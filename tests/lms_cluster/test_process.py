@@ -6,13 +6,13 @@ import platform
 import socket
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import pytest
 
 from lms_cluster.dev_cluster import process
 from lms_cluster.dev_cluster.process import RANGE, Process, free_ports
+from tests.waiting import wait_until
 
 SYS_EXIT = {"x86_64": 60, "aarch64": 93}
 """The number of the system call that ends one thread."""
@@ -47,8 +47,8 @@ def test_a_port_that_was_given_out_comes_last(monkeypatch: pytest.MonkeyPatch) -
 def test_a_process_runs_until_its_last_thread_has_ended(tmp_path: Path) -> None:
     """A killed node locks its data folder until then."""
     program = (
-        "import ctypes, threading, time\n"
-        "threading.Thread(target=time.sleep, args=(60,)).start()\n"
+        "import ctypes, threading\n"
+        "threading.Thread(target=threading.Event().wait, args=(600,)).start()\n"
         "print('started', flush=True)\n"
         f"ctypes.CDLL(None).syscall({SYS_EXIT[platform.machine()]}, 0)"  # ends only the first thread
     )
@@ -56,8 +56,7 @@ def test_a_process_runs_until_its_last_thread_has_ended(tmp_path: Path) -> None:
         assert child.stdout is not None
         assert child.stdout.readline() == b"started\n"
         stat = Path(f"/proc/{child.pid}/stat")
-        while stat.read_text().rpartition(")")[2].split()[0] != "Z":
-            time.sleep(0.01)
+        wait_until(lambda: stat.read_text().rpartition(")")[2].split()[0] == "Z")
         node = Process("n1", "module", (), tmp_path)
         (tmp_path / "n1.pid").write_text(f"{child.pid}\n")
         assert node.pid() == child.pid

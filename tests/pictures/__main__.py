@@ -25,7 +25,7 @@ from playwright.async_api import Page, async_playwright, expect
 
 from bench.browser import BROWSER, MISSING, launch_options
 from bench.cluster import connect
-from bench.tutor import DOWNLOAD_SECONDS_MAX, POLL_SECONDS, indexed_passages, wait_for_models
+from bench.tutor import DOWNLOAD_SECONDS_MAX, indexed_passages, wait_for_models
 from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import LmsClient
 from demo.classroom import load_accounts, load_course, open_or_create
@@ -45,6 +45,7 @@ from tests.bot.web.serving import serving
 from tests.docs.pages import DOCS
 from tests.pictures.chat import RecordingServer, chat_page
 from tests.pictures.roles import role_pictures
+from tests.waiting import eventually
 
 MESSAGES = Path(__file__).with_name("messages.txt")
 SETTLE_SECONDS = 5.0
@@ -103,9 +104,7 @@ async def start_tutor(cluster: LocalCluster, client: LmsClient) -> None:
     """The course is loaded, so the first index that the tutor completes has all of it."""
     print("Waiting for the tutor's models and its index …", flush=True)
     await asyncio.to_thread(cluster.start_tutor)
-    async with asyncio.timeout(DOWNLOAD_SECONDS_MAX):
-        while not indexed_passages(cluster):  # noqa: ASYNC110
-            await asyncio.sleep(POLL_SECONDS)
+    await eventually(lambda: indexed_passages(cluster), DOWNLOAD_SECONDS_MAX)
     await wait_for_models(client)
 
 

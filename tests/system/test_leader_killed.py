@@ -19,6 +19,7 @@ from protos import lms_pb2 as lms
 from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect
 from tests.system.handing_in import new_assignment, texts_of
+from tests.waiting import eventually_in_thread
 from tests.world import sign_in
 
 CLIENTS = 4
@@ -111,9 +112,7 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
                 grace.post("the-message", NewStaffMessage(usernames=students, text=text))
             )
             with suppress(TimeoutError):  # on a busy machine, the leader may step down first
-                async with asyncio.timeout(5):
-                    while not await asyncio.to_thread(_is_in_a_log, cluster, text):  # noqa: ASYNC110
-                        await asyncio.sleep(0.02)
+                await eventually_in_thread(lambda: _is_in_a_log(cluster, text), 5)
             await asyncio.to_thread(cluster.node(leader).kill)
         finally:
             for follower in followers:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import subprocess
 import sys
 from pathlib import Path
@@ -17,6 +16,7 @@ from bench.lecture.web import Web
 from bot.client import LmsClient
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
+from tests.waiting import eventually
 
 
 def test_the_least_waits_are_those_of_thirty_messages_in_any_second() -> None:
@@ -42,9 +42,7 @@ async def test_the_quiz_goes_on_if_its_notification_overtakes_the_response_to_th
 
     async def with_late_response(*arguments):
         created = await add_quiz(*arguments)
-        async with asyncio.timeout(60):
-            while not hall.students[0].count("New quiz"):  # noqa: ASYNC110 -- `sees` would mark it as read
-                await asyncio.sleep(0.01)
+        await eventually(lambda: hall.students[0].count("New quiz"))  # `sees` would mark it as read
         return created
 
     async with open_hall(tmp_path, Web(), 3, 1, signed_in=True, with_tutor=False) as hall:

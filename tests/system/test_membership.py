@@ -18,7 +18,7 @@ from protos.lms_pb2 import ChangeMembershipRequest
 from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect, status_of
 from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
-from tests.waiting import eventually_in_thread
+from tests.waiting import eventually, eventually_in_thread
 from tests.world import sign_in
 
 
@@ -46,10 +46,10 @@ async def writing(cluster: LocalCluster) -> AsyncIterator[None]:
     task = asyncio.create_task(writer.write(client, token))
     yield
     before = len(writer.written)
-    while len(writer.written) < before + 5:  # what happened meanwhile has not stopped anybody
-        await asyncio.wait([task], timeout=0.05)
-        if task.done():
-            await task
+    # What happened meanwhile has not stopped anybody.
+    await eventually(lambda: len(writer.written) >= before + 5 or task.done())
+    if task.done():
+        await task
     task.cancel()
     await asyncio.gather(task, return_exceptions=True)
     found = await texts_of(client, token)

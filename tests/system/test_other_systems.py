@@ -45,7 +45,7 @@ def test_a_process_is_found_whatever_its_path(
         monkeypatch.setattr(process, "PROC", tmp_path / "none")
     monkeypatch.setenv("COLUMNS", "20")
     monkeypatch.setenv("LC_ALL", "C")
-    (tmp_path / "waits.py").write_text("import time; print('up', flush=True); time.sleep(600)")
+    (tmp_path / "waits.py").write_text("import signal; print('up', flush=True); signal.pause()")
     waits = Process("n10", "waits", (str(tmp_path / folder), "--node", "n10"), tmp_path / folder)
     waits.start({"PYTHONPATH": str(tmp_path)})
     try:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import os
 import signal
 from collections.abc import Iterator
@@ -16,7 +15,7 @@ from bot.client import LmsClient, NewAutograder
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import own_sleep, processes_of, require_sandbox
-from tests.waiting import wait_until
+from tests.waiting import eventually, wait_until
 from tests.world import sign_in
 
 
@@ -52,12 +51,14 @@ async def test_an_interrupted_run_is_repeated(
     cluster.start_runner()
     wait_until(lambda: first not in processes_of(sleep))
 
-    async with asyncio.timeout(120):
-        while (run := await instructor.test_run(submission)).state is values.TestRunState.QUEUED:
-            for pid in processes_of(sleep):
-                with suppress(ProcessLookupError):
-                    os.kill(pid, signal.SIGTERM)  # the script of the repeated run goes on
-            await asyncio.sleep(0.05)
+    async def ended_run() -> values.TestRun | None:
+        for pid in processes_of(sleep):
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGTERM)  # the script of the repeated run goes on
+        run = await instructor.test_run(submission)
+        return None if run.state is values.TestRunState.QUEUED else run
+
+    run = await eventually(ended_run, 120)
     assert (run.state, run.earned) == (values.TestRunState.FINISHED, 700)
 
     cluster.operator().remove_runner("local")

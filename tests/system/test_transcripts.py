@@ -7,7 +7,6 @@ transcript that does not itself control nodes or tutor. A few run every time, th
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from zoneinfo import ZoneInfo
@@ -17,7 +16,6 @@ import pytest
 from bot.adapters.transcript_player import Transcript, TranscriptFailed
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
-from lms_cluster.dev_cluster.process import POLL_SECONDS
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
@@ -26,6 +24,7 @@ from tests.system.conftest import ask_the_tutor_at
 from tests.system.forked import ForkedCluster
 from tests.transcripts.meddling import Act, meddling
 from tests.transcripts.plays import FOLDER, Outcomes, play, room_over, transcripts, with_leader_killed
+from tests.waiting import wait_until
 
 PATIENCE_SECONDS = 120
 IN_EVERY_RUN = {
@@ -73,11 +72,9 @@ def acts_on(cluster: LocalCluster, tutored: LocalCluster) -> Act:
         for process in (*followers[1:], leader):
             process.kill()
         # Until it misses its leader it forwards what is said, and cannot say what became of that.
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while (view := cluster.status(followers[0].name)) is None or view.leader_id:
-            if time.monotonic() > deadline:
-                raise TranscriptFailed(f"{followers[0].name} still follows {leader.name}")
-            time.sleep(POLL_SECONDS)
+        wait_until(
+            lambda: (view := cluster.status(followers[0].name)) and not view.leader_id, PATIENCE_SECONDS
+        )
 
     def restore_quorum() -> None:
         for process in cluster.nodes.values():

@@ -18,6 +18,7 @@ from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, chromium, opened
 from tests.bot.web.room import handed_in
 from tests.system.handing_in import new_assignment
+from tests.waiting import eventually
 
 PARTS = (
     "My answer has three parts.",
@@ -46,9 +47,7 @@ class Balancer:
 
     async def start(self, place: int) -> None:
         self.processes[place].start(dict(os.environ))
-        async with asyncio.timeout(2 * SECONDS_MAX):
-            while not is_listening(f"127.0.0.1:{self._ports[place]}"):  # noqa: ASYNC110
-                await asyncio.sleep(0.1)
+        await eventually(lambda: is_listening(f"127.0.0.1:{self._ports[place]}"), 2 * SECONDS_MAX)
         self.disconnect()
 
     def disconnect(self) -> None:

@@ -11,7 +11,6 @@ import os
 import shutil
 import sys
 import time
-from collections.abc import Callable
 from contextlib import redirect_stdout, suppress
 from functools import partial
 from io import StringIO
@@ -27,6 +26,7 @@ from lms_cluster.lmsctl.check import State, check
 from lms_cluster.operator_client import OperationRefused
 from protos.problems import CERTIFICATE, DAY_SECONDS, NO_BACKUP
 from tests.system.forked import ForkedCluster
+from tests.waiting import eventually_in_thread
 from tests.world import sign_in
 
 DAYS = (*range(30, 3 * 365 + 30, 30), 1380, 2070, 2760, 3450, 3700)
@@ -55,12 +55,6 @@ def issue(operators: Path, machines: Path) -> None:
     shutil.copytree(operators / "tls", machines / "tls", dirs_exist_ok=True)
 
 
-async def until(condition: Callable[[], bool]) -> None:
-    async with asyncio.timeout(WAIT_SECONDS):
-        while not await asyncio.to_thread(condition):  # noqa: ASYNC110
-            await asyncio.sleep(0.3)
-
-
 async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> None:
     config, backups = cluster.folder / CLUSTER_FILE, operators / "backups"
     backups.mkdir()
@@ -79,7 +73,7 @@ async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> Non
     began = time.time()
     for day in DAYS:
         set_day(day)
-        await until(partial(has_day_begun, day))
+        await eventually_in_thread(partial(has_day_begun, day), WAIT_SECONDS)
         if day in RESTART_DAYS:
             await restart(cluster, "n3")
         grace, ada = await sign_in(client, "grace"), await sign_in(client, "ada")
@@ -91,11 +85,14 @@ async def live(cluster: LocalCluster, client: LmsClient, operators: Path) -> Non
         _, line = await asyncio.to_thread(check, config)
         print(day, line, flush=True)
         if "certificate" in line:
-            await until(lambda: "client, n1, n2, n3, tutor: the certificate expires on" in check(config)[1])
-            await until(partial(have_warned, cluster, len(renewed) + 1))
+            await eventually_in_thread(
+                lambda: "client, n1, n2, n3, tutor: the certificate expires on" in check(config)[1],
+                WAIT_SECONDS,
+            )
+            await eventually_in_thread(partial(have_warned, cluster, len(renewed) + 1), WAIT_SECONDS)
             issue(operators, cluster.folder)
             renewed.append(day)
-        await until(lambda: check(config)[0] is State.OK)
+        await eventually_in_thread(lambda: check(config)[0] is State.OK, WAIT_SECONDS)
     assert renewed == [690, 1380, 2070, 2760, 3450]
     await asyncio.to_thread(cluster.tutor.stop)
     await asyncio.to_thread(cluster.start_tutor)
@@ -118,7 +115,7 @@ async def restart(cluster: LocalCluster, node_id: str) -> None:
             cluster.operator().transfer_leadership(node_id)
         return cluster.wait_for_leader() == node_id
 
-    await until(has_become_leader)
+    await eventually_in_thread(has_become_leader, WAIT_SECONDS)
 
 
 async def main(folder: Path) -> None:

@@ -16,6 +16,7 @@ from protos import runner_pb2
 from protos.limits import SCORE_UNIT
 from tests.solo.classroom import SoloClassroom
 from tests.solo.runner import SECONDS, PlayedRunner
+from tests.waiting import eventually
 from tests.world import sign_in
 
 _ENVIRONMENTS = {"default": "Python, pytest, gcc", "java": "OpenJDK, JUnit"}
@@ -26,9 +27,7 @@ async def leap_runner(classroom: SoloClassroom) -> AsyncIterator[None]:
     grace = classroom.client.as_user(await sign_in(classroom.client, "grace"))
     running = asyncio.create_task(_run(await PlayedRunner.of(classroom)))
     try:
-        async with asyncio.timeout(SECONDS):
-            while not await grace.get_all(TestEnvironment):  # noqa: ASYNC110 -- there is no event
-                await asyncio.sleep(0.01)
+        await eventually(lambda: grace.get_all(TestEnvironment), SECONDS)
         yield
     finally:
         running.cancel()

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import inspect
 import secrets
 from collections.abc import Awaitable, Callable
@@ -13,6 +12,7 @@ from typing import Any, cast
 from bot.adapters.transcript_player import TranscriptFailed
 from bot.client import AssignmentRules, LatePolicy, LmsClient, LmsError
 from bot.core.context import MADE_AT
+from tests.waiting import eventually
 from tests.world import move_into_the_past, sign_in
 
 Act = Callable[[str], Awaitable[None]]
@@ -99,17 +99,12 @@ async def _let_one_be_due(client: LmsClient, *, closes: bool) -> None:
 
 async def _let_one_open(client: LmsClient) -> None:
     """Grace sets the assignment "Today", which opens later, but has opened when this returns."""
-    opens = datetime.now(UTC) + timedelta(seconds=2)
     token = await sign_in(client, "grace")
+    opens = datetime.now(UTC) + timedelta(seconds=2)
     request_id = secrets.token_hex(16)
     due, rules = opens + timedelta(days=7), AssignmentRules(opens=opens)
     await client.as_user(token).add_assignment(request_id, "Today", "What is it?", 10, due, rules)
-    await _until(opens)
-
-
-async def _until(moment: datetime) -> None:
-    while datetime.now(UTC) <= moment:  # noqa: ASYNC110 -- nothing but time will tell
-        await asyncio.sleep(0.05)
+    await eventually(lambda: datetime.now(UTC) > opens)
 
 
 def meddling(client: LmsClient) -> tuple[LmsClient, Meddling]:

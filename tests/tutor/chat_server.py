@@ -32,7 +32,8 @@ class ChatServer:
         """The server ignores prompts until then, like Ollama while it loads a model."""
         self.loaded.set()
         self.one_at_a_time = False
-        """Concurrent requests all fail, as in llama.cpp when their shared context is full."""
+        """Concurrent requests all fail, as in llama.cpp when their shared context is full. The first one
+        lasts until another arrives."""
         self._in_work: list[asyncio.Event] = []
         self.asked: list[dict[str, Any]] = []
         self.authorized: list[str] = []
@@ -104,6 +105,8 @@ class ChatServer:
         if len(self._in_work) > 1:
             for each in self._in_work:
                 each.set()
+        if len(self.asked) == 1:
+            await crowded.wait()
         await asyncio.sleep(0.05)  # the work
         self._in_work.remove(crowded)
         return not crowded.is_set()
@@ -148,9 +151,7 @@ async def ended_early(response: web.StreamResponse) -> None:
 async def silent(response: web.StreamResponse) -> None:
     """Sends nothing more, but keeps the connection open."""
     await response.write(event({"content": "A Lamport"}))
-    while _transport(response) is not None:  # noqa: ASYNC110  (what is waited for has no event)
-        await asyncio.sleep(0.01)
-    raise ConnectionError
+    await asyncio.Event().wait()  # the server cancels its handler when the client disconnects
 
 
 async def endless(response: web.StreamResponse) -> None:

@@ -12,9 +12,18 @@ import logging
 import shutil
 import sys
 from collections import Counter
+from collections.abc import Callable
 from pathlib import Path
 
-from mixed_cluster import HAS_NEW_RULES, WAIT_SECONDS, MixedCluster, commands_in, faults_in, upgraded
+from mixed_cluster import (
+    HAS_NEW_RULES,
+    WAIT_SECONDS,
+    MixedCluster,
+    commands_in,
+    eventually,
+    faults_in,
+    upgraded,
+)
 
 from lms_cluster.dev_cluster.cluster import ClusterError, add_node
 from tests.classday import run
@@ -45,9 +54,9 @@ class Upgrade(run.Simulation):
         await super()._check()
         await asyncio.to_thread(self._compare)
         last = asyncio.create_task(asyncio.to_thread(self._cluster.upgrade, "n3"))
-        while not last.done():
-            await self._write()
+        await self._write_until(last.done, 3 * WAIT_SECONDS)
         await last
+        await self._write_until(self._cluster.uses_new_rules)
         for _ in range(20):
             await self._write()
         await asyncio.to_thread(self._compare)
@@ -57,7 +66,13 @@ class Upgrade(run.Simulation):
     async def _write(self) -> None:
         for line in ("/announce The lab moves.", "/newassignment Essay 20 +2d Why?"):
             await asyncio.gather(*(instructor.do(line) for instructor in self._course.instructors))
-        await asyncio.sleep(0.1)
+
+    async def _write_until(self, holds: Callable[[], bool], seconds: float = WAIT_SECONDS) -> None:
+        async def holds_after_write() -> bool:
+            await self._write()
+            return await asyncio.to_thread(holds)
+
+        await eventually(holds_after_write, seconds)
 
     def _compare(self) -> None:
         """Raises ClusterError."""
@@ -73,9 +88,7 @@ class Upgrade(run.Simulation):
         shutil.rmtree(cluster.config.node("n3").data)
         del upgraded["n3"]
         cluster.node("n3").start()
-        async with asyncio.timeout(WAIT_SECONDS):
-            while "RELEASE_TOO_OLD" not in str(await asyncio.to_thread(cluster.operator().statuses)):
-                await self._write()
+        await self._write_until(lambda: "RELEASE_TOO_OLD" in str(cluster.operator().statuses()))
         status = await asyncio.to_thread(cluster.status, "n3")
         if status is None or status.last_index:
             wrong.append("the old release in the place of n3 has ended, or has received entries")

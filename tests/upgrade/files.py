@@ -8,12 +8,10 @@ import hashlib
 import logging
 import shutil
 import sys
-import time
-from collections.abc import Callable
 from pathlib import Path
 from random import Random
 
-from mixed_cluster import WAIT_SECONDS, MixedCluster, faults_in, upgraded
+from mixed_cluster import WAIT_SECONDS, MixedCluster, faults_in, upgraded, wait_until
 
 from bot.client import LmsClient
 from tests.chaos.classroom import GRADERS, Classroom, furnish, hand_in
@@ -63,12 +61,12 @@ class Upgrade:
         node, counts = self._cluster.node(node_id), [0]
         for _ in range(KILLS):
             node.start()
-            _until(lambda: len(_chunks_in(data)) >= counts[-1] + CHUNKS_BETWEEN_KILLS, "writes no chunks")
+            wait_until(lambda: len(_chunks_in(data)) >= counts[-1] + CHUNKS_BETWEEN_KILLS, WAIT_SECONDS)
             node.kill()
             counts.append(len(_chunks_in(data)))
         node.start()
         self._cluster.wait_caught_up(node_id, WAIT_SECONDS)
-        _until(lambda: (data / "classroom.db").stat().st_size < DATABASE_BYTES_MAX, "keeps a large database")
+        wait_until(lambda: (data / "classroom.db").stat().st_size < DATABASE_BYTES_MAX, WAIT_SECONDS)
         return counts[1:]
 
     async def _hand_in(self, size: int) -> None:
@@ -95,13 +93,6 @@ def _digest(content: bytes) -> str:
 
 def _chunks_in(data: Path) -> list[Path]:
     return [path for path in data.glob("files/*/*") if not path.suffix]
-
-
-def _until(holds: Callable[[], bool], otherwise: str) -> None:
-    deadline = time.monotonic() + WAIT_SECONDS
-    while not holds():
-        assert time.monotonic() < deadline, f"the node {otherwise}"
-        time.sleep(0.02)
 
 
 async def play(cluster: MixedCluster) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import runpy
+import sqlite3
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import closing
@@ -14,7 +15,7 @@ from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.process import Process
 from protos.command_pb2 import Command
 from raft import EntryKind
-from storage.files import LOG_FILE
+from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
 from tests.classday import run
 
@@ -22,6 +23,9 @@ CHECKOUT = Path(__file__).resolve().parents[2]
 NEW_RULES = runpy.run_path(str(CHECKOUT / "lms_cluster/classroom/rules_versions.py"))["RULES_VERSION"]
 HAS_NEW_RULES = NEW_RULES > OLD_RULES
 WAIT_SECONDS = 120.0
+# The package `tests` is that of the earlier release, which may lack this module.
+_WAITING = runpy.run_path(str(CHECKOUT / "tests/waiting.py"))
+eventually, wait_until = _WAITING["eventually"], _WAITING["wait_until"]
 FAULTS = (
     "history is not the cluster's",
     "histories_differ",
@@ -55,6 +59,16 @@ class MixedCluster(run.SimulatedCluster):
         upgraded[node_id] = python
         self.node(node_id).start()
         self.wait_caught_up(node_id, WAIT_SECONDS)
+
+    def uses_new_rules(self) -> bool:
+        """Whether every node has applied a command by the new rules. They begin with the first write after
+        the nodes have heard of each other's versions."""
+        return all(_rules_in_use(self.config.node(node_id).data) >= NEW_RULES for node_id in self.nodes)
+
+
+def _rules_in_use(folder: Path) -> int:
+    with closing(sqlite3.connect(f"{(folder / STATE_FILE).as_uri()}?mode=ro", uri=True)) as state:
+        return state.execute("SELECT rules_version FROM applied").fetchone()[0]
 
 
 def commands_in(folder: Path) -> list[Command]:

@@ -8,7 +8,6 @@ import logging
 import runpy
 import shutil
 import sys
-import time
 import uuid
 from collections.abc import Sequence
 from datetime import timedelta
@@ -17,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 import grpc
-from mixed_cluster import CHECKOUT, WAIT_SECONDS, MixedCluster, faults_in
+from mixed_cluster import CHECKOUT, WAIT_SECONDS, MixedCluster, faults_in, wait_until
 
 from bot.client import LmsClient
 from bot.client.types import to_file
@@ -80,10 +79,8 @@ class Site:
             return []
 
     def let_tutor_answer(self, story: Any, thread_id: str, **options: bool) -> None:
-        deadline = time.monotonic() + WAIT_SECONDS
-        while not self.get(story.asker, kind=lms.KIND_QUERY, id=thread_id)[0].query.answers:
-            assert time.monotonic() < deadline, f"{thread_id} gets no answer"
-            time.sleep(0.05)
+        read = partial(self.get, story.asker, kind=lms.KIND_QUERY, id=thread_id)
+        wait_until(lambda: read()[0].query.answers, WAIT_SECONDS)
 
 
 class Upgrade:
@@ -126,9 +123,14 @@ class Upgrade:
         self._compare(before, "n2", "has got a snapshot from an old leader")
 
         cluster.upgrade("n3")
-        for _ in range(20):  # the new rules begin when the nodes have heard of each other's versions
-            story.write("grace", "announce", text="Upgraded.")
-            time.sleep(0.5)
+        announce = partial(story.write, "grace", "announce", text="Upgraded.")
+
+        def uses_new_rules_after_write() -> bool:
+            announce()
+            return cluster.uses_new_rules()
+
+        wait_until(uses_new_rules_after_write, WAIT_SECONDS)
+        announce()
         self._compare(before, "n3", "uses the new rules")
 
     def _wait_for_line(self, node_id: str, words: str) -> None:

@@ -14,6 +14,7 @@ from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connectio
 from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
 from tests.bot.client.scripted_node import (
+    Context,
     ScriptedNode,
     broken_off,
     no_quorum,
@@ -389,8 +390,13 @@ async def test_long_work_repeats_a_write_with_more_time_and_says_that_it_waits(
     nodes: list[ScriptedNode], client: LmsClient, single_attempt: None, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(connection, "WRITE_SECONDS", 0.05)
+
+    async def needs_more_time(context: Context) -> None:
+        if context.time_remaining() < 0.15:
+            await silent(context)
+
     for node in nodes:
-        node.script = [lambda _context: asyncio.sleep(0.15)]
+        node.script = [needs_more_time]
     lines: list[str] = []
     with using(PROGRESS_LINE, lines.append), long_work.long_work():
         assert (await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))).index == 7

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import base64
 import hashlib
 import io
@@ -32,6 +31,7 @@ from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -264,9 +264,7 @@ async def test_pictures_open_with_their_week_and_reach_the_next_term(chat: Chats
     assert await can_download(grace, waiting.id, "tree")
     assert not await can_download(ada, waiting.id, "tree")
     clock.pass_by(timedelta(weeks=1))
-    async with asyncio.timeout(30):
-        while not await ada.lms.get_all(Material):  # noqa: ASYNC110
-            await asyncio.sleep(0.05)
+    await eventually(lambda: ada.lms.get_all(Material))
     assert pictures(await ada.run("materials", which="M1")) == [b"tree"]
 
     clock.pass_by(timedelta(weeks=1))

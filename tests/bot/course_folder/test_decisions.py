@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from datetime import timedelta
 
 import pytest
@@ -34,6 +33,7 @@ from tests.bot.commands.sync.test_sync import TERM, Chats, titles
 from tests.bot.course_folder.syncing import planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
 from tests.lms_cluster.course_files import word_xml
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -174,9 +174,12 @@ async def test_what_was_withdrawn_or_cancelled_stays_so(chat: Chats, clock: Cloc
 
 
 async def until_published(chat: Chat) -> None:
-    async with asyncio.timeout(30):
-        while await chat.lms.get_all(Scheduled):  # noqa: ASYNC110 -- instructors get no event for it
-            await asyncio.sleep(0.05)
+    """Instructors get no event for it."""
+
+    async def nothing_is_scheduled() -> bool:
+        return not await chat.lms.get_all(Scheduled)
+
+    await eventually(nothing_is_scheduled)
 
 
 async def test_a_setting_from_the_chat_lasts_until_the_folder_changes_it_too(chat: Chats) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import time
 from collections.abc import Awaitable, Callable
 from itertools import count
@@ -367,7 +366,6 @@ async def get_file(server: BotApiServer, parameters: Json) -> Json:
     size = len(server.files[file_id])
     if size > DOWNLOAD_BYTES_MAX and server.local_folder is None:
         raise Refusal(400, "Bad Request: file is too big")
-    await asyncio.sleep(server.download_seconds)
     path = f"documents/{file_id}"
     if server.local_folder is not None:
         path = str(server.local_folder / file_id)

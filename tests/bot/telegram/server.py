@@ -72,8 +72,6 @@ class BotApiServer:
         """False for a server that an operator runs: only Telegram's own has the route /file."""
         self.local_folder: Path | None = None
         """With `--local`: getFile names a path in it, and has no limit of size."""
-        self.download_seconds = 0.0
-        """The server answers getFile when it has downloaded the file itself."""
         self.privacy_mode = True
         self.other_bot_wrote_last: set[int] = set()
         """Groups."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import secrets
 from collections import Counter
 from pathlib import Path
@@ -20,6 +19,7 @@ from tests.bot.telegram.flood import FloodControl
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -40,8 +40,7 @@ async def signed_in_everywhere(client: LmsClient, path: Path) -> None:
 
 async def is_watched_everywhere(path: Path) -> None:
     store = BotStore(path, TelegramAdapter.name)
-    while not all(store.notified(str(chat), "ada").cursor for chat in CHATS):  # noqa: ASYNC110 -- another's file
-        await asyncio.sleep(0.05)
+    await eventually(lambda: all(store.notified(str(chat), "ada").cursor for chat in CHATS))
     store.close()
 
 

@@ -62,8 +62,8 @@ async def test_a_local_server_names_a_path_when_it_has_the_file(
 ) -> None:
     file = await sent(listener, ada, b"essay")
     # The server takes longer than other requests may.
-    monkeypatch.setattr(http_client, "READ_SECONDS", 0.01)
-    server.serves_files, server.local_folder, server.download_seconds = False, tmp_path, 0.1
+    monkeypatch.setattr(http_client, "READ_SECONDS", 1e-9)
+    server.serves_files, server.local_folder = False, tmp_path
     assert await listener.adapter.fetch(file) == b"essay"
     assert len(server.called("getFile")) == 1
 

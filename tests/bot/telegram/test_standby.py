@@ -43,6 +43,7 @@ from tests.bot.web.room import handed_in
 from tests.bot.web.serving import serving
 from tests.solo.classroom import SoloClassroom
 from tests.unreachable import UNREACHABLE
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -80,9 +81,10 @@ async def announce(client: LmsClient, text: str) -> None:
 
 
 async def saved(client: LmsClient, holds: Callable[[FoundChat], bool]) -> None:
-    async with asyncio.timeout(PATIENCE_SECONDS):
-        while not any(map(holds, await client.chats_with(Seal(TOKEN).key))):  # noqa: ASYNC110
-            await asyncio.sleep(0.01)
+    async def is_saved() -> bool:
+        return any(map(holds, await client.chats_with(Seal(TOKEN).key)))
+
+    await eventually(is_saved, PATIENCE_SECONDS)
 
 
 def heard(person: Person, words: str) -> int:

@@ -22,6 +22,7 @@ from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.state.store import BotStore
 from lms_cluster.dev_cluster.process import free_ports
+from tests.waiting import eventually
 from tests.world import PEOPLE
 
 PUBLIC = "https://class.example.org"
@@ -86,10 +87,12 @@ async def serving(
 
 
 async def _until_listening(port: int, running: asyncio.Task[None]) -> None:
-    async with asyncio.timeout(60):
-        while not running.done():
-            with suppress(OSError):
-                _reader, writer = await asyncio.open_connection("127.0.0.1", port)
-                writer.close()
-                return
-            await asyncio.sleep(0.005)
+    async def listens_or_has_ended() -> bool:
+        try:
+            _reader, writer = await asyncio.open_connection("127.0.0.1", port)
+        except OSError:
+            return running.done()
+        writer.close()
+        return True
+
+    await eventually(listens_or_has_ended)

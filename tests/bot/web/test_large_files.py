@@ -9,6 +9,7 @@ import tracemalloc
 import zipfile
 from datetime import UTC, datetime, timedelta
 from random import Random
+from types import SimpleNamespace
 
 import pytest
 from pptx import Presentation
@@ -26,6 +27,7 @@ from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room, announce, handed_in
 from tests.bot.web.test_timely_notes import HOUR, room  # noqa: F401 -- a fixture
+from tests.waiting import eventually
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow
@@ -220,19 +222,21 @@ async def test_the_time_for_which_the_bot_holds_up_an_upload_does_not_count(room
     assert await is_in_time(room)
 
 
-async def test_a_blocked_bot_counts_as_a_delay_of_the_upload(room):
+async def test_a_blocked_bot_counts_as_a_delay_of_the_upload(room, monkeypatch):
     ada = await room.open("ada")
     key, adapter = await begin(ada, "scan.pdf", 2), room.served.adapter
 
     async def body():
         yield b"a"
-        while not adapter.store.files.received(key):  # noqa: ASYNC110
-            await asyncio.sleep(0.01)
-        time.sleep(1)  # noqa: ASYNC251 -- it blocks the server's loop
+        await eventually(lambda: adapter.store.files.received(key))
+        # A loop that was blocked sees the same jump.
+        later = SimpleNamespace(monotonic=lambda: time.monotonic() + 100)
+        monkeypatch.setattr(adapter.arrivals, "_clock", later.monotonic)
+        monkeypatch.setattr("bot.adapters.web.upload_routes.time", later)
         yield b"b"
 
     await ada.request("POST", f"api/uploads/{key}?offset=0", data=body(), headers={"Content-Length": "2"})
-    assert adapter.arrivals.take_delay([key]) > 0.5
+    assert adapter.arrivals.take_delay([key]) > 50
 
 
 def test_a_delay_counts_once_and_only_while_the_user_waits_for_it():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4
@@ -16,6 +15,7 @@ from bot.commands.scans import reading
 from bot.state.erased_people import ErasedPeople
 from protos.lms_pb2 import NewPaper
 from tests.bot.web.client import text_of
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -44,12 +44,12 @@ async def uploaded(page, files: dict[str, bytes], pages: int = 2):
     for name, content in files.items():
         data = {"assignment": "A1", "upload": await page.upload(name, content), "examPages": pages}
         assert await page.act("add_stack", data) == {"result": {}}
-    async with asyncio.timeout(120):
-        while True:
-            scans = (await page.act("scans", {"assignment": "A1"}))["result"]
-            if all(each["failure"] for each in scans["readings"]):
-                return scans
-            await asyncio.sleep(0.05)
+
+    async def read_scans():
+        scans = (await page.act("scans", {"assignment": "A1"}))["result"]
+        return all(each["failure"] for each in scans["readings"]) and scans
+
+    return await eventually(read_scans, 120)
 
 
 def scans_of(papers: int) -> list[bytes]:

@@ -33,6 +33,7 @@ from tests.bot.web.client import PATIENCE_SECONDS, Json, Page, Refused, buttons_
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.serving import Served, serving
 from tests.solo.classroom import seated
+from tests.waiting import eventually
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
@@ -60,9 +61,10 @@ async def poll_once(page: Page, served: Served, **options: str) -> None:
     polling = asyncio.create_task(
         page.send("GET", "api/events", params={"after": page.chat["cursor"], **options})
     )
-    async with asyncio.timeout(PATIENCE_SECONDS):
-        while not (polling.done() or any(each.waiting for each in served.adapter.timelines._queues.values())):  # noqa: ASYNC110
-            await asyncio.sleep(0.005)
+    queues = served.adapter.timelines._queues
+    await eventually(
+        lambda: polling.done() or any(each.waiting for each in queues.values()), PATIENCE_SECONDS
+    )
     served.adapter.timelines.reset_all()
     await polling
     await page.load()

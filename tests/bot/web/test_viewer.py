@@ -56,6 +56,7 @@ from tests.libreoffice import use_copy_without_math, use_libreoffice
 from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
 from tests.transcripts.quoting_tutor import quoting_tutor
+from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 
@@ -600,11 +601,12 @@ async def test_a_source_opens_at_the_quoted_passage(room: Room) -> None:
         "log.pdf", pdf(["Nothing."], ["Before.", "The leader appends every entry", "to its log."])
     )
 
+    async def answered_source() -> Json | None:
+        return (await room.ada.say("/source"))["document"]
+
     async def source(question: str) -> Json:
         await (await room.course.of("ada")).ask_tutor(str(uuid4()), question)
-        async with asyncio.timeout(60):
-            while not (document := (await room.ada.say("/source"))["document"]):
-                pass  # the tutor has not answered yet
+        document = await eventually(answered_source)
         return (await read(room.ada, **document))["view"]
 
     marked = texts(await source("When wins a candidate with ballots?"), "mark")

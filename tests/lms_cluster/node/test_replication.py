@@ -45,7 +45,7 @@ class ScriptedDriver:
         return Applied(term=2, index=7, response=answer.SerializeToString())
 
     async def pause(self, seconds: float) -> None:
-        await asyncio.sleep(seconds)
+        await asyncio.sleep(0)
 
 
 async def propose(raft_node: ScriptedDriver, seconds: float = 5.0) -> PostResponse:

@@ -236,7 +236,7 @@ def test_a_program_that_ends_pytest_fails_the_remaining_tests() -> None:
 
 @pytest.mark.long
 def test_a_thread_that_is_left_running_does_not_cost_the_result() -> None:
-    program = f"import threading, time\nthreading.Thread(target=time.sleep, args=[100]).start()\n{SOLUTION}"
+    program = f"import threading\nthreading.Thread(target=threading.Event().wait).start()\n{SOLUTION}"
     assert list(passed(report({"test_double.py": TESTS}, {"double.py": program})).values()) == [True] * 3
 
 

@@ -6,10 +6,11 @@ import asyncio
 import pickle
 import time
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
+from unittest.mock import patch
 
 import grpc
 from prometheus_client import CollectorRegistry
@@ -40,7 +41,6 @@ from storage.log.store import SqliteLogStore
 from tests.raft.runtime.fair_clock import fair_clock
 from tests.waiting import eventually
 
-TIMEOUT_SECONDS = 30.0
 CALL_SECONDS = 5.0
 TICK_SECONDS = 0.02
 SECRET = ClusterSecret("the-secret-of-the-nodes-in-the-tests")
@@ -188,6 +188,7 @@ class Cluster:
         self._folder = folder
         self._options = options
         self._clock = ExitStack()
+        self._stalled_seconds = 0.0
         self._servers: dict[NodeId, grpc.aio.Server] = {}
         self.addresses: dict[NodeId, str] = {}
         self.nodes: dict[NodeId, RunningNode] = {}
@@ -204,6 +205,9 @@ class Cluster:
 
     async def __aenter__(self) -> Cluster:
         self._clock.enter_context(fair_clock())
+        loop = asyncio.get_running_loop()
+        now = loop.time
+        self._clock.enter_context(patch.object(loop, "time", lambda: now() + self._stalled_seconds))
         for node_id in self.node_ids:
             self.reserve(node_id)
         for node_id in self.node_ids:
@@ -261,10 +265,15 @@ class Cluster:
 
     async def propose_anywhere(self, data: bytes) -> Applied:
         """Retry on any node until the command is acknowledged. It may be applied more than once."""
-        async with asyncio.timeout(TIMEOUT_SECONDS):
-            while True:
-                for node in list(self.nodes.values()):
-                    try:
-                        return await node.raft_node.propose(data, 1.0)
-                    except RaftError:
-                        await asyncio.sleep(0.02)
+
+        async def acknowledged() -> Applied | None:
+            for node in list(self.nodes.values()):
+                with suppress(RaftError):
+                    return await node.raft_node.propose(data, 1.0)
+            return None
+
+        return await eventually(acknowledged)
+
+    def stall(self, seconds: float) -> None:
+        """Moves the event loop's clock, as if the loop had been blocked for this time."""
+        self._stalled_seconds += seconds

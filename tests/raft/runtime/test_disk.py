@@ -230,7 +230,7 @@ async def test_a_stall_of_the_event_loop_is_counted(tmp_path: Path) -> None:
     async with Cluster(tmp_path, size=1) as cluster:
         node = await cluster.leader()
         before = node.metric("raft_event_loop_stalls_total")
-        time.sleep(0.5)  # noqa: ASYNC251 - the stall is the point
+        cluster.stall(0.5)
         await node.propose(b"after the stall")
         assert node.metric("raft_event_loop_stalls_total") > before
 
@@ -253,7 +253,7 @@ async def test_work_is_done_in_order_and_what_it_raises_reaches_the_caller() -> 
 
 async def test_a_caller_waits_for_short_work_but_not_for_work_that_hangs() -> None:
     patient, hasty, gate = DaemonThread("test", 60), DaemonThread("test", 0.001), threading.Event()
-    assert patient.run(time.sleep, 0.01).done()
+    assert patient.run(int).done()
     hanging = hasty.run(gate.wait, 60)
     assert not hanging.done()
     gate.set()

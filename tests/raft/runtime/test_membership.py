@@ -31,13 +31,15 @@ async def a_leader(cluster: Cluster) -> RunningNode:
 
 async def change(cluster: Cluster, wanted: MembershipChange) -> Membership:
     """Retry on the current leader until the change is accepted: a learner may have to catch up first."""
-    async with asyncio.timeout(CHANGE_SECONDS):
-        while True:
-            leader = await a_leader(cluster)
-            try:
-                return await leader.raft_node.change_membership(wanted, CHANGE_SECONDS)
-            except NotProposed:
-                await asyncio.sleep(0.01)
+
+    async def accepted() -> Membership | None:
+        leader = await a_leader(cluster)
+        try:
+            return await leader.raft_node.change_membership(wanted, CHANGE_SECONDS)
+        except NotProposed:
+            return None
+
+    return await eventually(accepted, CHANGE_SECONDS)
 
 
 async def joined(cluster: Cluster, node_id: str) -> RunningNode:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import threading
-import time
 from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
 
@@ -353,7 +352,7 @@ async def test_a_long_apply_does_not_cost_the_leader_its_place(cluster: Cluster)
 async def test_a_stall_of_the_event_loop_does_not_cost_a_term(cluster: Cluster) -> None:
     leader = await cluster.leader()
     term = leader.raft_node.status().term
-    time.sleep(3 * ELECTION_SECONDS_MAX)  # noqa: ASYNC251 - the stall is the point
+    cluster.stall(3 * ELECTION_SECONDS_MAX)
     await leader.propose(b"after the stall")
     assert leader.raft_node.status().term == term
 

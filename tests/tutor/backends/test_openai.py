@@ -361,13 +361,15 @@ async def test_an_ignored_question_succeeds_once_the_model_is_loaded(
 
 async def until_answered(stub: "TutorServiceAsyncStub") -> tutor_pb2.GetLLMAnswerResponse:
     """Like a node, which retries while the tutor is unavailable."""
-    async with asyncio.timeout(20):
-        while True:
-            try:
-                return await stub.GetLLMAnswer(request(QUERY), timeout=30)
-            except grpc.aio.AioRpcError as error:
-                assert error.code() is UNAVAILABLE
-                await asyncio.sleep(0.01)
+
+    async def answer() -> tutor_pb2.GetLLMAnswerResponse | None:
+        try:
+            return await stub.GetLLMAnswer(request(QUERY), timeout=30)
+        except grpc.aio.AioRpcError as error:
+            assert error.code() is UNAVAILABLE
+            return None
+
+    return await eventually(answer)
 
 
 async def test_a_slow_model_is_replaced_by_the_lexical_answer(chat: ChatServer) -> None:
@@ -604,9 +606,7 @@ async def test_sigterm_ends_the_wait_for_the_model_server(chat: ChatServer, tmp_
             *(sys.executable, "-m", "tutor", "serve", *options), stderr=stderr
         )
     try:
-        async with asyncio.timeout(60):
-            while not chat.authorized:  # noqa: ASYNC110  (what is waited for has no event)
-                await asyncio.sleep(0.01)
+        await eventually(lambda: chat.authorized)
         tutor.send_signal(signal.SIGTERM)
         assert await tutor.wait() == 0
     finally:

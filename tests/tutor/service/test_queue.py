@@ -233,8 +233,8 @@ class SlowWriter(WordBackend):
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
         yield "Perhaps"
-        while True:
-            stop.check()
+        stop.wait()
+        stop.check()
 
 
 async def test_text_generated_before_the_deadline_is_the_answer() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta
 from pathlib import Path
@@ -25,6 +24,7 @@ from tests.bot.commands.questions.test_conversations import instructor, last_rep
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
 from tests.solo.real_tutor import LESSON, real_tutor
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -110,9 +110,7 @@ async def attach(room: Conversations, title: str, name: str, text: str, **rules:
 
 async def index_sheets(room: Conversations, count: int) -> None:
     room.classroom.start_indexing_sheets()
-    async with asyncio.timeout(120):
-        while room.classroom.kinds["index_sheet"] < count:  # noqa: ASYNC110
-            await asyncio.sleep(0.05)
+    await eventually(lambda: room.classroom.kinds["index_sheet"] >= count, 120)
 
 
 async def test_a_typed_answer_chooses_the_assignment_and_the_task(room: Conversations) -> None:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Callable
 
 from playwright.async_api import expect
 
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
+from tests.waiting import eventually
 
 OWN_PHONE = PHONE | {"viewport": {"width": 390, "height": 844}, "service_workers": "allow"}
 
@@ -31,9 +31,14 @@ _CACHED = """async () => {
 
 async def until_stored(tab: Tab, holds: Callable[[dict[str, str]], object]) -> dict[str, str]:
     """Waits for a state of the storage's entries, the service workers and the names of the caches."""
-    async with asyncio.timeout(SECONDS_MAX):
-        while not holds(stored := await tab.page.evaluate(_STORED)):  # noqa: ASYNC110 -- it has no event
-            await asyncio.sleep(0.05)
+    stored: dict[str, str] = {}
+
+    async def is_so() -> object:
+        nonlocal stored
+        stored = await tab.page.evaluate(_STORED)
+        return holds(stored)
+
+    await eventually(is_so, SECONDS_MAX)
     return stored
 
 

@@ -3,8 +3,6 @@ its connections to IndexedDB (https://github.com/enketo/enketo/pull/1576)."""
 
 from __future__ import annotations
 
-import asyncio
-
 import pytest
 from playwright.async_api import expect
 
@@ -16,6 +14,7 @@ from tests.bot.web.browser.test_sessions import until_stored_files
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import zipped
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -56,9 +55,10 @@ async def on_ios(site: Site, username: str, **options) -> Tab:
 
 
 async def until_kept(tab: Tab, words: str) -> None:
-    async with asyncio.timeout(SECONDS_MAX):
-        while words not in await tab.page.evaluate(COPIES):
-            pass
+    async def is_kept() -> bool:
+        return words in await tab.page.evaluate(COPIES)
+
+    await eventually(is_kept, SECONDS_MAX)
 
 
 async def end_and_return(tab: Tab) -> None:

@@ -12,6 +12,7 @@ from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.documents import SORT, Course
 from tests.bot.web.sample_actions import add_samples
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -20,11 +21,9 @@ _IS_STORED = """async ([text, hasFailed]) => {
   const load = (name) => import(new URL(`static/${name}.js`, location));
   const names = ["chat", "closed_tabs", "encryption"];
   const [{ chat }, { copies, TAB }, { decryptJson }] = await Promise.all(names.map(load));
-  for (const end = Date.now() + 60000; Date.now() < end; await new Promise((go) => setTimeout(go, 10))) {
-    const copy = copies().find(({ name }) => name === TAB);
-    const { actions = [] } = (await decryptJson(chat.state, copy?.encrypted).catch(() => null)) ?? {};
-    if (actions.some(({ data, failure }) => data.text === text && !!failure === hasFailed)) return true;
-  }
+  const copy = copies().find(({ name }) => name === TAB);
+  const { actions = [] } = (await decryptJson(chat.state, copy?.encrypted).catch(() => null)) ?? {};
+  return actions.some(({ data, failure }) => data.text === text && !!failure === hasFailed);
 }"""
 _ANNOUNCE = """async ([text, options]) =>
   void (await import(new URL("static/actions.js", location))).act("sample_announce", { text }, options)"""
@@ -41,7 +40,7 @@ async def instructor(site: Site) -> Tab:
 
 
 async def until_stored(tab: Tab, text: str, *, has_failed: bool = False) -> None:
-    assert await tab.page.evaluate(_IS_STORED, [text, has_failed])
+    await eventually(lambda: tab.page.evaluate(_IS_STORED, [text, has_failed]))
 
 
 async def announce(tab: Tab, text: str, **options: str) -> None:

@@ -17,6 +17,7 @@ from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
 from tests.solo.classroom import seated
+from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -101,12 +102,12 @@ async def check_outcome(site, ada: Tab) -> str:
     """Returns what the instructor reads."""
     staff = site.client.as_user(site.classroom.open_session("grace"))
     await expect(ada.replies("Your instructors have them")).to_have_count(1)
-    async with asyncio.timeout(SECONDS_MAX):
-        while True:
-            (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
-            if TEXTS[4] in (await staff.get(Submission, held.id)).text:
-                break
-            await asyncio.sleep(0.1)
+
+    async def held_with_last_text():
+        (held,) = await staff.get_all(Submission, assignment_id="A1", sent_earlier=True)
+        return TEXTS[4] in (await staff.get(Submission, held.id)).text and held
+
+    held = await eventually(held_with_last_text, SECONDS_MAX)
     await expect(ada.replies("Your instructors have them")).to_have_count(1)
     await expect(ada.replies("Some answers arrived")).to_have_count(0)
     (counted,) = await staff.get_all(Submission, assignment_id="A1")

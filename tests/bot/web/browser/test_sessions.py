@@ -14,6 +14,7 @@ from bot.state.erased_people import ErasedPeople
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
 from tests.bot.web.room import handed_in, set_assignment
+from tests.waiting import eventually
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -318,9 +319,10 @@ async def stored_files(tab: Tab) -> list[str]:
 
 
 async def until_stored_files(tab: Tab, count: int) -> None:
-    async with asyncio.timeout(SECONDS_MAX):
-        while len(await stored_files(tab)) != count:
-            pass
+    async def are_stored() -> bool:
+        return len(await stored_files(tab)) == count
+
+    await eventually(are_stored, SECONDS_MAX)
 
 
 async def test_the_next_tab_continues_what_a_closed_one_had_not_sent(site) -> None:
