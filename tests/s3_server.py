@@ -46,8 +46,14 @@ class S3Server:
         command = ["weed", "-logtostderr", "server", *OPTIONS.split()]
         command += (f"-{name}={port}" for name, port in ports.items())
         environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "TMPDIR": str(folder)}
+        # In a session of its own, the server misses a SIGCONT for the tests' process group, which would end
+        # `hanging`. It also misses a signal that kills the group, so it dies with its parent where it can.
+        if shutil.which("setpriv"):
+            command = ["setpriv", "--pdeathsig=KILL", *command]
         with (folder / "log").open("wb") as log:
-            self._process = subprocess.Popen(command, cwd=folder, env=environment, stdout=log, stderr=log)
+            self._process = subprocess.Popen(
+                command, cwd=folder, env=environment, stdout=log, stderr=log, start_new_session=True
+            )
 
     def new_bucket(self) -> BucketConfig:
         wait_until(lambda: is_listening(self._address))
@@ -70,6 +76,7 @@ class S3Server:
     def hanging(self) -> Iterator[None]:
         """Connections are accepted, but get no answer."""
         self._process.send_signal(signal.SIGSTOP)
+        os.waitpid(self._process.pid, os.WUNTRACED)  # until all its threads have stopped
         try:
             yield
         finally:

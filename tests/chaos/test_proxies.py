@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import time
 from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
 import pytest
@@ -13,8 +14,7 @@ from tests.chaos.proxies import CUT, Direction, Impairment, LinkProxy
 
 SECONDS = 60.0
 """A timeout for expected events."""
-AWHILE = 0.2
-"""How long to wait for events that must not happen."""
+DELAY_SECONDS = 0.2
 
 
 @dataclass
@@ -26,33 +26,49 @@ class Line:
     near: asyncio.StreamWriter
     far_reader: asyncio.StreamReader
     far: asyncio.StreamWriter
+    accepted: asyncio.Queue[tuple[asyncio.StreamReader, asyncio.StreamWriter]]
+    """Further connections that have reached the far end."""
 
 
-@pytest.fixture
-async def line() -> AsyncIterator[Line]:
+@asynccontextmanager
+async def opened_line() -> AsyncIterator[Line]:
     accepted: asyncio.Queue[tuple[asyncio.StreamReader, asyncio.StreamWriter]] = asyncio.Queue()
     server = await asyncio.start_server(lambda *ends: accepted.put_nowait(ends), "127.0.0.1", 0)
     proxy = LinkProxy(Direction(), Direction(), server.sockets[0].getsockname())
     host, _, port = (await proxy.start()).rpartition(":")
     near_reader, near = await asyncio.open_connection(host, int(port))
     far_reader, far = await asyncio.wait_for(accepted.get(), SECONDS)
-    yield Line(proxy, near_reader, near, far_reader, far)
+    yield Line(proxy, near_reader, near, far_reader, far, accepted)
     near.close()
     far.close()
     await proxy.close()
     server.close()
 
 
+@pytest.fixture
+async def line() -> AsyncIterator[Line]:
+    async with opened_line() as line:
+        yield line
+
+
 async def heard(reader: asyncio.StreamReader, count: int) -> bytes:
     return await asyncio.wait_for(reader.readexactly(count), SECONDS)
 
 
+async def overtake() -> None:
+    """Opens another line and sends bytes both ways, which takes longer than anything on a healthy line."""
+    async with opened_line() as other:
+        for writer, reader in ((other.near, other.far_reader), (other.far, other.near_reader)):
+            writer.write(b"ping")
+            await heard(reader, 4)
+
+
 async def hears_nothing(reader: asyncio.StreamReader) -> bool:
-    try:
-        await asyncio.wait_for(reader.read(1), AWHILE)
-    except TimeoutError:
-        return True
-    return False
+    reading = asyncio.create_task(reader.read(1))
+    await overtake()
+    was_waiting = reading.cancel()
+    await asyncio.wait([reading])
+    return was_waiting
 
 
 async def test_a_proxy_carries_bytes_both_ways(line: Line) -> None:
@@ -79,7 +95,10 @@ async def test_no_connection_is_made_across_a_cut_either_way(line: Line) -> None
         address = line.proxy._server.sockets[0].getsockname()
         reader, writer = await asyncio.open_connection(*address)
         assert await hears_nothing(reader)
+        assert line.accepted.empty()
         direction.lift(CUT)
+        _far_reader, far = await asyncio.wait_for(line.accepted.get(), SECONDS)
+        far.close()
         writer.close()
 
 
@@ -102,14 +121,14 @@ async def test_cuts_add_up_and_each_undoes_only_itself(line: Line) -> None:
 
 
 async def test_a_delay_makes_bytes_late_and_keeps_their_order(line: Line) -> None:
-    slow = Impairment(delay=AWHILE)
+    slow = Impairment(delay=DELAY_SECONDS)
     line.proxy.there.impose(slow)
     sent_at = time.monotonic()
     for part in (b"one ", b"two ", b"three"):
         line.near.write(part)
         await line.near.drain()
     assert await heard(line.far_reader, 13) == b"one two three"
-    assert time.monotonic() - sent_at >= AWHILE
+    assert time.monotonic() - sent_at >= DELAY_SECONDS
 
 
 async def test_a_thin_direction_takes_its_time_for_every_byte(line: Line) -> None:

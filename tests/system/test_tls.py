@@ -26,7 +26,7 @@ from tests.certificates import issue
 from tests.released_client import Released
 from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS
-from tests.waiting import wait_until
+from tests.waiting import DEADLINE_SECONDS, wait_until
 from tests.world import PEOPLE, sign_in
 from tutor.service.server import listen
 
@@ -117,7 +117,7 @@ async def test_the_tutor_answers_only_nodes_of_the_cluster(cluster: LocalCluster
     running = await listen("127.0.0.1", 0, 4, certificate=Certificate(folder, TUTOR))
     question = health_pb2.HealthCheckRequest()
     async with open_channel(f"127.0.0.1:{running.port}", Certificate(folder, "n1")) as channel:
-        answer = await health_pb2_grpc.HealthStub(channel).Check(question, timeout=5)
+        answer = await health_pb2_grpc.HealthStub(channel).Check(question, timeout=DEADLINE_SECONDS)
         assert answer.status == health_pb2.HealthCheckResponse.NOT_SERVING  # no model is loaded
     async with open_channel(f"127.0.0.1:{running.port}", None) as channel:
         with pytest.raises(grpc.RpcError):

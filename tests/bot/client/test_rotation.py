@@ -321,7 +321,8 @@ async def test_a_quiet_watch_is_opened_anew_before_long(
         cursors.append(event.cursor)
         if len(cursors) == 3:
             break
-    assert node.watched == ["", "1", "2"]
+    # On a busy machine, a stream can end before its first response. The next one has the same cursor.
+    assert list(dict.fromkeys(node.watched)) == ["", *cursors[:2]]
     await client.close()
     await node.stop()
 

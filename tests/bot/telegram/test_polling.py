@@ -13,6 +13,7 @@ from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Refusal, flood
 from tests.bot.telegram.running import Listener, adapter_for
 from tests.bot.telegram.server import TOKEN, BotApiServer
+from tests.waiting import DEADLINE_SECONDS
 
 
 async def test_an_update_that_cannot_be_read_neither_ends_the_bot_nor_reaches_a_log(
@@ -45,7 +46,7 @@ async def test_another_program_that_polls_is_named_and_outlasted(
     # Both get an error whenever the other asks; here the other asks once.
     async with aiohttp.ClientSession() as other:
         asked = other.post(f"{server.url}/bot{TOKEN}/getUpdates", data={"timeout": "0"})
-        async with asyncio.timeout(10), asked as answer:
+        async with asyncio.timeout(DEADLINE_SECONDS), asked as answer:
             assert answer.status == 200
     await server.until(lambda: "another program polls for this bot's updates" in caplog.text)
     ada.say("hello")

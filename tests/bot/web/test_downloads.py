@@ -206,18 +206,31 @@ async def test_a_download_waits_for_a_node_that_prepares_its_copy(room, course, 
     assert (await download(ada, item=lab) == SMALL, refusals) == (True, [])
 
 
-@pytest.mark.parametrize("reason", ["BUCKET_DOWN", "FILE_NOT_CHECKED", "NO_ROOM_FOR_COPY", "PREPARING_COPY"])
-async def test_an_assignment_opens_while_its_file_cannot_be_had(room, course, monkeypatch, reason) -> None:
+@pytest.mark.parametrize(
+    ("reason", "is_page"),
+    [
+        ("BUCKET_DOWN", False),
+        ("FILE_NOT_CHECKED", False),
+        ("NO_ROOM_FOR_COPY", False),
+        ("PREPARING_COPY", False),
+        ("PREPARING_COPY", True),
+    ],
+)
+async def test_an_assignment_opens_while_its_file_cannot_be_had(
+    room, course, monkeypatch, reason, is_page
+) -> None:
     async def refuse(_copies, file):
         raise lms_error(reason, file=file.name, retry_seconds=0.1)
 
-    monkeypatch.setattr("bot.replies.COPY_SECONDS", 0.5 if reason == "PREPARING_COPY" else 600)
+    # A page's card stops waiting for the copy by itself. A program's waits until the client gives up.
+    monkeypatch.setattr("bot.replies.COPY_SECONDS", 0.1 if is_page else 3600)
+    monkeypatch.setattr("bot.client.connection.WORKING_SECONDS", 3600 if is_page else 0)
     ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
     rules = AssignmentRules(files=(await grace.upload("lab.py", "", SOLVED.encode()),))
     with monkeypatch.context() as outage:
         outage.setattr(StudentCopies, "copy_of", refuse)
         await grace.add_assignment("with-a-file", "Lab", "Count the herons.", 10, due, rules)
-        assert "Count the herons." in text_of(await ada.say("/assignments A1"))
+        assert "Count the herons." in text_of(await ada.say("/assignments A1", blocks=is_page))
     await ada.press("lab.py")
     assert [file["name"] for each in ada.messages.values() for file in each["files"]] == ["lab.py"]
 

@@ -31,7 +31,7 @@ from protos.lms_pb2 import (
 from storage.log.store import SqliteLogStore
 from storage.state import history
 from tests.lms_cluster.cluster import NODES, Person, RunningCluster, refusal
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 
 pytestmark = pytest.mark.slow
 
@@ -254,7 +254,7 @@ async def test_prometheus_finds_consensus_the_disk_and_the_alarms(cluster: Runni
     await eventually(cluster.leader)
 
     def scrape() -> str:
-        with urlopen(f"http://127.0.0.1:{port}/metrics", timeout=10) as answer:
+        with urlopen(f"http://127.0.0.1:{port}/metrics", timeout=DEADLINE_SECONDS) as answer:
             return str(answer.read().decode())
 
     scraped = await asyncio.to_thread(scrape)

@@ -37,7 +37,7 @@ from raft import StorageFailed
 from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
 from tests.lms_cluster.cluster import NODES, RunningCluster, refusal
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 
 pytestmark = pytest.mark.slow
 
@@ -120,7 +120,7 @@ async def test_the_first_administrator_is_the_only_one_made_so(cluster: RunningC
 
 
 async def test_without_a_quorum_nothing_is_saved_and_old_state_is_read_as_such(
-    cluster: RunningCluster,
+    cluster: RunningCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     people = await cluster.populate()
     grace = people["grace"]
@@ -134,17 +134,20 @@ async def test_without_a_quorum_nothing_is_saved_and_old_state_is_read_as_such(
         return not await cluster.leader()
 
     await eventually(stepped_down)
+    # The node gives up after half a second, and a busy machine has the rest to deliver its refusal.
+    monkeypatch.setattr("lms_cluster.api.limits.ANSWER_SECONDS", 4.5)
+    monkeypatch.setattr("lms_cluster.api.limits.ANSWER_PART", 0.9)
     lms = cluster.lms(leader)
     new = PostRequest(request_id=uuid4().hex, announcement=NewAnnouncement(text="lost"))
-    refused = await refusal(lms.Post(new, timeout=0.5, metadata=grace.metadata))
+    refused = await refusal(lms.Post(new, timeout=5, metadata=grace.metadata))
     assert (refused.code, refused.reason) == ("UNAVAILABLE", "NO_QUORUM")
     assert "nothing was saved" in refused.message
     read = GetRequest(kind=KIND_ANNOUNCEMENT)
-    refused = await refusal(lms.Get(read, timeout=0.5, metadata=grace.metadata))
+    refused = await refusal(lms.Get(read, timeout=5, metadata=grace.metadata))
     assert (refused.code, refused.reason) == ("UNAVAILABLE", "NO_QUORUM")
 
     read.consistency = CONSISTENCY_STALE
-    answer = await lms.Get(read, timeout=5, metadata=grace.metadata)
+    answer = await lms.Get(read, timeout=DEADLINE_SECONDS, metadata=grace.metadata)
     assert answer.stale
     assert [item.announcement.text for item in answer.items] == ["before"]
 

@@ -15,6 +15,7 @@ from raft.runtime.pending_requests import (
     Applied,
     PendingProposals,
 )
+from tests.waiting import DEADLINE_SECONDS
 
 
 @pytest.fixture
@@ -194,4 +195,4 @@ async def test_a_caller_who_left_disturbs_nobody(waiters: PendingProposals) -> N
     waiters.settle([ProposalResult(gone_id, term=1, index=11), ProposalResult(stayed_id, term=1, index=12)])
     apply(waiters, 11)
     apply(waiters, 12)
-    assert (await asyncio.wait_for(stayed, 1)).index == 12
+    assert (await asyncio.wait_for(stayed, DEADLINE_SECONDS)).index == 12

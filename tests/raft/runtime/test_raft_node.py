@@ -22,7 +22,7 @@ from raft import (
 from raft.runtime.pending_requests import QUEUED_BYTES_MAX
 from raft.runtime.raft_node import Applied
 from tests.raft.runtime.cluster import CALL_SECONDS, TICK_SECONDS, Cluster, RunningNode
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 
 pytestmark = pytest.mark.slow
 
@@ -246,7 +246,7 @@ async def test_a_disk_that_never_answers_ends_the_node(alone: RunningNode) -> No
     disk(alone).is_free.clear()
     with pytest.raises(OutcomeUnknown):
         await alone.raft_node.propose(b"in doubt", 60)
-    assert isinstance(await asyncio.wait_for(alone.raft_node.failed, CALL_SECONDS), StorageFailed)
+    assert isinstance(await asyncio.wait_for(alone.raft_node.failed, DEADLINE_SECONDS), StorageFailed)
     with pytest.raises(NotProposed, match="stopping"):
         await alone.propose(b"too late")
     disk(alone).is_free.set()
@@ -261,7 +261,7 @@ async def test_a_state_machine_that_fails_stops_its_node(cluster: Cluster) -> No
 
     node.memory.apply = refuse  # type: ignore[method-assign]
     await cluster.propose_anywhere(b"command")
-    assert "no space left" in str(await asyncio.wait_for(node.raft_node.failed, CALL_SECONDS))
+    assert "no space left" in str(await asyncio.wait_for(node.raft_node.failed, DEADLINE_SECONDS))
     await cluster.propose_anywhere(b"the others carry on")
 
 

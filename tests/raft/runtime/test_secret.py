@@ -13,6 +13,7 @@ from raft.runtime.codec import encode
 from raft.runtime.secret import HEADER, ClusterSecret
 from tests.raft.runtime.cluster import SECRET
 from tests.raft.runtime.test_transport import Endpoint
+from tests.waiting import DEADLINE_SECONDS
 
 WRONG = [
     (),
@@ -32,7 +33,7 @@ async def test_a_caller_without_the_secret_is_refused_and_not_heard(
         stub: Any = RaftServiceStub(channel)
         vote = encode(RequestVote("n1", "n2", 9, 0, 0))
         with pytest.raises(grpc.aio.AioRpcError) as refusal:
-            await stub.RequestVote(vote, metadata=metadata, timeout=5)
+            await stub.RequestVote(vote, metadata=metadata, timeout=DEADLINE_SECONDS)
         assert refusal.value.code() is grpc.StatusCode.UNAUTHENTICATED
 
         append = encode(AppendEntries("n1", "n2", 9, 0, 0, 0))
@@ -40,7 +41,12 @@ async def test_a_caller_without_the_secret_is_refused_and_not_heard(
         # gRPC reports this if the call was refused before the message was sent.
         while code is grpc.StatusCode.INTERNAL:
             with pytest.raises(grpc.aio.AioRpcError) as refusal:
-                _ = [each async for each in stub.AppendEntries(iter([append]), metadata=metadata, timeout=5)]
+                _ = [
+                    each
+                    async for each in stub.AppendEntries(
+                        iter([append]), metadata=metadata, timeout=DEADLINE_SECONDS
+                    )
+                ]
             code = refusal.value.code()
         assert code is grpc.StatusCode.UNAUTHENTICATED
     assert n2.received == []

@@ -40,7 +40,7 @@ from raft.runtime.transport import (
     StreamRefused,
 )
 from tests.raft.runtime.cluster import Memory
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 
 CHUNK = 100
 MEMBERSHIP = Membership(("n1", "n2"))
@@ -65,7 +65,7 @@ class Leader:
     async def offered(self) -> int:
         """The offset from which the receiver wants the data."""
         self._parts.put_nowait(self.offer)
-        answer = await asyncio.wait_for(self.answers.get(), 10)
+        answer = await asyncio.wait_for(self.answers.get(), DEADLINE_SECONDS)
         assert isinstance(answer, ResumeAt)
         return answer.offset
 

@@ -45,7 +45,7 @@ from raft.runtime.transport import (
 )
 from tests.raft.runtime.cluster import SECRET
 from tests.unreachable import UNREACHABLE
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 
 
 async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
@@ -329,7 +329,9 @@ async def test_a_message_that_does_not_belong_here_is_refused(
     assert streamed.value.code() is grpc.StatusCode.INVALID_ARGUMENT, what
     with pytest.raises(grpc.aio.AioRpcError) as single:
         await stub.RequestVote(
-            encode(RequestVote(message.from_, message.to, 1, 0, 0)), timeout=10, metadata=SECRET.metadata
+            encode(RequestVote(message.from_, message.to, 1, 0, 0)),
+            timeout=DEADLINE_SECONDS,
+            metadata=SECRET.metadata,
         )
     assert single.value.code() is grpc.StatusCode.INVALID_ARGUMENT, what
     assert pair[1].received == []
@@ -368,7 +370,7 @@ async def test_bytes_that_are_no_message_harm_nothing(pair: tuple[Endpoint, Endp
     async with grpc.aio.insecure_channel(f"127.0.0.1:{n2.port}") as channel:
         raw: Any = channel.unary_unary("/raft.v1.RaftService/RequestVote")
         with pytest.raises(grpc.aio.AioRpcError):
-            await raw(b"\xff" * 100, timeout=10)
+            await raw(b"\xff" * 100, timeout=DEADLINE_SECONDS)
     await delivered(n1, n2, heartbeat(3))
 
 
@@ -376,9 +378,7 @@ async def test_a_vote_that_never_comes_ends_at_the_deadline(
     pair: tuple[Endpoint, Endpoint], stub: Any
 ) -> None:
     with pytest.raises(grpc.aio.AioRpcError) as late:
-        await stub.RequestVote(
-            encode(RequestVote("n1", "n2", 1, 0, 0)), timeout=0.1, metadata=SECRET.metadata
-        )
+        await stub.RequestVote(encode(RequestVote("n1", "n2", 1, 0, 0)), timeout=2, metadata=SECRET.metadata)
     assert late.value.code() is grpc.StatusCode.DEADLINE_EXCEEDED
     assert pair[1].received == [RequestVote("n1", "n2", 1, 0, 0)]
 

@@ -30,7 +30,7 @@ from tests.tutor.chat_server import (
 )
 from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, weighted
 from tests.tutor.service.test_server import detail
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.__main__ import main
 from tutor.backends import openai
 from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnavailable
@@ -494,7 +494,7 @@ async def test_cancelling_a_call_closes_the_connection_to_the_server(chat: ChatS
     chat.plays = [silent]
     async with tutoring(chat.url) as (stub, _):
         call = stub.GetLLMAnswer(request(QUERY), timeout=30)
-        async with asyncio.timeout(20):
+        async with asyncio.timeout(DEADLINE_SECONDS):
             await eventually(lambda: len(chat.asked) == 1)
             call.cancel()
             await chat.closed.wait()

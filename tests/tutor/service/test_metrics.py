@@ -9,7 +9,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from tests.tutor.conftest import LEXICAL, HeldBackend, WordBackend, request, serving
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.generative import FreePipeline
 from tutor.pipeline import Pipeline
 from tutor.service.queue import Metrics
@@ -17,7 +17,9 @@ from tutor.service.queue import Metrics
 
 def scraped(endpoint: MetricsEndpoint) -> dict[str, float]:
     """The values by name and, if there is one, outcome."""
-    with urllib.request.urlopen(f"http://127.0.0.1:{endpoint.port}/metrics", timeout=10) as page:
+    with urllib.request.urlopen(
+        f"http://127.0.0.1:{endpoint.port}/metrics", timeout=DEADLINE_SECONDS
+    ) as page:
         text = page.read().decode()
     return {
         " ".join([sample.name, *sample.labels.values()]): sample.value

@@ -16,7 +16,7 @@ from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
 from tests.tutor.conftest import COURSE, LEXICAL, SURE, HeldBackend, WordBackend, context_of, request, serving
-from tests.waiting import eventually
+from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
 from tutor.generative import FreePipeline
@@ -269,7 +269,7 @@ async def test_reports_serving_only_after_loading(pipeline: Pipeline) -> None:
     loading = threading.Event()
 
     def load() -> Pipeline:
-        loading.wait(10)
+        loading.wait(DEADLINE_SECONDS)
         return pipeline
 
     running = await listen("127.0.0.1", 0, 4)
@@ -300,7 +300,7 @@ async def test_reflection_lists_the_service(pipeline: Pipeline) -> None:
     ):
         asked = reflection_pb2.ServerReflectionRequest(list_services="")
         call = reflection_pb2_grpc.ServerReflectionStub(channel).ServerReflectionInfo(
-            iter([asked]), timeout=10
+            iter([asked]), timeout=DEADLINE_SECONDS
         )
         names = {service.name async for reply in call for service in reply.list_services_response.service}
     assert SERVICE in names
