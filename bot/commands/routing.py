@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import pkgutil
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -12,15 +12,14 @@ from typing import Any, TypedDict, TypeVar, Unpack
 from bot.chat import Chat
 from bot.client import Event
 from bot.commands.topics import Topic
-from bot.core.chat_state import Dialog
 from bot.core.command import Command, Present, Run, SubmitLabel
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Action, Adapt, Perform
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Declared
-from bot.core.declarations.confirmation import Amend, Confirm
-from bot.core.declarations.listeners import RecipientName, Subject
-from bot.core.declarations.understanding import Reading
+from bot.core.declarations.collecting import DraftCollector
+from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.listeners import Listener, RecipientName, Subject
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Button,
@@ -68,34 +67,21 @@ class Notification:
 class Options(TypedDict, total=False):
     """The optional fields of Command, which describes them."""
 
-    confirm: Confirm
-    amend: Amend
-    amends_by_buttons: bool
-    confirms: LazyText
-    confirm_label: LazyText
-    submit_label: SubmitLabel
-    is_dangerous: bool
-    for_sender: bool
-    collects: bool
-    arrange: Callable[[Chat, Dialog, str], Awaitable[Dialog | None]]
-    with_controls: Callable[[Chat, Dialog, Reply], Awaitable[Reply]]
-    item_of_files: Callable[[Chat, str, Sequence[str]], Awaitable[str]]
-    takes_any_text: bool
-    subject: Subject
-    sentence_card: Callable[[Chat, Any], Awaitable[Reply | None]]
-    only_shows: Callable[[Chat, Any], bool]
-    recipient: RecipientName
-    claims_line: Callable[[Chat, str], Awaitable[str]]
-    why_ended: Callable[[Chat, Mapping[str, str]], Awaitable[str]]
-    awaits_text: Callable[[Chat, Reading], Awaitable[str]]
-    on_leave: Callable[[Chat, Mapping[str, str]], Awaitable[None]]
-    notes_held_text: Callable[[Chat, str], Awaitable[None]]
-    aside: bool
-    begun_by_question: bool
-    lists: tuple[str, ...]
     label: LazyText
     title: LazyText
+    lists: tuple[str, ...]
+    aside: bool
+    for_sender: bool
+    confirm: Confirmation
+    collector: DraftCollector
+    listener: Listener
     present: Callable[[Chat, Declared], Awaitable[Present | None]]
+    submit_label: SubmitLabel
+    subject: Subject
+    recipient: RecipientName
+    only_shows: Callable[[Chat, Declared], bool]
+    sentence_card: Callable[[Chat, Declared], Awaitable[Reply | None]]
+    begun_by_question: bool
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,26 +1,28 @@
-"""The declaration of a command."""
+"""The declaration of a command. `declarations/` has its parts: arguments, roles and confirmation."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Collection, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from bot.core.chat_state import Dialog
 from bot.core.declarations.arg_kinds import ButtonOption, SecretArg, TextArg
 from bot.core.declarations.args import Arg, Declared
+from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import (
-    Amend,
-    Confirm,
+    ALWAYS,
+    AmendableConfirmation,
+    Confirmation,
 )
 from bot.core.declarations.inputs import Rows
 from bot.core.declarations.listeners import (
+    AnswerListener,
+    Listener,
     RecipientName,
     Subject,
 )
 from bot.core.declarations.running_chat import Conversation
-from bot.core.declarations.understanding import Reading
-from bot.core.i18n import N_, LazyText
+from bot.core.i18n import LazyText
 from bot.core.messages import (
     Reply,
     Role,
@@ -30,7 +32,7 @@ from bot.core.messages import (
 
 @dataclass(frozen=True, slots=True)
 class Present:
-    """What a command would change, for its form."""
+    """The stored values that a command would change. Its form begins with them."""
 
     words: Mapping[str, str]
     """The stored values as one would type them, by argument. The form has only these optional fields."""
@@ -47,7 +49,6 @@ class Present:
 SubmitLabel = LazyText | Callable[[Collection[str]], LazyText | None]
 FIELDS_MIN = 3
 """Fewer arguments are faster to answer one by one."""
-_ALWAYS_CONFIRMS = N_("Asks for confirmation.")
 Run = Callable[[Conversation[Any], Declared], Awaitable[Reply | StreamedReply]]
 
 
@@ -59,73 +60,44 @@ class Command:
     run: Run
     roles: frozenset[Role]
     args: tuple[Arg, ...] = ()
-    confirm: Confirm | None = None
-    """Returns a card, which the user confirms or cancels before `run`; None if there is nothing to
-    confirm. The core adds the effects of the previews that it makes, or else of a rehearsal of `run`."""
-    amend: Amend | None = None
-    """Reads a line that is typed below the card, which is then shown again. Returns the new AMENDMENTS, or
-    None if the line means something else. Raises BadValue."""
-    amends_by_buttons: bool = False
-    """Only the card's buttons amend it. They follow Confirm and Cancel, which scripts press by number."""
-    confirms: LazyText = _ALWAYS_CONFIRMS
-    """A sentence for the help that says when the command asks for confirmation."""
-    confirm_label: LazyText | None = None
-    """The label of the button that confirms. Default: "Confirm"."""
-    submit_label: SubmitLabel | None = None
-    """The label of its form's button. Default: "Continue" before a card, and otherwise "Save". A function
-    gets the names of the given arguments."""
-    is_dangerous: bool = False
-    """It deletes or withdraws something, which that button shows."""
-    for_sender: bool = False
-    """Usable in a group too, only by a person with one of the roles: Conversation.sender."""
-    collects: bool = False
-    """Files and texts are collected in the card until the user confirms it. The questions, the card and the
-    result are one message, which is edited. What is not confirmed stays as a draft."""
-    arrange: Callable[[Any, Dialog, str], Awaitable[Dialog | None]] | None = None
-    """Returns the draft as a typed line or an AMEND button changes it; None if the line means something
-    else. Raises BadValue."""
-    with_controls: Callable[[Any, Dialog, Reply], Awaitable[Reply]] | None = None
-    """Adds the means for `arrange` to the draft's card, and to the question for its first part."""
-    item_of_files: Callable[[Any, str, Sequence[str]], Awaitable[str]] | None = None
-    takes_any_text: bool = False
-    """Its text is an answer in a quiz, or goes to a person by name. Like collected work, it is not held if it
-    shows distress."""
-    subject: Subject | None = None
-    sentence_card: Callable[[Any, Any], Awaitable[Reply | None]] | None = None
-    """For a command without `confirm` that a plain message began. None gives the card that lists the values.
-    Raises BadValue."""
-    only_shows: Callable[[Any, Any], bool] | None = None
-    """Whether it changes nothing with these values, so that a plain message needs no card."""
-    recipient: RecipientName | None = None
-    """Says who gets its text (bot.core.dispatch.recipients).
-    Default: the subject, or the title and the item."""
-    awaits_text: Callable[[Any, Reading], Awaitable[str]] | None = None
-    """Called before a plain message is followed. If it may be for this command, returns the call that gets
-    it, in the form of Reply.on_reply."""
-    why_ended: Callable[[Any, Mapping[str, str]], Awaitable[str]] | None = None
-    """Called with the words of a prompt, a draft or an invited reply, before that gets a plain message. If
-    its item has ended, returns a sentence that says so, and the message is handled as a new one."""
-    on_leave: Callable[[Any, Mapping[str, str]], Awaitable[None]] | None = None
-    """Called with the words of its prompt when the user cancels that."""
-    claims_line: Callable[[Any, str], Awaitable[str]] | None = None
-    """Like `awaits_text`, for a line without a meaning of its own, such as a number."""
-    notes_held_text: Callable[[Any, str], Awaitable[None]] | None = None
-    """Called with a plain message that the core holds, for whatever reason. It must not store the words."""
-    aside: bool = False
-    """Never asks for input, like a command that shows something: an open dialog continues after it."""
-    begun_by_question: bool = False
-    """It takes questions. A reply to its result is read as any plain message."""
-    lists: tuple[str, ...] = ()
-    """Commands that list the ids which this one takes. They are offered after an unknown id."""
     label: LazyText | None = None
     """The label of a button that starts it."""
     title: LazyText | None = None
     """The heading of its form and its steps, such as "Letter grades". Default: the label."""
     topic: str = ""
     """Where the help lists it."""
+    lists: tuple[str, ...] = ()
+    """The commands that list the ids which this one takes. They are offered after an unknown id."""
+    aside: bool = False
+    """It never asks for input, so another command's open dialog continues after it."""
+    for_sender: bool = False
+    """It also works in a group chat, if the sender has one of the roles."""
+
+    # Optional parts
+    confirm: Confirmation | None = None
+    collector: DraftCollector | None = None
+    listener: Listener | None = None
+
+    # Its form
     present: Callable[[Conversation[Any], Declared], Awaitable[Present | None]] | None = None
-    """For a command that changes only what it is given. It gets the required values, and returns None if
-    the user gets no form."""
+    """For a command that changes only the values that it is given. Gets the required values, and returns the
+    stored ones, or None if the user gets no form."""
+    submit_label: SubmitLabel | None = None
+    """The label of the form's button. Default: "Continue" before a card, and otherwise "Save". A function
+    gets the names of the given arguments."""
+
+    # The name of its prompt, which the web chat shows at the message box
+    subject: Subject | None = None
+    recipient: RecipientName | None = None
+    """Returns a name such as "Regrade request for Lab 2". Default: the subject, or the title and the item."""
+
+    # If a plain message has started it
+    only_shows: Callable[[Any, Declared], bool] | None = None
+    """Whether it changes nothing with these values. It then runs without a card."""
+    sentence_card: Callable[[Any, Declared], Awaitable[Reply | None]] | None = None
+    """Returns a card to show instead of the one that lists the values, or None. Raises BadValue."""
+    begun_by_question: bool = False
+    """A plain question starts it. So a reply to its result is read like any plain message."""
 
     @property
     def page_title(self) -> str:
@@ -141,8 +113,8 @@ class Command:
 
     @property
     def takes_amendments(self) -> bool:
-        """Whether messages below its card can change that."""
-        return self.amend is not None and not self.amends_by_buttons
+        """Whether a line that is typed below its card can change the card."""
+        return isinstance(self.confirm, AmendableConfirmation) and not self.confirm.by_buttons
 
     @property
     def has_form(self) -> bool:
@@ -155,6 +127,16 @@ class Command:
 
     def arg(self, name: str) -> Arg | None:
         return next((arg for arg in self.args if arg.name == name), None)
+
+    @property
+    def collects(self) -> bool:
+        return self.collector is not None
+
+    @property
+    def takes_any_text(self) -> bool:
+        """Whether its text is an answer or a personal message. That is not held if it shows distress."""
+        is_personal = any(isinstance(arg, TextArg) and arg.is_personal for arg in self.args)
+        return is_personal or isinstance(self.listener, AnswerListener)
 
     @property
     def takes_secret(self) -> bool:
@@ -175,7 +157,7 @@ class Command:
 
     @property
     def always_confirms(self) -> bool:
-        return self.confirm is not None and self.confirms is _ALWAYS_CONFIRMS
+        return self.confirm is not None and self.confirm.when is ALWAYS
 
     @property
     def works_in_groups(self) -> bool:

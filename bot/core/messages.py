@@ -579,7 +579,7 @@ class Reply:
     transient: bool = False
     """No history may store it, or the message that it answers."""
     is_dangerous: bool = False
-    """Of a card whose command deletes something only with these values. See Command.is_dangerous."""
+    """Of a card whose command deletes something only with these values. See Confirmation.is_dangerous."""
 
     # Who gets the user's next message.
     awaits: Awaited = Awaited.ANYTHING

@@ -112,7 +112,7 @@ def _described(command: Command, common: Sequence[str]) -> str:
     if command.works_in_groups:
         lines[-1] += " Works in class groups."
     if command.confirm is not None:
-        lines[-1] += f" {command.confirms}"
+        lines[-1] += f" {command.confirm.when}"
     lines.append("")
     if own := [line for line in _arguments(command) if line not in common]:
         lines += [*own, ""]

@@ -15,6 +15,8 @@ from bot.core.command import Command
 from bot.core.context import FIRST_SENT
 from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.collecting import DraftCollector
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE, GROUP
 from bot.core.declarations.running_chat import Conversation
@@ -269,8 +271,7 @@ def registry(classroom: Classroom) -> Registry:
                     Arg("submission", N_("Which submission?")),
                     TextArg("text", N_("What feedback?")),
                 ),
-                confirm=careful,
-                confirm_label=N_("Say it"),
+                confirm=Confirmation(careful, label=N_("Say it")),
             ),
             Command(
                 "submit",
@@ -283,7 +284,7 @@ def registry(classroom: Classroom) -> Registry:
                     TextArg("text", N_("Your text?"), parse=work, required=False),
                     FilesArg("files", N_("Send files, then Done."), required=False, files_max=3),
                 ),
-                confirm=card,
+                confirm=Confirmation(card),
                 lists=("help", "adduser"),
             ),
             Command(
@@ -297,8 +298,8 @@ def registry(classroom: Classroom) -> Registry:
                     TextArg("text", N_("Your text?"), parse=work, required=False),
                     FilesArg("files", N_("Send files."), required=False, unasked=True),
                 ),
-                confirm=handin_card,
-                collects=True,
+                confirm=Confirmation(handin_card),
+                collector=DraftCollector(),
             ),
             Command(
                 "drill",

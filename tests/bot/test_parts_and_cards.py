@@ -10,7 +10,7 @@ import pytest
 from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation
 from bot.core.declarations.running_chat import Conversation
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
@@ -66,7 +66,7 @@ async def grading(chatting: Chatting) -> Chatting:
     known.add(
         [
             Command("score", N_("score"), "/score 1,2", score, INSTRUCTOR, (scores,)),
-            Command("move", N_("move"), "/move", move, INSTRUCTOR, confirm=card),
+            Command("move", N_("move"), "/move", move, INSTRUCTOR, confirm=Confirmation(card)),
         ]
     )
     chatting.engine = Engine(chatting.place, known, chatting.store, lambda: chatting.now)

@@ -72,7 +72,7 @@ def accept_everything(course: Course) -> None:
                 for arg in command.args
             )
             course.registry.commands[name] = replace(
-                command, args=args, run=note, confirm=command.confirm and note
+                command, args=args, run=note, confirm=command.confirm and replace(command.confirm, card=note)
             )
 
 

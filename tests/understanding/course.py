@@ -80,7 +80,9 @@ class Course:
         self.begun: list[Dialog] = []
         """The commands that have run, or prepared their card."""
         for name, command in self.registry.commands.items():
-            confirm = command.confirm and partial(self._watched, command.confirm)
+            confirm = command.confirm and replace(
+                command.confirm, card=partial(self._watched, command.confirm.card)
+            )
             self.registry.commands[name] = replace(
                 command, run=partial(self._watched, command.run), confirm=confirm
             )

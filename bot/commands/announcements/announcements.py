@@ -21,6 +21,7 @@ from bot.core.blocks import Badge, Listing, Row
 from bot.core.context import SECTIONS
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import GROUP, MAY_ANNOUNCE, STAFF, STUDENTS
 from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
@@ -211,7 +212,7 @@ async def _preview_for_outstanding(chat: Chat, assignment_id: str, values: Annou
     SECTION,
     MATERIAL_SETTINGS["at"].arg(),
     ButtonOption("outstanding", arguments.item_id("A")),  # released; lists now lead to /message
-    confirm=preview_announcement,
+    confirm=Confirmation(preview_announcement),
     recipient=lambda words, item: _("Announcement"),
     title=N_("Announcement"),
 )

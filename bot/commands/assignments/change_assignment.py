@@ -51,7 +51,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice, PartQuestion, Words
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
@@ -287,9 +287,7 @@ def _group_option(calendar: Calendar) -> Arg:
         parse=_removes_files,
     ),
     present=_present,
-    confirm=preview_change,
-    amend=choose_rescoring,
-    amends_by_buttons=True,
+    confirm=AmendableConfirmation(preview_change, amend=choose_rescoring, by_buttons=True),
     title=N_("Assignment settings"),
 )
 async def change_assignment(chat: Chat, values: ChangeAssignmentArgs) -> Reply:
@@ -326,9 +324,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Repl
     "/withdrawassignment A1",
     MAY_ASSIGN,
     _ASSIGNMENT,
-    confirm=preview_withdrawal,
-    confirm_label=N_("Withdraw"),
-    is_dangerous=True,
+    confirm=Confirmation(preview_withdrawal, label=N_("Withdraw"), is_dangerous=True),
     title=N_("Withdraw an assignment"),
 )
 async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Reply:

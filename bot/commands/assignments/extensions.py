@@ -51,6 +51,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import DateArg, PeopleArg
 from bot.core.declarations.args import Choice, CountedChoices, PartQuestion
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
@@ -189,7 +190,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
         hint=N_("One name, or several with commas."),
     ),
     due_arg,
-    confirm=preview_extension,
+    confirm=Confirmation(preview_extension),
     title=N_("Extension"),
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
@@ -320,8 +321,7 @@ class _DueOrNo(DateArg):
         hint=N_("Give one if the old one has passed."),
         calendar=calendar,
     ),
-    confirm=preview_attempt,
-    confirm_label=N_("Allow"),
+    confirm=Confirmation(preview_attempt, label=N_("Allow")),
     title=N_("Another attempt"),
 )
 async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:

@@ -42,7 +42,7 @@ from bot.core.blocks import facts, rearranged
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, NameArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _
@@ -141,7 +141,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
         N_("What are the instructions? Send text, files or both, then choose Done."),
         label=N_("Files"),
     ),
-    confirm=preview_assignment,
+    confirm=Confirmation(preview_assignment),
     submit_label=lambda given: label_in_week(given) or N_("Publish"),
     label=N_("New assignment"),
 )
@@ -220,7 +220,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     _opening_of_copy,
     total_group.arg(_group_of_original, _groups_for_copy),
     RESIT,
-    confirm=preview_copy,
+    confirm=Confirmation(preview_copy),
     title=N_("Copy an assignment"),
 )
 async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:

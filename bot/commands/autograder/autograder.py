@@ -49,6 +49,7 @@ from bot.core.blocks import Listing
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption, OptionalFiles
 from bot.core.declarations.args import Arg, Choice, Option
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument
@@ -222,8 +223,7 @@ async def preview_tests(chat: Chat, values: TestsArgs) -> Reply | None:
         hint=N_("A zip of the tests' folder, or their files."),
     ),
     present=_present,
-    confirm=preview_tests,
-    confirms=N_("Asks for confirmation before it changes or tries tests."),
+    confirm=Confirmation(preview_tests, when=N_("Asks for confirmation before it changes or tries tests.")),
     lists=("assignments",),
     label=N_("Tests"),
     only_shows=lambda chat, values: chosen_action(values) not in {SET, TRY, ACCEPT, RERUN, REMOVE},

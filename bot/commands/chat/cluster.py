@@ -15,6 +15,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS, EVERYONE
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext, percentage, unless_zero
@@ -119,8 +120,7 @@ def _action(word: str) -> str:
     ADMINISTRATORS,
     Arg("action", N_("Type transfer to transfer leadership."), parse=_action, required=False),
     Arg("node", N_("Which server should become the leader?"), required=False),
-    confirm=preview_transfer,
-    confirms=N_("Asks for confirmation before a transfer."),
+    confirm=Confirmation(preview_transfer, when=N_("Asks for confirmation before a transfer.")),
     label=N_("Server details"),
 )
 async def cluster(chat: Chat, values: ClusterArgs) -> Reply:
@@ -159,7 +159,7 @@ async def preview_backup(chat: Chat, values: object) -> Reply:
     N_("save a backup on a course server"),
     "/backup",
     ADMINISTRATORS,
-    confirm=preview_backup,
+    confirm=Confirmation(preview_backup),
     title=N_("Backup"),
 )
 async def backup(chat: Chat, values: object) -> Reply:

@@ -132,7 +132,7 @@ async def show_help(chat: Chat, values: HelpArgs) -> Reply:
     command = available[name]
     return card(
         phrases.capitalize(command.summary),
-        *([str(command.confirms)] if command.confirm is not None else []),
+        *([str(command.confirm.when)] if command.confirm is not None else []),
         facts((_("Usage"), code(usage(command))), (_("Example"), code(command.example))),
         Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args_for_people]),
         *_manual_link(chat, name),

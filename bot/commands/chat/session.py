@@ -23,7 +23,8 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.arg_kinds import LinkCodeArg, PasswordArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.listeners import AnswerListener
 from bot.core.declarations.roles import (
     ADMINISTRATORS,
     ASSISTANTS,
@@ -156,9 +157,11 @@ async def _session_has_ended(chat: Chat) -> bool:
         required=False,
         rest=True,
     ),
-    confirm=_ask_before_link,
-    confirms=N_("In Telegram, a sign-in link asks first if you are signed in."),
-    confirm_label=N_("Sign in with this link"),
+    confirm=Confirmation(
+        _ask_before_link,
+        when=N_("In Telegram, a sign-in link asks first if you are signed in."),
+        label=N_("Sign in with this link"),
+    ),
     title=N_("Welcome"),
 )
 async def start(chat: Chat, values: StartArgs) -> Reply:
@@ -431,9 +434,9 @@ async def warn_without_password(chat: Chat, values: object) -> Reply | None:
     N_("sign out"),
     "/logout",
     SIGNED_IN,
-    confirm=warn_without_password,
-    confirms=N_("Asks first if you have no password."),
-    confirm_label=N_("Sign out"),
+    confirm=Confirmation(
+        warn_without_password, when=N_("Asks first if you have no password."), label=N_("Sign out")
+    ),
     label=N_("Sign out"),
 )
 async def logout(chat: Chat, values: object) -> Reply:
@@ -546,9 +549,11 @@ async def cancel(chat: Chat, values: object) -> Reply:
             with suppress(LmsError, BadValue):  # the claim has ended already, or expires by itself
                 key = scope.key(claimed, await chat.lms.get(Assignment, item))
                 await chat.lms.claim(chat.request_id, key, stop=True)
-        if (waiting := chat.registry.command_of(chat.expected)) and waiting.on_leave:
+        if (waiting := chat.registry.command_of(chat.expected)) and isinstance(
+            waiting.listener, AnswerListener
+        ):
             with suppress(LmsError):
-                await waiting.on_leave(chat, words_of_call(waiting, chat.expected))
+                await waiting.listener.on_leave(chat, words_of_call(waiting, chat.expected))
         left = card(
             _("Stopped. Nothing that you have saved is lost."),
             buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)],

@@ -6,6 +6,7 @@ from bot.chat import Chat
 from bot.client import NewTeaching
 from bot.commands.chat.session import first_steps
 from bot.commands.course import router
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -25,8 +26,7 @@ async def _no_card(chat: Chat, values: object) -> None:
     N_("become an instructor as well"),
     "/teach",
     ADMINISTRATORS,
-    confirm=_no_card,
-    confirms=N_("Asks a script for confirmation the first time."),
+    confirm=Confirmation(_no_card, when=N_("Asks a script for confirmation the first time.")),
     label=N_("Teach this course"),
 )
 async def teach(chat: Chat, values: object) -> Reply:

@@ -26,7 +26,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, MAY_END_TERM, SIGNED_IN
@@ -122,8 +122,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         N_("On which day did the current term start? All dates move by the weeks between these days."),
         N_("First day of the current term"),
     ),
-    confirm=preview_term,
-    is_dangerous=True,
+    confirm=Confirmation(preview_term, is_dangerous=True),
     title=N_("New term"),
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:

@@ -15,6 +15,7 @@ from bot.commands.assignments.change_assignment import (
 from bot.commands.assignments.new_assignment import NewAssignmentArgs, preview_assignment
 from bot.commands.assignments.subscription import links_to_apps
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Card
@@ -45,7 +46,7 @@ def _card_also_after_a_form(command: Command) -> Command:
         card = await preview_assignment(chat, values)
         return replace(card, only_repeats_input=False)
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)
 
 
 @scripts.instead_of(links_to_apps)

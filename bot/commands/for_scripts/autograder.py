@@ -13,6 +13,7 @@ from bot.commands.autograder.autograder import (
     rerun_lines,
 )
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.content.autograder import overview
 from bot.content.autograder.overview import RERUN
 from bot.core.chat_state import Dialog
@@ -36,7 +37,7 @@ def _confirm_rerun(command: Command) -> Command:
             _("Test all work for {assignment} again?", assignment=overview.title(tests)), *rerun_lines()
         )
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)
 
 
 @scripts.argument("tests", "files")

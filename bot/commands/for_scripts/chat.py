@@ -8,6 +8,7 @@ from bot.chat import Chat
 from bot.commands.chat.help import HelpArgs, show_help, usage_line
 from bot.commands.chat.session import warn_without_password
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.core.blocks import Fact
 from bot.core.command import Command
 from bot.core.i18n import _
@@ -37,4 +38,4 @@ def _no_warning_in_the_console(command: Command) -> Command:
     async def confirm(chat: Chat, values: object) -> Reply | None:
         return await warn_without_password(chat, values) if chat.has_history else None
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from bot.chat import Chat
 from bot.commands.course.teaching import MAY_REVEAL
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.core.command import Command
 from bot.core.i18n import _
 from bot.core.messages import Reply
@@ -20,4 +19,4 @@ def _confirm_the_first_time(command: Command) -> Command:
             return None
         return card(_("Teach this course, too?"), MAY_REVEAL)
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)

@@ -8,6 +8,7 @@ from bot.chat import Chat
 from bot.client import Assignment
 from bot.commands.assignments.rating_links import rating_buttons
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.commands.teams.teams import SetTeamsArgs, preview_teams, rating_offers
 from bot.core.command import Command
 from bot.core.declarations.confirmation import Card
@@ -32,4 +33,4 @@ def _no_button_to_draw_teams(command: Command) -> Command:
         card = await preview_teams(chat, values)
         return replace(card, reply=card.reply.keeping_buttons(lambda each: ":random=" not in each.data))
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)

@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirm, Confirmation
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.replaceable import HasRegistry, Replaceable
 from bot.core.messages import Reply
@@ -72,6 +73,12 @@ class Translations:
         for name, change in self._commands:
             commands[name] = change(commands[name])
         return replace(today, commands=commands, replacements=self._functions, reply_changes=self._replies)
+
+
+def with_card(command: Command, card: Confirm) -> Command:
+    """Returns the command with another card. The rest of its confirmation stays."""
+    confirm = replace(command.confirm, card=card) if command.confirm else Confirmation(card)
+    return replace(command, confirm=confirm)
 
 
 def _with_changed_arg(command: Command, name: str, change: ChangeArg) -> Command:

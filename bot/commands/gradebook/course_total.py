@@ -37,7 +37,7 @@ from bot.core.blocks import Badge, Listing, Row, Table, facts
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.declarations.args import Option
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -316,8 +316,7 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
     CHANGE,
     present=_present,
     label=N_("Weights"),
-    confirm=preview_weights,
-    confirms=N_("Asks for confirmation before it changes the definition."),
+    confirm=Confirmation(preview_weights, when=N_("Asks for confirmation before it changes the definition.")),
 )
 async def set_weights(chat: Chat, values: WeightsArgs) -> Reply:
     if values["groups"] is None and values["rules"] is None:

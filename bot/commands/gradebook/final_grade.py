@@ -20,6 +20,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import INSTRUCTORS
@@ -125,8 +126,7 @@ async def _present(chat: Chat, values: _Student) -> Present:
     ),
     present=_present,
     label=N_("Set the final grade"),
-    confirm=_preview,
-    confirms=N_("Asks for confirmation before it changes the grade."),
+    confirm=Confirmation(_preview, when=N_("Asks for confirmation before it changes the grade.")),
     title=N_("Final grade"),
 )
 async def set_final_grade(chat: Chat, values: FinalGradeArgs) -> Reply:

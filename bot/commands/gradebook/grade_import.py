@@ -53,7 +53,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
@@ -204,8 +204,7 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         meaning=Meaning(Sort.COLUMNS),
     ),
     deduct_option(_ask_about_penalty),
-    confirm=preview_import,
-    confirm_label=N_("Import"),
+    confirm=Confirmation(preview_import, label=N_("Import")),
     label=N_("Import grades"),
 )
 async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:

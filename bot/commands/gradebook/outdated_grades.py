@@ -10,6 +10,7 @@ from bot.client import Event
 from bot.commands.gradebook import router
 from bot.commands.routing import Notice
 from bot.core.dates import Calendar
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
@@ -61,9 +62,9 @@ async def preview_correction(chat: Chat, values: CorrectGradesArgs) -> Reply | N
     "/correctgrades",
     INSTRUCTORS,
     arguments.number_option("count", N_("How many scores do you expect to change?")),
-    confirm=preview_correction,
-    confirms=N_("Asks for confirmation if scores change."),
-    confirm_label=N_("Correct all"),
+    confirm=Confirmation(
+        preview_correction, when=N_("Asks for confirmation if scores change."), label=N_("Correct all")
+    ),
     title=N_("Score corrections"),
 )
 async def correct_grades(chat: Chat, values: CorrectGradesArgs) -> Reply:

@@ -30,7 +30,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, facts
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption
-from bot.core.declarations.confirmation import PREPARED, Card
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
@@ -109,8 +109,7 @@ async def _present(chat: Chat, values: DeductionsArgs) -> Present | None:
     ButtonOption("change", arguments.one_of("text", "points", "merge")),
     PAGE,
     TEXT,
-    confirm=preview_change,
-    confirms=N_("Asks for confirmation before it changes a comment."),
+    confirm=Confirmation(preview_change, when=N_("Asks for confirmation before it changes a comment.")),
     present=_present,
     label=N_("Deductions"),
 )

@@ -15,7 +15,7 @@ from bot.commands.assignments.assignments import CHOSEN_ASSIGNMENT, find_changea
 from bot.commands.grading import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -92,7 +92,7 @@ async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
     STAFF,
     replace(CHOSEN_ASSIGNMENT, check=find_changeable),
     STUDENT_LIST,
-    confirm=preview_excuse,
+    confirm=Confirmation(preview_excuse),
     title=N_("Excuse"),
 )
 async def excuse(chat: Chat, values: ExcuseArgs) -> Reply:

@@ -38,7 +38,7 @@ from bot.content.tables.late_scores import Deduct
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Row
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply
@@ -150,8 +150,7 @@ async def _check_sheets(chat: Chat, contents: Contents, *, deduct: Deduct | None
         sent_together=True,
     ),
     deduct_option(_ask_about_penalty),
-    confirm=preview_feedback,
-    confirm_label=N_("Import"),
+    confirm=Confirmation(preview_feedback, label=N_("Import")),
     label=N_("Return feedback"),
 )
 async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:

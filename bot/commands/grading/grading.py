@@ -54,6 +54,7 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
 from bot.core.declarations.args import Arg, Choice, Choices, Words
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
@@ -307,8 +308,7 @@ async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:
     points_arg(required=False),
     arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
-    confirm=_preview_files,
-    confirms=_CONFIRMS_FILES,
+    confirm=Confirmation(_preview_files, when=_CONFIRMS_FILES),
     subject=GRADED_WORK,
     lists=("submissions",),
     label=N_("Add feedback"),
@@ -516,8 +516,7 @@ class _OverwrittenGrade(VersionOption):
     _OverwrittenGrade.like(VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
-    confirm=_preview_files,
-    confirms=_CONFIRMS_FILES,
+    confirm=Confirmation(_preview_files, when=_CONFIRMS_FILES),
     subject=GRADED_WORK,
     lists=("pending",),
     title=N_("Grade"),

@@ -28,7 +28,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, facts
 from bot.core.declarations.args import Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
@@ -179,8 +179,7 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
     STAFF,
     replace(CHOSEN_ASSIGNMENT, parse=or_all(CHOSEN_ASSIGNMENT.parse), choices=_choices),
     SECTION,
-    confirm=preview_missing,
-    confirm_label=N_("Give 0 points"),
+    confirm=Confirmation(preview_missing, label=N_("Give 0 points")),
     title=N_("Missing work"),
 )
 @by_section("missing")

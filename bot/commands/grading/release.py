@@ -33,7 +33,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
@@ -209,9 +209,11 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     arguments.number_option("count", N_("How many grades do you expect to release?")),
     VERSION_TO_RELEASE.arg(_versions),
     SECTION,
-    confirm=preview_release,
-    confirms=N_("Asks for confirmation before it releases the grades of an assignment."),
-    confirm_label=N_("Release"),
+    confirm=Confirmation(
+        preview_release,
+        when=N_("Asks for confirmation before it releases the grades of an assignment."),
+        label=N_("Release"),
+    ),
     lists=("pending",),
     title=N_("Release grades"),
 )

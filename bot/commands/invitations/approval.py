@@ -31,7 +31,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
 from bot.core.declarations.arg_kinds import PeopleArg, TextArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
@@ -167,9 +167,11 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         required=False,
         rest=True,
     ),
-    confirm=_approval_card,
+    confirm=Confirmation(
+        _approval_card,
+        when=N_("Asks for confirmation for several requests, and for an account that is in use."),
+    ),
     only_shows=lambda chat, values: not values.get(PREPARED),
-    confirms=N_("Asks for confirmation for several requests, and for an account that is in use."),
     label=N_("Approve requests"),
 )
 async def approve(chat: Chat, values: ApproveArgs) -> Reply:
@@ -219,9 +221,7 @@ async def _rejection_card(chat: Chat, values: RejectArgs) -> Card | NoCard:
     "/reject J17",
     STAFF | ADMINISTRATORS,
     TextArg("requests", N_("Which requests? For example J17 J20, or all."), parse=_request_ids),
-    confirm=_rejection_card,
-    confirms=N_("Asks for confirmation for all."),
-    is_dangerous=True,
+    confirm=Confirmation(_rejection_card, when=N_("Asks for confirmation for all."), is_dangerous=True),
     title=N_("Reject requests"),
 )
 async def reject(chat: Chat, values: RejectArgs) -> Reply:

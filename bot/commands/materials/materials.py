@@ -62,7 +62,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, Listing, Row, facts, in_panel
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, InPlaceOption
-from bot.core.declarations.confirmation import Prepared
+from bot.core.declarations.confirmation import Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import GROUP, MAY_PUBLISH, SIGNED_IN
 from bot.core.errors import unless_failed
@@ -431,12 +431,14 @@ async def _report_effects(chat: Chat, values: UploadArgs) -> None:
         label=N_("File"),
         hint=N_("Such as a PDF, slides, a text, a video or its captions (VTT or SRT)."),
     ),
-    confirm=preview_upload,
-    confirms=N_(
-        "Removes marked solutions from the students' copy without asking. "
-        "Asks first if it finds hidden text or solutions that it cannot remove."
+    confirm=Confirmation(
+        preview_upload,
+        when=N_(
+            "Removes marked solutions from the students' copy without asking. "
+            "Asks first if it finds hidden text or solutions that it cannot remove."
+        ),
+        label=N_("Publish anyway"),
     ),
-    confirm_label=N_("Publish anyway"),
     submit_label=N_("Publish"),
     label=N_("Upload a material"),
 )

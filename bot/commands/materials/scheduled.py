@@ -20,6 +20,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
@@ -89,8 +90,7 @@ async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
     PREVIEW,
     Arg("item", N_("Which one?"), parse=arguments.item_id("P"), required=False),
     _change_arg,
-    confirm=preview_scheduled,
-    confirms=N_("Asks before it publishes or deletes."),
+    confirm=Confirmation(preview_scheduled, when=N_("Asks before it publishes or deletes.")),
     lists=("scheduled",),
     label=N_("Scheduled"),
     only_shows=lambda chat, values: values["change"] is None,

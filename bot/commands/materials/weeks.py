@@ -24,7 +24,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, OptionalFiles
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_PUBLISH
@@ -80,9 +80,11 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
         unasked=True,
         asked_for=lambda words: _SEND if "add" in words else "",
     ),
-    confirm=preview_week,
-    confirms=N_("Asks first if it finds hidden text or solutions that it cannot remove."),
-    confirm_label=N_("Add anyway"),
+    confirm=Confirmation(
+        preview_week,
+        when=N_("Asks first if it finds hidden text or solutions that it cannot remove."),
+        label=N_("Add anyway"),
+    ),
     label=N_("Weeks"),
     only_shows=lambda chat, values: not (values["title"] or values["files"]),
 )
@@ -203,9 +205,7 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Reply | None:
     MAY_PUBLISH,
     replace(_WEEK, choices=_unpublished_weeks, label=N_("Week")),
     _when_arg,
-    confirm=preview_publication,
-    confirms=N_("Asks before it publishes now."),
-    confirm_label=N_("Publish"),
+    confirm=Confirmation(preview_publication, when=N_("Asks before it publishes now."), label=N_("Publish")),
     submit_label=N_("Save"),
     recipient=lambda _words, _item: _("Publish the week"),
     present=_present_time,

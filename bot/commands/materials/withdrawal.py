@@ -15,6 +15,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -63,9 +64,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
         choices=_material_choices,
     ),
     ButtonOption("captions", arguments.yes_or_no),
-    confirm=preview_withdrawal,
-    confirm_label=N_("Withdraw"),
-    is_dangerous=True,
+    confirm=Confirmation(preview_withdrawal, label=N_("Withdraw"), is_dangerous=True),
     lists=("materials",),
     title=N_("Withdraw a material"),
 )

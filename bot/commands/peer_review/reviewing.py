@@ -15,6 +15,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Attached, facts
 from bot.core.declarations.args import Arg, Choice, PartQuestion
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
@@ -77,8 +78,9 @@ async def _ask_before_last_attempt(chat: Chat, values: ReviewArgs) -> Reply | No
         known=arguments.only_choice(reviewed_assignments),
     ),
     FILE_NUMBER,
-    confirm=_ask_before_last_attempt,
-    confirms=N_("Asks for confirmation if you could still hand in again."),
+    confirm=Confirmation(
+        _ask_before_last_attempt, when=N_("Asks for confirmation if you could still hand in again.")
+    ),
     label=N_("Review a work"),
 )
 async def get_work(chat: Chat, values: ReviewArgs) -> Reply:
@@ -209,8 +211,7 @@ async def _preview(chat: Chat, values: WriteReviewArgs) -> Reply:
         "feedback", N_("What is good, and what would improve the work?"), FEEDBACK_CHARACTERS_MAX
     ),
     lists=("reviews",),
-    confirm=_preview,
-    confirm_label=N_("Send the review"),
+    confirm=Confirmation(_preview, label=N_("Send the review")),
     label=N_("Write the review"),
 )
 async def write_review(chat: Chat, values: WriteReviewArgs) -> Reply:

@@ -17,6 +17,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
@@ -156,7 +157,7 @@ def _medians(works: Sequence[ReviewedWork], maximum: int) -> list[Content]:
         arguments.whole_number(0, POINTS_MAX),
         known=_known_points,
     ),
-    confirm=_preview,
+    confirm=Confirmation(_preview),
     label=N_("Grades from peer reviews"),
 )
 async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:

@@ -14,7 +14,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Option
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
@@ -140,9 +140,7 @@ def _in_materials(erasure: Erasure) -> list[AnyText]:
         parse=arguments.bounded(TITLE_CHARACTERS_MAX),
         meaning=Meaning(Sort.TERM),
     ),
-    confirm=preview_erasure,
-    confirm_label=N_("Erase"),
-    is_dangerous=True,
+    confirm=Confirmation(preview_erasure, label=N_("Erase"), is_dangerous=True),
     title=N_("Erase personal data"),
 )
 async def erase(chat: Chat, values: EraseArgs) -> Reply:

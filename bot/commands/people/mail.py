@@ -11,6 +11,7 @@ from bot.commands.people.sign_in_links import ENDS_ACCESS, NEWCOMERS, WHO
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, current_language, ngettext
 from bot.core.messages import Reply
@@ -48,8 +49,7 @@ async def preview_invitations(chat: Chat, values: MailInviteArgs) -> Reply:
     "/mailinvite newcomers",
     ADMINISTRATORS,
     WHO,
-    confirm=preview_invitations,
-    confirm_label=N_("Send"),
+    confirm=Confirmation(preview_invitations, label=N_("Send")),
     label=N_("Invite by e-mail"),
 )
 async def mail_invitations(chat: Chat, values: MailInviteArgs) -> Reply:

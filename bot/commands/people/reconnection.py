@@ -6,6 +6,7 @@ from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases
 from bot.core.blocks import Listing
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply
@@ -40,7 +41,7 @@ async def preview_reconnection(chat: Chat, values: object) -> Reply:
     N_("reconnect university accounts after their ids have changed"),
     "/reconnect",
     ADMINISTRATORS,
-    confirm=preview_reconnection,
+    confirm=Confirmation(preview_reconnection),
     label=N_("Reconnect university accounts"),
 )
 async def reconnect(chat: Chat, values: object) -> Reply:

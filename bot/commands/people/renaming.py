@@ -13,6 +13,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.arg_kinds import TextArg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
@@ -70,7 +71,7 @@ async def preview_renaming(chat: Chat, values: RenameArgs) -> Reply:
         parse=_new_name,
         meaning=Meaning(Sort.NEW_NAME),
     ),
-    confirm=preview_renaming,
+    confirm=Confirmation(preview_renaming),
     title=N_("Rename a user"),
 )
 async def rename(chat: Chat, values: RenameArgs) -> Reply:

@@ -33,7 +33,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, facts
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
@@ -156,7 +156,7 @@ def _parse_columns(words: str) -> Mapping[str, str]:
         choices=_column_choices,
         meaning=Meaning(Sort.COLUMNS),
     ),
-    confirm=preview_roster,
+    confirm=Confirmation(preview_roster),
     label=N_("Import a roster"),
 )
 async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:

@@ -16,7 +16,7 @@ from bot.commands.people import router
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import PeopleArg
-from bot.core.declarations.confirmation import PREPARED, Prepared
+from bot.core.declarations.confirmation import PREPARED, Confirmation, Prepared
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
@@ -225,8 +225,7 @@ async def preview_reset(chat: Chat, values: ResetPasswordArgs) -> Reply:
     "/resetpassword barbara",
     ADMINISTRATORS,
     USER,
-    confirm=preview_reset,
-    is_dangerous=True,
+    confirm=Confirmation(preview_reset, is_dangerous=True),
     title=N_("Password reset"),
 )
 async def reset_password(chat: Chat, values: ResetPasswordArgs) -> Reply:

@@ -17,6 +17,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
 from bot.core.declarations.arg_kinds import PasswordArg
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.errors import unless_failed
@@ -79,8 +80,9 @@ async def _ask_about_past_student(chat: Chat, values: AddUserArgs) -> Reply | No
         parse=arguments.new_password_or_none,
         choices=arguments.fixed_choices({arguments.NONE: N_("A sign-in link")}),
     ),
-    confirm=_ask_about_past_student,
-    confirms=N_("It asks first if a past student has the user name."),
+    confirm=Confirmation(
+        _ask_about_past_student, when=N_("It asks first if a past student has the user name.")
+    ),
     label=N_("Add a user"),
 )
 async def add_user(chat: Chat, values: AddUserArgs) -> Reply:
@@ -218,8 +220,7 @@ async def preview_disabling(chat: Chat, values: DisableArgs) -> Reply:
     "/disable barbara",
     ADMINISTRATORS,
     USER,
-    confirm=preview_disabling,
-    is_dangerous=True,
+    confirm=Confirmation(preview_disabling, is_dangerous=True),
     title=N_("Disable an account"),
 )
 async def disable(chat: Chat, values: DisableArgs) -> Reply:
@@ -253,7 +254,7 @@ async def preview_enabling(chat: Chat, values: EnableArgs) -> Reply:
     "/enable barbara",
     ADMINISTRATORS,
     USER,
-    confirm=preview_enabling,
+    confirm=Confirmation(preview_enabling),
     title=N_("Enable an account"),
 )
 async def enable(chat: Chat, values: EnableArgs) -> Reply:

@@ -22,6 +22,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.arg_kinds import ItemArg, SkippableChoice
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
@@ -152,7 +153,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         known=_percent_of_column,
         is_prominent=True,
     ),
-    confirm=_preview,
+    confirm=Confirmation(_preview),
     label=N_("Put into the gradebook"),
 )
 async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:

@@ -17,6 +17,7 @@ from bot.content.quiz_formats.display import question_title
 from bot.core.bad_values import BadValue
 from bot.core.command import Present
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -111,9 +112,7 @@ async def _preview_removal(chat: Chat, values: WhichPoll) -> Reply:
     "/removepoll F1",
     STAFF,
     _POLL,
-    confirm=_preview_removal,
-    confirm_label=N_("Remove"),
-    is_dangerous=True,
+    confirm=Confirmation(_preview_removal, label=N_("Remove"), is_dangerous=True),
     lists=("polls",),
     label=N_("Remove the poll"),
 )

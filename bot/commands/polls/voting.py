@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from typing import Annotated, TypedDict
@@ -20,7 +19,8 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.arg_kinds import ButtonOption
-from bot.core.declarations.args import Option
+from bot.core.declarations.args import Option, Words
+from bot.core.declarations.listeners import Listener
 from bot.core.declarations.roles import SIGNED_IN, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -79,20 +79,20 @@ async def _meant_poll(chat: Chat) -> LivePoll | None:
     return next(iter(open_by_section.values() or polls), None)
 
 
-async def _why_no_code(chat: Chat, words: Mapping[str, str]) -> str:
-    poll = await _meant_poll(chat)
-    return "" if poll and chat.calendar.now() < shown_until(poll) else _("This poll has closed.")
+class _RoomCodes(Listener):
+    async def why_ended(self, chat: Chat, words: Words) -> str:
+        poll = await _meant_poll(chat)
+        return "" if poll and chat.calendar.now() < shown_until(poll) else _("This poll has closed.")
 
-
-async def _claim_room_code(chat: Chat, line: str) -> str:
-    """Students type the code when they see it, also unasked. While a poll takes typed answers, the digits may
-    be one."""
-    if chat.role is not Role.STUDENT or len(line) != CODE_DIGITS or not line.isdecimal():
-        return ""
-    poll = await unless_failed(_meant_poll(chat))
-    if poll is None or not poll.has_code or (poll.open and not poll.question.choices):
-        return ""
-    return _TAKES_CODE if chat.calendar.now() < shown_until(poll) else ""
+    async def claims_line(self, chat: Chat, line: str) -> str:
+        """Students type the code when they see it, also unasked. While a poll takes typed answers, the digits
+        may be one."""
+        if chat.role is not Role.STUDENT or len(line) != CODE_DIGITS or not line.isdecimal():
+            return ""
+        poll = await unless_failed(_meant_poll(chat))
+        if poll is None or not poll.has_code or (poll.open and not poll.question.choices):
+            return ""
+        return _TAKES_CODE if chat.calendar.now() < shown_until(poll) else ""
 
 
 class VoteArgs(TypedDict):
@@ -112,8 +112,7 @@ class VoteArgs(TypedDict):
     Option("code", N_("Which code is shown in the room?"), _room_code),
     ButtonOption("asked", arguments.one_of("code")),
     arguments.text_arg("answer", N_("What is your answer?"), QUIZ_TEXT_CHARACTERS_MAX, required=False),
-    claims_line=_claim_room_code,
-    why_ended=_why_no_code,
+    listener=_RoomCodes(),
     for_sender=True,
     aside=True,
     title=N_("Poll"),

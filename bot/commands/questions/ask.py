@@ -49,7 +49,7 @@ from bot.content.study.requests import StudyQuestion
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -385,12 +385,14 @@ async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
     replace(DEDUCTION, parse=_mark_of_grade),
     STEP,
     EXPLAIN,
-    confirm=preview_question,
-    confirms=N_(
-        "Asks for confirmation before an instructor is asked, if there are files or similar threads, "
-        "or the matter sounds personal."
+    confirm=Confirmation(
+        preview_question,
+        when=N_(
+            "Asks for confirmation before an instructor is asked, if there are files or similar threads, "
+            "or the matter sounds personal."
+        ),
+        label=N_("Send"),
     ),
-    confirm_label=N_("Send"),
     begun_by_question=True,
     label=N_("Ask a question"),
     recipient=_name_of_recipient,

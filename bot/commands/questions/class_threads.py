@@ -49,7 +49,7 @@ from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -158,8 +158,7 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
         choices=without_text,
     ),
     FILES,
-    confirm=preview_post,
-    confirm_label=N_("Send"),
+    confirm=Confirmation(preview_post, label=N_("Send")),
     label=N_("Post to the class"),
     recipient=lambda words, item: _("Post to the class"),
 )

@@ -8,6 +8,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import NewSupportContact
 from bot.commands.questions import router
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
@@ -40,8 +41,7 @@ async def preview_contact(chat: Chat, values: ContactArgs) -> Reply | None:
     INSTRUCTORS | ADMINISTRATORS,
     *CONTACT.args(rest=True),
     present=CONTACT.present,
-    confirm=preview_contact,
-    confirms=N_("Asks for confirmation before it changes the contact."),
+    confirm=Confirmation(preview_contact, when=N_("Asks for confirmation before it changes the contact.")),
     title=N_("Emergency contact"),
 )
 async def contact(chat: Chat, values: ContactArgs) -> Reply:

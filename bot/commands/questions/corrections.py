@@ -31,7 +31,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import unless_failed
@@ -140,7 +140,7 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
         parts=_ask_for_text,
         meaning=Meaning(Sort.TEXT, letters="N", separator=" -> "),
     ),
-    confirm=preview_edit,
+    confirm=Confirmation(preview_edit),
     lists=("announcements", "questions"),
     title=N_("Correction"),
 )
@@ -248,7 +248,7 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion |
         parts=_ask_for_question,
         meaning=Meaning(Sort.TEXT, separator=" -> "),
     ),
-    confirm=preview_rephrasing,
+    confirm=Confirmation(preview_rephrasing),
     lists=("questions",),
     title=N_("Question in the FAQ"),
 )

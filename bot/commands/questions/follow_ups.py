@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
 from bot import arguments
@@ -38,9 +38,9 @@ from bot.content.files.photos import upload_anonymously_for_staff
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import TextArg
-from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
-from bot.core.declarations.listeners import with_item
+from bot.core.declarations.args import Arg, Choice, Words
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
+from bot.core.declarations.listeners import Listener, with_item
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import ignoring, unless_failed
@@ -61,11 +61,12 @@ async def _own_choices(chat: Chat, values: object) -> list[Choice]:
     return as_choices(threads)
 
 
-async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
-    thread = await chat.lms.get(Thread, words["question"])
-    if thread.started_for_class and thread.closed and not thread.may_reply:
-        return _("{question} is closed. Ask a new question.", question=label_of(thread))
-    return ""
+class _UntilClosed(Listener):
+    async def why_ended(self, chat: Chat, words: Words) -> str:
+        thread = await chat.lms.get(Thread, words["question"])
+        if thread.started_for_class and thread.closed and not thread.may_reply:
+            return _("{question} is closed. Ask a new question.", question=label_of(thread))
+        return ""
 
 
 def _follow_up_text(words: str) -> str:
@@ -158,12 +159,15 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     ),
     TextArg("text", N_("What do you want to add?"), parse=_follow_up_text, choices=without_text),
     FILES,
-    confirm=preview_follow_up,
-    confirms=N_(
-        "Asks for confirmation before it sends files or earlier messages, or if there are similar threads."
+    confirm=Confirmation(
+        preview_follow_up,
+        when=N_(
+            "Asks for confirmation before it sends files or earlier messages, or if there are similar "
+            "threads."
+        ),
+        label=N_("Send"),
     ),
-    confirm_label=N_("Send"),
-    why_ended=_why_closed,
+    listener=_UntilClosed(),
     lists=("questions", "faq"),
     recipient=with_item(lambda item: _("Reply to {item}", item=item)),
     title=N_("Reply"),

@@ -18,7 +18,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.declarations.args import Arg, Choice, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
@@ -150,7 +150,7 @@ async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
         choices=_faq_choices,
         parts=_ask_for_wording,
     ),
-    confirm=preview_answer,
+    confirm=Confirmation(preview_answer),
     title=N_("Answer a gap"),
 )
 async def answer_gap(chat: Chat, values: AnswerGapArgs) -> Reply:
@@ -186,8 +186,7 @@ async def preview_dismissal(chat: Chat, values: DismissGapArgs) -> Card:
     "/dismissgap Q1",
     STAFF,
     _GAP,
-    confirm=preview_dismissal,
-    is_dangerous=True,
+    confirm=Confirmation(preview_dismissal, is_dangerous=True),
     title=N_("Dismiss a gap"),
 )
 async def dismiss_gap(chat: Chat, values: DismissGapArgs) -> Reply:

@@ -52,7 +52,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices
-from bot.core.declarations.confirmation import PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
@@ -227,10 +227,12 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
     _INTO_FAQ,
     TextArg("text", N_("What is your answer?"), parse=_WORDS, choices=_draft_choice),
     FILES,
-    confirm=preview_answer,
-    confirms=N_(
-        "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled student, "
-        "or adds a question to the FAQ that names a student."
+    confirm=Confirmation(
+        preview_answer,
+        when=N_(
+            "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled "
+            "student, or adds a question to the FAQ that names a student."
+        ),
     ),
     lists=("inbox",),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),
@@ -305,8 +307,7 @@ async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
     STAFF,
     _QUESTION,
     _INTO_FAQ,
-    confirm=preview_publication,
-    confirms=N_("Asks for confirmation before it adds a question."),
+    confirm=Confirmation(preview_publication, when=N_("Asks for confirmation before it adds a question.")),
     lists=("questions",),
     title=N_("FAQ"),
 )
@@ -355,8 +356,9 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply 
     "/endorse Q1",
     STAFF,
     _QUESTION,
-    confirm=_preview_endorsement,
-    confirms=N_("Asks for confirmation if the FAQ would name a student."),
+    confirm=Confirmation(
+        _preview_endorsement, when=N_("Asks for confirmation if the FAQ would name a student.")
+    ),
     lists=("questions",),
     title=N_("Endorse an answer"),
 )
@@ -394,10 +396,12 @@ class CorrectArgs(TypedDict):
     _QUESTION,
     TextArg("text", N_("What is the correct answer?"), parse=_WORDS),
     FILES,
-    confirm=_answer_card,
-    confirms=N_(
-        "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
-        "for files, or if the FAQ would name a student."
+    confirm=Confirmation(
+        _answer_card,
+        when=N_(
+            "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
+            "for files, or if the FAQ would name a student."
+        ),
     ),
     lists=("questions",),
     title=N_("Correct the tutor"),
@@ -514,7 +518,7 @@ async def preview_reveal(chat: Chat, values: RevealArgs) -> Reply:
         N_("Why do you need to know who asked? The audit log records the reason."),
         REVEAL_REASON_CHARACTERS_MAX,
     ),
-    confirm=preview_reveal,
+    confirm=Confirmation(preview_reveal),
     title=N_("Author of a question"),
 )
 async def reveal(chat: Chat, values: RevealArgs) -> Reply:

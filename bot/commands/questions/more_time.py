@@ -22,6 +22,7 @@ from bot.core.blocks import facts
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import DateArg, ItemArg
 from bot.core.declarations.args import Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
@@ -164,9 +165,7 @@ async def preview_request(chat: Chat, values: MoreTimeArgs) -> Reply:
     replace(
         TEXT, prompt=N_("What do you want to add, such as the reason?"), required=False, label=N_("Reason")
     ),
-    confirm=preview_request,
-    confirm_label=N_("Send"),
-    takes_any_text=True,
+    confirm=Confirmation(preview_request, label=N_("Send")),
     label=N_("Ask for more time"),
     recipient=with_item(lambda item: _("Request for more time for {item}", item=item)),
 )

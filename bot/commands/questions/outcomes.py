@@ -32,7 +32,7 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import STAFF, STUDENTS
@@ -93,9 +93,9 @@ async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
         parse=arguments.translated(_RATINGS),
         choices=arguments.fixed_choices({rating.value: label for rating, label in _RATINGS.items()}),
     ),
-    confirm=_preview_rating,
-    confirms=N_("Asks for confirmation before it sends earlier messages."),
-    confirm_label=N_("Send"),
+    confirm=Confirmation(
+        _preview_rating, when=N_("Asks for confirmation before it sends earlier messages."), label=N_("Send")
+    ),
     lists=("questions",),
     title=N_("Rate an answer"),
 )
@@ -135,9 +135,11 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     ),
     arguments.yes_no_option("close", N_("Close the request as well: yes or no?")),
     arguments.text_arg("text", N_("What is your reply?"), TEXT_CHARACTERS_MAX, required=False),
-    confirm=ask_before_reply,
-    confirms=N_(
-        "Asks first if the new grade of a regrade request is not released, or its student is disabled."
+    confirm=Confirmation(
+        ask_before_reply,
+        when=N_(
+            "Asks first if the new grade of a regrade request is not released, or its student is disabled."
+        ),
     ),
     lists=("questions", "regrades"),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),

@@ -14,6 +14,7 @@ from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
 from bot.core import phrases
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply
@@ -31,6 +32,7 @@ TEXT = TextArg(
     N_("What do you want to tell the instructors? It goes under your name."),
     parse=arguments.bounded(POST_CHARACTERS_MAX),
     grows_on_card=True,
+    is_personal=True,
 )
 
 
@@ -81,9 +83,7 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
     replace(TEXT, choices=without_text),
     FILES,
     ButtonOption("submission", arguments.item_id("S")),
-    confirm=preview_personal,
-    confirm_label=N_("Send"),
-    takes_any_text=True,
+    confirm=Confirmation(preview_personal, label=N_("Send")),
     label=N_("Write to an instructor"),
     recipient=_recipient,
 )

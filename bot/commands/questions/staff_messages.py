@@ -17,6 +17,7 @@ from bot.commands.questions.thread_lists import SENT, view_button
 from bot.commands.questions.threads import typed_text
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ANNOUNCE, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -86,8 +87,7 @@ async def preview_message(chat: Chat, values: MessageArgs) -> Reply:
         grows_on_card=True,
     ),
     ButtonOption("outstanding", arguments.item_id("A")),
-    confirm=preview_message,
-    confirm_label=N_("Send"),
+    confirm=Confirmation(preview_message, label=N_("Send")),
     label=N_("Write to students"),
     title=N_("Private message"),
     recipient=lambda words, item: _("Private message"),

@@ -28,7 +28,7 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import NoCard
+from bot.core.declarations.confirmation import Confirmation, NoCard
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument
@@ -125,8 +125,10 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
         calendar=calendar,
         input=Input(Kind.LINE),
     ),
-    confirm=preview_decision,
-    confirms=N_("Asks for confirmation of another date, and if the extension may not help as expected."),
+    confirm=Confirmation(
+        preview_decision,
+        when=N_("Asks for confirmation of another date, and if the extension may not help as expected."),
+    ),
     lists=("inbox",),
     title=N_("Request for more time"),
 )

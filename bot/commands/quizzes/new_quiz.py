@@ -56,7 +56,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -222,7 +222,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         label=N_("Or a file with the questions"),
         hint=N_("Also GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word or a table."),
     ),
-    confirm=preview_quiz,
+    confirm=Confirmation(preview_quiz),
     submit_label=label_in_week,
     label=N_("New quiz"),
 )
@@ -366,9 +366,7 @@ async def _current_questions(chat: Chat, values: ChangeQuizArgs) -> PartQuestion
         label=N_("Or a file with the questions"),
     ),
     present=_present,
-    confirm=preview_change,
-    amend=choose_rescoring,
-    amends_by_buttons=True,
+    confirm=AmendableConfirmation(preview_change, amend=choose_rescoring, by_buttons=True),
     title=N_("Quiz questions"),
 )
 async def change_quiz(chat: Chat, values: ChangeQuizArgs) -> Reply:

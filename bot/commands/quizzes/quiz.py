@@ -33,9 +33,9 @@ from bot.commands.quizzes.saving import (
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
-from bot.core.declarations.args import Choice
+from bot.core.declarations.args import Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Prepared
-from bot.core.declarations.listeners import Subject
+from bot.core.declarations.listeners import AnswerListener, Subject
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF, STUDENTS
@@ -102,41 +102,39 @@ async def _name_of_question(chat: Chat, words: Mapping[str, str]) -> str:
     return _("question {number} of {quiz}", number=number, quiz=phrases.item_label(words["assignment"]))
 
 
-async def _open_question(chat: Chat, reading: Reading) -> str:
-    if chat.role is Role.STUDENT and undecided_texts.may_be_work(chat, reading):
-        return await undecided_texts.open_question(chat, await find_quizzes(chat))
-    return ""
-
-
-async def _why_ended(chat: Chat, words: Mapping[str, str]) -> str:
-    if "question" not in words:
+class _QuizAnswers(AnswerListener):
+    async def awaits_text(self, chat: Chat, reading: Reading) -> str:
+        if chat.role is Role.STUDENT and undecided_texts.may_be_work(chat, reading):
+            return await undecided_texts.open_question(chat, await find_quizzes(chat))
         return ""
-    quiz = await chat.lms.get(Quiz, words["assignment"])
-    purpose = await purpose_of(
-        chat,
-        quiz,
-        _question_and_attempt(words["question"])[1],
-        chat.incoming.text.strip(),
-        takes_text="ask" in words,
-        sent_again=words.get("draft") == text_answers.AGAIN,
-    )
-    label = phrases.item_label(quiz.id, quiz.title)
-    if purpose is Purpose.OTHER:
-        return _("Your attempt at {quiz} has ended, so this message is not part of it.", quiz=label)
-    if "ask" in words and not quiz.limit_seconds and undecided_texts.asks_something_else(chat):
-        await undecided_texts.leave(chat, quiz)
-        return _("This message is not part of your answer to {quiz}. /quiz continues it.", quiz=label)
-    return ""
 
+    async def why_ended(self, chat: Chat, words: Words) -> str:
+        if "question" not in words:
+            return ""
+        quiz = await chat.lms.get(Quiz, words["assignment"])
+        purpose = await purpose_of(
+            chat,
+            quiz,
+            _question_and_attempt(words["question"])[1],
+            chat.incoming.text.strip(),
+            takes_text="ask" in words,
+            sent_again=words.get("draft") == text_answers.AGAIN,
+        )
+        label = phrases.item_label(quiz.id, quiz.title)
+        if purpose is Purpose.OTHER:
+            return _("Your attempt at {quiz} has ended, so this message is not part of it.", quiz=label)
+        if "ask" in words and not quiz.limit_seconds and undecided_texts.asks_something_else(chat):
+            await undecided_texts.leave(chat, quiz)
+            return _("This message is not part of your answer to {quiz}. /quiz continues it.", quiz=label)
+        return ""
 
-async def _leave(chat: Chat, words: Mapping[str, str]) -> None:
-    if "question" in words:
-        await undecided_texts.leave(chat, await chat.lms.get(Quiz, words["assignment"]))
+    async def on_leave(self, chat: Chat, words: Words) -> None:
+        if "question" in words:
+            await undecided_texts.leave(chat, await chat.lms.get(Quiz, words["assignment"]))
 
-
-async def _note_held(chat: Chat, text: str) -> None:
-    if chat.role is Role.STUDENT:
-        await undecided_texts.note_held(chat, await find_quizzes(chat), text)
+    async def note_held(self, chat: Chat, line: str) -> None:
+        if chat.role is Role.STUDENT:
+            await undecided_texts.note_held(chat, await find_quizzes(chat), line)
 
 
 class QuizArgs(Prepared):
@@ -172,15 +170,10 @@ class QuizArgs(Prepared):
         "answer",
         N_("What is your answer to that question? After practice: which topic?"),
         required=False,
-        hides_passwords=True,
         meaning=Meaning(Sort.ITEM, letters="M"),
     ),
-    takes_any_text=True,
     subject=Subject(("question", "round", "ask", "replaces"), _name_of_question),
-    awaits_text=_open_question,
-    why_ended=_why_ended,
-    on_leave=_leave,
-    notes_held_text=_note_held,
+    listener=_QuizAnswers(),
     lists=("assignments",),
     title=N_("Quiz"),
 )

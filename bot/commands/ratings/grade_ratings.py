@@ -22,7 +22,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
 from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Option
-from bot.core.declarations.confirmation import PREPARED, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Confirmation, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
@@ -166,9 +166,9 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
         label=N_("Weight of the ratings (%)"),
         is_prominent=True,
     ),
-    confirm=_preview,
-    confirms=N_("Asks for confirmation if a grade changes."),
-    confirm_label=N_("Make the draft grades"),
+    confirm=Confirmation(
+        _preview, when=N_("Asks for confirmation if a grade changes."), label=N_("Make the draft grades")
+    ),
     submit_label=N_("Continue"),
     label=N_("Grades from ratings"),
 )

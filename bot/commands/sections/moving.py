@@ -11,7 +11,7 @@ from bot.client import NewSections, Section
 from bot.commands.sections import router
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
@@ -69,7 +69,7 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
         choices=_sections_as_choices,
         input=Input(Kind.LINE, meaning=Meaning(Sort.SECTION)),
     ),
-    confirm=preview_move,
+    confirm=Confirmation(preview_move),
     title=N_("Move to a section"),
 )
 async def move(chat: Chat, values: MoveArgs) -> Reply:

@@ -33,12 +33,13 @@ from bot.content.files.photos import describe_files, ready_work, too_many, with_
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
+from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
-from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.collecting import SENT_AT
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
-from bot.core.declarations.listeners import with_item
+from bot.core.declarations.args import Arg, Choice, Words
+from bot.core.declarations.collecting import SENT_AT, DraftCollector
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.listeners import Listener, with_item
 from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.files.file_content import digest_of
@@ -256,13 +257,14 @@ async def _check_open(chat: Chat, assignment_id: str) -> None:
     await _open_assignment(chat, assignment_id, chat.calendar)
 
 
-async def _why_closed(chat: Chat, words: Mapping[str, str]) -> str:
-    """Says why the assignment took no work when the message was sent."""
-    if "assignment" not in words:
-        return ""
-    assignment = await chat.lms.get(Assignment, ASSIGNMENT.parse(words["assignment"]))
-    sent = sent_earlier.sent_time(chat.incoming.first_sent_at, chat.calendar)
-    return assignment_rules.refusal(assignment, chat.calendar, sent)
+class _UntilClosed(Listener):
+    async def why_ended(self, chat: Chat, words: Words) -> str:
+        """Says why the assignment took no work when the message was sent."""
+        if "assignment" not in words:
+            return ""
+        assignment = await chat.lms.get(Assignment, ASSIGNMENT.parse(words["assignment"]))
+        sent = sent_earlier.sent_time(chat.incoming.first_sent_at, chat.calendar)
+        return assignment_rules.refusal(assignment, chat.calendar, sent)
 
 
 def _indentation(words: str) -> str:
@@ -344,6 +346,17 @@ async def _named_assignment(chat: Chat, caption: str, file_names: Sequence[str])
     return ids.pop() if len(ids) == 1 and ids in in_files and ids <= accepting else ""
 
 
+class WorkCollector(DraftCollector):
+    async def item_of(self, chat: Chat, caption: str, file_names: Sequence[str]) -> str:
+        return await _named_assignment(chat, caption, file_names)
+
+    async def arrange(self, chat: Chat, draft: Dialog, line: str) -> Dialog | None:
+        return await arranging.change(chat, draft, line)
+
+    async def with_controls(self, chat: Chat, draft: Dialog, reply: Reply) -> Reply:
+        return await arranging.with_controls(chat, draft, reply)
+
+
 class _OpenAssignment(Arg):
     def canonical(self, value: str) -> str:
         """A draft is found by its assignment's id, however that was typed."""
@@ -365,13 +378,9 @@ class _OpenAssignment(Arg):
         asked_for=_work_question,
         files_max=PHOTOS_MAX + FILES_MAX,
     ),
-    confirm=preview_submission,
-    confirm_label=N_("Hand in"),
-    collects=True,
-    item_of_files=_named_assignment,
-    why_ended=_why_closed,
-    arrange=arranging.change,
-    with_controls=arranging.with_controls,
+    confirm=Confirmation(preview_submission, label=N_("Hand in")),
+    collector=WorkCollector(),
+    listener=_UntilClosed(),
     recipient=with_item(lambda item: _("Your work for {item}", item=item)),
     title=N_("Your work"),
 )

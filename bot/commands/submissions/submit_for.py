@@ -23,6 +23,7 @@ from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, Reply
@@ -141,8 +142,7 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
         asked_for=lambda words: "" if words.get("text") else _WORK,
         label=N_("Files"),
     ),
-    confirm=preview_for_student,
-    confirm_label=N_("Hand in"),
+    confirm=Confirmation(preview_for_student, label=N_("Hand in")),
     title=N_("A student's work"),
 )
 async def submit_for(chat: Chat, values: SubmitForArgs) -> Reply:

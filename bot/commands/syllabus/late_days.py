@@ -17,6 +17,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import Badge, Facts, Listing, Row, Table, Tone, facts, rearranged
 from bot.core.command import Present
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
@@ -102,8 +103,7 @@ async def _present(chat: Chat, values: LateDaysArgs) -> Present | None:
     NAME_SEARCH,
     STUDENT,
     present=_present,
-    confirm=preview,
-    confirms=N_("Asks for confirmation before it changes the definition."),
+    confirm=Confirmation(preview, when=N_("Asks for confirmation before it changes the definition.")),
     label=N_("Late days"),
     title=LATE_WORK.heading,
 )

@@ -17,6 +17,7 @@ from bot.commands.syllabus.rule_changes import set_rules
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.command import Present
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import asking_again, unless_failed
 from bot.core.i18n import N_, _
@@ -72,8 +73,7 @@ def _standard_scale(chat: Chat, values: object) -> list[Button]:
     *LETTERS.args(rest=True, other_ways=_standard_scale),
     present=_present_letters,
     label=N_("Letter grades"),
-    confirm=preview,
-    confirms=N_("Asks for confirmation before it changes the definition."),
+    confirm=Confirmation(preview, when=N_("Asks for confirmation before it changes the definition.")),
 )
 async def letters(chat: Chat, values: LettersArgs) -> Reply:
     if not LETTERS.table.given(values):
@@ -123,8 +123,9 @@ async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
     *NUMBERS.args(rest=True),
     present=NUMBERS.present,
     label=N_("Number grades"),
-    confirm=_preview_numbers,
-    confirms=N_("Asks for confirmation before it changes the definition."),
+    confirm=Confirmation(
+        _preview_numbers, when=N_("Asks for confirmation before it changes the definition.")
+    ),
 )
 async def number_grades(chat: Chat, values: ScaleArgs) -> Reply:
     if not NUMBERS.table.given(values):

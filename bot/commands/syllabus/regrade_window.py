@@ -10,6 +10,7 @@ from bot.commands.routing import menu_button
 from bot.commands.syllabus import router
 from bot.commands.syllabus.rule_changes import set_rules
 from bot.core.blocks import Facts, facts
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
@@ -40,8 +41,7 @@ async def _preview(chat: Chat, values: RegradeWindowArgs) -> Reply | None:
     STUDENTS | STAFF,
     *REGRADES.args(),
     present=REGRADES.present,
-    confirm=_preview,
-    confirms=N_("Asks for confirmation before it changes the definition."),
+    confirm=Confirmation(_preview, when=N_("Asks for confirmation before it changes the definition.")),
     label=N_("Regrade window"),
 )
 async def regrade_window(chat: Chat, values: RegradeWindowArgs) -> Reply:

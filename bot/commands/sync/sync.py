@@ -44,7 +44,14 @@ from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
 from bot.core.bad_values import BadFiles
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
-from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, Card, NoCard, Prepared
+from bot.core.declarations.confirmation import (
+    AMENDMENTS,
+    PREPARED,
+    AmendableConfirmation,
+    Card,
+    NoCard,
+    Prepared,
+)
 from bot.core.declarations.roles import INSTRUCTORS
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, OutgoingFile, Reply
@@ -154,9 +161,11 @@ class _CourseFiles(OptionalFiles):
         unpacked=True,
         sent_together=True,
     ),
-    confirm=preview_sync,
-    amend=amend_sync,
-    confirms=N_("Shows the changes first, and withdraws nothing without asking."),
+    confirm=AmendableConfirmation(
+        preview_sync,
+        when=N_("Shows the changes first, and withdraws nothing without asking."),
+        amend=amend_sync,
+    ),
     label=N_("Publish a week"),
     title=N_("Course folder"),
 )

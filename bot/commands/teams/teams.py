@@ -53,7 +53,7 @@ from bot.core.blocks import Listing, Row
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption, ItemArg, NameArg, OptionalFiles, PeopleArg
 from bot.core.declarations.args import Choice, Option
-from bot.core.declarations.confirmation import PREPARED, Card, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.replaceable import Replaceable
@@ -363,7 +363,7 @@ async def _present(chat: Chat, values: SetTeamsArgs) -> Present | None:
         hint=N_("A CSV file with the columns team and username."),
     ),
     present=_present,
-    confirm=preview_teams,
+    confirm=Confirmation(preview_teams),
     label=N_("Set teams"),
 )
 async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:

@@ -32,8 +32,8 @@ class TextArg(Arg):
     """A sentence that is typed below the card is added to the text."""
     has_formulas: bool = False
     """A formula such as `dy=2x` is expected, so it is taken neither for an option nor for a password."""
-    hides_passwords: bool = False
-    """A password within the text is masked before the command gets it, also in the chat."""
+    is_personal: bool = False
+    """It goes to the instructors under the user's name, so the bot does not hold it if it shows distress."""
 
 
 class NameArg(Arg):

@@ -2,8 +2,32 @@
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Sequence
+from typing import Any, Final
+
+from bot.core.chat_state import Dialog
+from bot.core.declarations.running_chat import Conversation
+from bot.core.messages import Reply
 
 SENT_AT: Final = "sent_at"
-"""Among the values of a command that `collects`: when the chat service got the last part of the text and
-the files, in seconds since the epoch. Missing if unknown."""
+"""The key of a further value that a collecting command gets: when the chat service received the last text or
+file, in seconds since the epoch. It is missing if that time is unknown."""
+
+
+class DraftCollector:
+    """The command collects files and texts in its card until the user confirms that. The questions, the card
+    and the result are one message, which the bot edits. What is not confirmed stays as a draft."""
+
+    async def item_of(self, chat: Conversation[Any], caption: str, file_names: Sequence[str]) -> str:
+        """Is called for files that are sent without a command. Returns the value of the command's first
+        argument if the caption or the names say it, else an empty text."""
+        return ""
+
+    async def arrange(self, chat: Conversation[Any], draft: Dialog, line: str) -> Dialog | None:
+        """Returns the draft as a typed line or an `amendment_button` changes it, such as "remove 2". Returns
+        None if the line means something else. Raises BadValue."""
+        return None
+
+    async def with_controls(self, chat: Conversation[Any], draft: Dialog, reply: Reply) -> Reply:
+        """Adds the buttons for `arrange` to the draft's card, and to the question for its first part."""
+        return reply

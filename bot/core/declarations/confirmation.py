@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import KW_ONLY, dataclass
 from typing import Any, Final, TypedDict
 
 from bot.core.declarations.args import (
     Declared,
 )
 from bot.core.declarations.running_chat import Conversation
+from bot.core.i18n import N_, LazyText
 from bot.core.messages import (
     Button,
     Reply,
@@ -40,7 +41,7 @@ class NoCard:
 PREPARED: Final = "basis"
 """The key is stored with open dialogs."""
 AMENDMENTS: Final = "amendments"
-"""The key of the value that Command.amend has returned last."""
+"""The key of the value that AmendableConfirmation.amend has returned last."""
 AMEND = "amend"
 
 
@@ -56,4 +57,32 @@ class Prepared(TypedDict, total=False):
 
 
 Confirm = Callable[[Conversation[Any], Declared], Awaitable[Reply | Card | NoCard | None]]
-Amend = Callable[[Declared, str], str | None]
+ALWAYS = N_("Asks for confirmation.")
+
+
+@dataclass(frozen=True)
+class Confirmation:
+    """The command shows a card, and runs only when the user confirms that."""
+
+    card: Confirm
+    """Returns the card, or None if there is nothing to confirm. The core adds the effects of the previews
+    that it makes, or else those of a rehearsal of the command."""
+    _: KW_ONLY
+    when: LazyText = ALWAYS
+    """A sentence for the help, if the command asks only in some cases."""
+    label: LazyText | None = None
+    """The label of the button that confirms. Default: "Confirm"."""
+    is_dangerous: bool = False
+    """The command deletes or withdraws something, so that button looks like a warning."""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AmendableConfirmation(Confirmation):
+    """The user can change the card before confirming it."""
+
+    amend: Callable[[Declared, str], str | None]
+    """Reads a line that is typed below the card, or that of an `amendment_button`. Returns the new value of
+    AMENDMENTS, with which the card is made again, or None if the line means something else. Raises
+    BadValue."""
+    by_buttons: bool = False
+    """Only the card's buttons amend it. They follow Confirm and Cancel, which scripts press by number."""

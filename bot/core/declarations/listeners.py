@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from abc import ABC, abstractmethod
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any
 
 from bot.core.bad_values import BadValue
+from bot.core.declarations.args import Words
 from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.understanding import Reading
 
 KEEPS_TEXT = ":ask=yes"
 """The end of a Reply.next_message that stores any text as work, which the user can remove again."""
@@ -26,7 +29,40 @@ class MayBeAnswer(BadValue):
         self.on_reply = on_reply
 
 
-RecipientName = Callable[[Mapping[str, str], str], str]
+class Listener:
+    """Decides whether a line of text is for its command. A *call* is a command with its first arguments, in
+    the form of a button's data, such as "vote:L1". The line becomes its last argument."""
+
+    async def why_ended(self, chat: Conversation[Any], words: Words) -> str:
+        """Is called before the command's prompt or draft gets a line. If its item has ended, returns a
+        sentence that says so, and the line is handled as a new message. Otherwise returns an empty text."""
+        return ""
+
+    async def claims_line(self, chat: Conversation[Any], line: str) -> str:
+        """Is called for a line without a meaning of its own, such as a number, that nothing waits for.
+        Returns the call that gets it, or an empty text."""
+        return ""
+
+
+class AnswerListener(Listener, ABC):
+    """For a command whose text is a student's answer, which can be any line and must not get lost. The core
+    masks passwords in that text, and does not look for mistyped options in it."""
+
+    @abstractmethod
+    async def awaits_text(self, chat: Conversation[Any], reading: Reading) -> str:
+        """Is called before the bot acts on a plain message. If that may answer a question which is open in
+        another chat, returns the call that gets it. Otherwise returns an empty text."""
+
+    @abstractmethod
+    async def note_held(self, chat: Conversation[Any], line: str) -> None:
+        """Is called for a plain message that the core holds, for whatever reason. Must not store the line."""
+
+    @abstractmethod
+    async def on_leave(self, chat: Conversation[Any], words: Words) -> None:
+        """Is called when the user cancels the command's prompt."""
+
+
+RecipientName = Callable[[Words, str], str]
 """Gets the words so far, and the title of the first argument's item if there is one. May return nothing."""
 
 
@@ -42,6 +78,6 @@ class Subject:
     args: tuple[str, ...]
     """The arguments that identify it, of which only the first is needed. Other named words of a
     Reply.next_message may change while it stays."""
-    name: Callable[[Conversation[Any], Mapping[str, str]], Awaitable[str]]
+    name: Callable[[Conversation[Any], Words], Awaitable[str]]
     """Returns its name for a button from the words so far, or nothing if they do not name it yet."""
     is_graded: bool = False

@@ -204,7 +204,7 @@ class Conversation(Protocol[Client_co]):
 
     @property
     def drafts(self) -> Sequence[Dialog]:
-        """What this user has collected for a command (Command.collects) and not confirmed yet."""
+        """What this user has collected for a command (Command.collector) and not confirmed yet."""
         ...
 
     async def read_drafts(self) -> None:

@@ -11,7 +11,8 @@ from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import AMEND, AMENDMENTS
+from bot.core.declarations.collecting import DraftCollector
+from bot.core.declarations.confirmation import AMEND, AMENDMENTS, AmendableConfirmation
 from bot.core.declarations.naming import UnclearName
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows, unknown_options
@@ -153,12 +154,13 @@ class AnswerHandler:
     async def amends(self, dialog: Dialog, line: str) -> bool:
         """Whether the line was handled as a change of the open card."""
         command = self._commands[dialog.command]
-        if command.arrange and not (dialog.doubtful or self._incoming.files or self._incoming.forwarded):
-            return await self._arranges(command, dialog, line)
-        if command.amend is None or dialog.asking or dialog.doubtful or self._incoming.files:
+        if command.collector and not (dialog.doubtful or self._incoming.files or self._incoming.forwarded):
+            return await self._arranges(command.collector, dialog, line)
+        is_at_card = not (dialog.asking or dialog.doubtful or self._incoming.files)
+        if not (is_at_card and isinstance(command.confirm, AmendableConfirmation)):
             return False
         try:
-            amendments = command.amend(steps.values(command, dialog, self._secrets), line)
+            amendments = command.confirm.amend(steps.values(command, dialog, self._secrets), line)
         except BadValue as bad:
             if self._incoming.press:  # its card loses the buttons
                 await self._runner.show_again(dialog, str(bad))
@@ -171,9 +173,9 @@ class AnswerHandler:
             await self._runner.advance(replace(steps.new_request(dialog), words=words))
         return amendments is not None
 
-    async def _arranges(self, command: Command, draft: Dialog, line: str) -> bool:
+    async def _arranges(self, collector: DraftCollector, draft: Dialog, line: str) -> bool:
         try:
-            changed = await command.arrange(self._conversation, draft, line) if command.arrange else None
+            changed = await collector.arrange(self._conversation, draft, line)
         except (BadValue, LmsError) as error:
             await self._runner.advance(draft, error.message if isinstance(error, LmsError) else str(error))
             return True

@@ -190,7 +190,7 @@ class Cards:
     async def _own_card(self, command: Command, dialog: Dialog) -> Drawn:
         values = steps.values(command, dialog, self._secrets)
         with collecting_previews() as previews:
-            own = await command.confirm(self._conversation, values) if command.confirm else None
+            own = await command.confirm.card(self._conversation, values) if command.confirm else None
         if isinstance(own, Card | NoCard):
             # The button of an earlier card must not send other input. A draft has only one card.
             is_other = values.get(PREPARED, own.prepared) != own.prepared and not dialog.origin
@@ -206,7 +206,12 @@ class Cards:
                 card = replace(understood, text=lines(understood.text, card.text), brief=None)
             repeats = only_repeats_input and self._conversation.incoming.form is not None
             return Drawn(
-                dialog, card, command.confirm_label, tuple(previews), is_own=True, repeats_form=repeats
+                dialog,
+                card,
+                command.confirm.label if command.confirm else None,
+                tuple(previews),
+                is_own=True,
+                repeats_form=repeats,
             )
         if own is None and command.only_shows and command.only_shows(self._conversation, values):
             return Drawn(dialog, None)

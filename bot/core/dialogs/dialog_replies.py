@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
-from bot.core.declarations.confirmation import AMEND
+from bot.core.declarations.confirmation import AMEND, AmendableConfirmation
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import asks_secret
 from bot.core.dialogs.cards import Drawn
@@ -68,7 +68,8 @@ class DialogReplies:
     async def show_card(self, command: Command, card: Reply, drawn: Drawn, error: AnyText) -> None:
         dialog = drawn.dialog
         confirm = Button(str(drawn.label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
-        confirm = confirm.dangerous if command.is_dangerous or card.is_dangerous else confirm.primary
+        is_dangerous = card.is_dangerous or (command.confirm and command.confirm.is_dangerous)
+        confirm = confirm.dangerous if is_dangerous else confirm.primary
         answers = (
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
@@ -78,7 +79,8 @@ class DialogReplies:
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
-        rows = (answers, *card.buttons) if command.amends_by_buttons else (*card.buttons, answers)
+        amends_by_buttons = isinstance(command.confirm, AmendableConfirmation) and command.confirm.by_buttons
+        rows = (answers, *card.buttons) if amends_by_buttons else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
         card = with_unused(card, dialog)

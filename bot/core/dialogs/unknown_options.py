@@ -17,6 +17,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, TextArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.listeners import AnswerListener
 from bot.core.dialogs import dialog as steps
 from bot.core.drafts.draft_versions import with_version
 from bot.core.i18n import _
@@ -48,7 +49,7 @@ def find(
     command: Command, dialog: Dialog, given: Sequence[Arg], typed: str, roles: frozenset[Role]
 ) -> tuple[str, ...]:
     """The doubtful words in the arguments that were `given` with the message `typed`."""
-    is_plain_answer = command.awaits_text is not None and not typed.lstrip().startswith("/")
+    is_plain_answer = isinstance(command.listener, AnswerListener) and not typed.lstrip().startswith("/")
     if command.aside or is_plain_answer:
         return ()
     command = _as_called(command, dialog)

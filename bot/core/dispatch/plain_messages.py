@@ -17,7 +17,7 @@ from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.listeners import MayBeAnswer
+from bot.core.declarations.listeners import AnswerListener, MayBeAnswer
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
@@ -128,9 +128,11 @@ class PlainMessages:
 
     async def _why_ended(self, command: Command, words: Mapping[str, str]) -> str:
         """Returns "" if the nodes do not answer, so that work is still kept in an outage."""
-        if command.why_ended:
+        if command.listener:
             with suppress(LmsError, TimeoutError):
-                return await asyncio.wait_for(command.why_ended(self.conversation, words), END_CHECK_SECONDS)
+                return await asyncio.wait_for(
+                    command.listener.why_ended(self.conversation, words), END_CHECK_SECONDS
+                )
         return ""
 
     async def _follow(
@@ -203,13 +205,15 @@ class PlainMessages:
     async def _awaited_elsewhere(self, reading: Reading) -> str:
         """The call for a text that may be work which this chat has not asked for."""
         for command in self._registry.for_roles(self.conversation.roles):
-            if command.awaits_text and (call := await command.awaits_text(self.conversation, reading)):
+            if isinstance(command.listener, AnswerListener) and (
+                call := await command.listener.awaits_text(self.conversation, reading)
+            ):
                 return call
         return ""
 
     async def _claimed(self, line: str) -> str:
         for command in self._registry.for_roles(self.conversation.roles):
-            if command.claims_line and (call := await command.claims_line(self.conversation, line)):
+            if command.listener and (call := await command.listener.claims_line(self.conversation, line)):
                 return call
         return ""
 
@@ -218,9 +222,9 @@ class PlainMessages:
         conversation = self.conversation
         line = await conversation.hide_passwords(conversation.passwords.masked(self._incoming.chat, line))
         for command in self._registry.for_roles(conversation.roles):
-            if line and command.notes_held_text:
+            if line and isinstance(command.listener, AnswerListener):
                 with suppress(LmsError, TimeoutError):  # the message has its reply
-                    await asyncio.wait_for(command.notes_held_text(conversation, line), NOTE_SECONDS)
+                    await asyncio.wait_for(command.listener.note_held(conversation, line), NOTE_SECONDS)
 
     async def takes_with_slash(self, line: str) -> bool:
         """Whether a line that begins with a slash, and is no known command, was handled as an answer. A quiz
@@ -568,10 +572,10 @@ class PlainMessages:
 
     async def _named_item(self, commands: Sequence[Command], caption: str) -> dict[str, str]:
         """What the message says its files are for, by argument. They may also belong to a waiting draft."""
-        item_of_files = commands[0].item_of_files if len(commands) == 1 else None
-        if item_of_files is None or self.conversation.drafts:
+        collector = commands[0].collector if len(commands) == 1 else None
+        if collector is None or self.conversation.drafts:
             return {}
-        naming = item_of_files(self.conversation, caption, [file.name for file in self._incoming.files])
+        naming = collector.item_of(self.conversation, caption, [file.name for file in self._incoming.files])
         with suppress(LmsError, TimeoutError):  # the dialog keeps the files, and asks
             if named := await asyncio.wait_for(naming, END_CHECK_SECONDS):
                 return {commands[0].args[0].name: named}

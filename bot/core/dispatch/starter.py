@@ -11,7 +11,7 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
-from bot.core.declarations.listeners import KEEPS_TEXT
+from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
 from bot.core.dialogs import dialog as steps
@@ -44,8 +44,9 @@ class CommandStarter:
             with suppress(LmsError):  # no event reports a /teach in another chat
                 self._conversation.change_role(await self._conversation.lms.account())
         given = await self._conversation.arguments(command, call.body)
+        is_answer = may_keep_text and isinstance(command.listener, AnswerListener)
         for arg in command.args:
-            if may_keep_text and isinstance(arg, TextArg) and arg.hides_passwords and arg.name in given.words:
+            if is_answer and isinstance(arg, TextArg) and arg.name in given.words:
                 given.words[arg.name] = await self._conversation.hide_passwords(given.words[arg.name])
         await self._start(command, given, expired)
 

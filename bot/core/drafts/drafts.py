@@ -1,4 +1,4 @@
-"""Drafts: what a command has collected (Command.collects) and the user has not confirmed yet.
+"""Drafts: what a command has collected (Command.collector) and the user has not confirmed yet.
 
 A chat's state contains each draft, also that of the open dialog. So it outlives the dialog, another
 command and a restart, and the buttons of its card keep working.
@@ -140,8 +140,8 @@ class Drafts:
         return joined.with_shown(card=dialog.shown.card or ("" if is_old else earlier.shown.card)), error
 
     async def with_controls(self, command: Command, dialog: Dialog, reply: Reply) -> Reply:
-        add = command.with_controls
-        return await add(self._conversation, dialog, reply) if add else reply
+        collector = command.collector
+        return await collector.with_controls(self._conversation, dialog, reply) if collector else reply
 
     async def hide(self, dialog: Dialog) -> Dialog:
         """Deletes the card, so that the next one is a new message."""

@@ -35,7 +35,7 @@ def is_button_word(line: str) -> bool:
 
 def confirms(line: str, command: Command) -> bool:
     """Whether the line is a "yes", or the label of the button that confirms the command's card."""
-    label = command.confirm_label
+    label = command.confirm.label if command.confirm else None
     return line.lower() in CONFIRM_WORDS or (label is not None and line.lower() == str(label).lower())
 
 

@@ -13,7 +13,7 @@ from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.args import Arg, CountedChoices
 from bot.core.declarations.collecting import SENT_AT
-from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
+from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, AmendableConfirmation, Confirmation
 from bot.core.declarations.inputs import Parser
 from bot.core.messages import FileRef
 
@@ -59,9 +59,11 @@ def given_types(command: Command, asked: Arg | None = None) -> dict[str, Types]:
     return {arg.name: types(arg) for arg in command.args}
 
 
-def _hooks(owner: Command | Arg) -> Iterator[Function]:
+def _hooks(owner: Command | Confirmation | Arg) -> Iterator[Function]:
     names = {
-        Command: ("run", "confirm", "amend", "present"),
+        Command: ("run", "present"),
+        Confirmation: ("card",),
+        AmendableConfirmation: ("card", "amend"),
         Arg: ("choices", "other_ways", "parts", "known"),
     }
     for hook in filter(None, (getattr(owner, name) for name in names.get(type(owner), names[Arg]))):
@@ -75,7 +77,7 @@ def _hooks(owner: Command | Arg) -> Iterator[Function]:
 
 def functions(command: Command) -> Iterator[tuple[Function, dict[str, Types]]]:
     """Each handler and hook, with the types that it gets."""
-    for hook in _hooks(command):
+    for hook in (*_hooks(command), *(_hooks(command.confirm) if command.confirm else ())):
         yield hook, given_types(command)
     for arg in command.args:
         for hook in _hooks(arg):

@@ -207,7 +207,7 @@ class Chat:
             self._draws_card = True
             try:
                 async with self._errors_as_shown():
-                    card = await self.command(name).confirm(self, self._complete(name, values))
+                    card = await self.command(name).confirm.card(self, self._complete(name, values))
             finally:
                 self._draws_card = False
             if isinstance(card, Card):

@@ -301,7 +301,7 @@ async def test_the_summary_of_a_large_folder_fits_one_screen_and_the_list_has_ev
 
     async def after(line: str) -> Card:
         if line:
-            values[AMENDMENTS] = grace.command("sync").amend(values, line)
+            values[AMENDMENTS] = grace.command("sync").confirm.amend(values, line)
         shown = await grace.preview("sync")(values)
         values[PREPARED] = shown.prepared
         return shown
@@ -344,9 +344,9 @@ async def test_the_student_view_is_the_later_download_and_confirms_the_summary(c
     values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
     values[PREPARED] = (await grace.preview("sync")(values)).prepared
     with pytest.raises(BadValue, match="no file that students can get"):
-        grace.command("sync").amend(values, "show q.txt")
+        grace.command("sync").confirm.amend(values, "show q.txt")
     view = await grace.preview("sync")(
-        values | {AMENDMENTS: grace.command("sync").amend(values, "show a.md")}
+        values | {AMENDMENTS: grace.command("sync").confirm.amend(values, "show a.md")}
     )
     assert await published(ada) == set()
     await grace.run("sync", file=values["file"], basis=view.prepared)

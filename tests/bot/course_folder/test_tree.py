@@ -171,7 +171,7 @@ async def test_the_list_counts_the_files_that_a_folder_leaves_out_and_attaches_t
     )
     values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
     values[PREPARED] = (await grace.preview("sync")(values)).prepared
-    values[AMENDMENTS] = grace.command("sync").amend(values, "list")
+    values[AMENDMENTS] = grace.command("sync").confirm.amend(values, "list")
     reply = (await grace.preview("sync")(values)).reply
     assert "page 1 of 1" in reply.text.plain
     assert "notes/figs/ · 50 files · .png" in reply.text.plain
