@@ -22,6 +22,7 @@ from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import NameQuestion, People, UnclearName
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
+from bot.core.dialogs.dialog import name_question
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX
@@ -185,7 +186,7 @@ class NameLookup:
         """Raises UnclearName if "ben" may mean several people, and the command saves at once. In a
         button and the answer to this question, a username means its owner."""
         chat = self._chat
-        if asked := chat.name_question(arg):
+        if chat.state.dialog and (asked := name_question(chat.state.dialog, arg)):
             is_open = len(after) < len(asked.after)  # the rest of a list
         else:
             is_open = may_be_given_name(chat, username)

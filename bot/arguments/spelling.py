@@ -11,6 +11,7 @@ from typing import Generic, TypeVar
 
 from bot.chat import Chat
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
+from bot.core import repeatable
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
@@ -86,5 +87,5 @@ async def search(
     items = await find(spelling.text) if spelling.words else []
     if not items:
         return Found(items, words, [], [])
-    button = chat.again(_("Search as typed"), as_prepared(Spelling(words)))
+    button = repeatable.again(chat, _("Search as typed"), as_prepared(Spelling(words)))
     return Found(items, spelling.text, read_as(spelling), [button])

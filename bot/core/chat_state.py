@@ -3,7 +3,7 @@ bot."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
@@ -429,6 +429,11 @@ class ChatState:
     def dialogs(self) -> list[Dialog]:
         """All dialogs, open or not."""
         return [each for each in (self.dialog, self.waiting, *self.drafts, *self.repeatable) if each]
+
+    def without_offers(self, is_obsolete: Callable[[Dialog], bool] = lambda offer: True) -> ChatState:
+        """Deletes offered meanings of plain messages, because they contain the user's words."""
+        kept = tuple(each for each in self.repeatable if not (each.is_offer and is_obsolete(each)))
+        return replace(self, repeatable=kept)
 
 
 class ChatStore(Protocol):

@@ -31,6 +31,7 @@ from bot.core.chat_state import (
 from bot.core.context import PAST_TERM, SHARED_READS, using
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.registry import Registry
+from bot.core.declarations.running_chat import Host
 from bot.core.dialogs.dialog import input_id, is_on_card
 from bot.core.dialogs.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.dialogs.dialog_runner import DialogRunner
@@ -137,7 +138,7 @@ class Engine:
                 self.on_handled(conversation, before)
                 if conversation.opened_id:
                     self._opened_ids[chat] = conversation.opened_id
-                if conversation.opened_id or INVITED_REPLY in conversation.on_reply:
+                if conversation.opened_id or INVITED_REPLY in conversation.outcome.on_reply:
                     self._invite(chat, "")
                 after = self._dated(before, conversation.state)
                 if conversation.notified_at:
@@ -158,7 +159,7 @@ class Engine:
         if incoming.sent_at >= state.sign_in_until:
             self.passwords.forget(incoming.chat)
         conversation = ActionConversation(
-            self._registry, self._adapter, incoming, state, passwords=self.passwords
+            self._registry, self._adapter, incoming, state, Host(passwords=self.passwords)
         )
         return await run_action(conversation, call)
 
@@ -206,12 +207,7 @@ class Engine:
         last = self._last_messages.pop(chat, None)
         held = message_to_go_on_with(last, incoming) or self.held_lines.take(incoming, before.token)
         incoming = held or incoming
-        conversation = ChatConversation(
-            self._registry, self._adapter, incoming, before, partial(self._chats.save, chat), self.passwords
-        )
-        conversation.attempts = self.attempts
-        conversation.before_sign_in, conversation.expire_file = self.before_sign_in, self.expire_file
-        conversation.history_of, conversation.converted = self._chats.history_of, self._chats.converted
+        conversation = ChatConversation(self._registry, self._adapter, incoming, before, self._host(chat))
         on_reply = self._chats.on_reply(chat, incoming.reply_to) if incoming.reply_to else ""
         next_message = self._chats.on_reply(chat, NEXT_MESSAGE)
         expected = "" if incoming.reply_to else next_message
@@ -240,8 +236,19 @@ class Engine:
             self.on_writing(chat, conversation.time_left_ms)
         if conversation.time_left_ms and not conversation.has_countdown:
             self.on_time_limit(chat, conversation.time_left_ms)
-        show_progress(self._adapter, incoming, before, after, conversation.saved)
+        show_progress(self._adapter, incoming, before, after, conversation.outcome.saved_messages)
         await self._follow_drafts(incoming, before, after)
+
+    def _host(self, chat: str) -> Host:
+        return Host(
+            save=partial(self._chats.save, chat),
+            passwords=self.passwords,
+            attempts=self.attempts,
+            converted=self._chats.converted,
+            history_of=self._chats.history_of,
+            before_sign_in=self.before_sign_in,
+            expire_file=self.expire_file,
+        )
 
     async def _follow_drafts(self, incoming: Incoming, before: ChatState, after: ChatState) -> None:
         """Sends their changes. After a sign-in, opens the draft on which the user was working."""
@@ -264,8 +271,9 @@ class Engine:
     async def _show_draft(self, incoming: Incoming, draft: Dialog) -> None:
         """Another dialog stays the open one."""
         state = self._chats.load(incoming.chat)
-        conversation = ChatConversation(self._registry, self._adapter, incoming, state)
-        conversation.attempts = self.attempts
+        conversation = ChatConversation(
+            self._registry, self._adapter, incoming, state, Host(attempts=self.attempts)
+        )
         with using_locale(state), using(SHARED_READS, {}):
             await DialogRunner(conversation, {}, self._clock()).advance(draft)
         after = conversation.state
@@ -280,8 +288,8 @@ class Engine:
     ) -> None:
         """Notes what the next line would answer. `next_message` is that before the message."""
         if next_message and conversation.state.session != before.session:
-            conversation.on_reply[NEXT_MESSAGE] = ""
-        expected = conversation.on_reply.get(NEXT_MESSAGE, next_message)
+            conversation.outcome.on_reply[NEXT_MESSAGE] = ""
+        expected = conversation.outcome.on_reply.get(NEXT_MESSAGE, next_message)
         known = prompts.after_message(conversation, before, expected, request_id, self._clock())
         conversation.state = replace(conversation.state, prompts=known if known != (prompts.NOTHING,) else ())
         if conversation.outcome.holds_line:
@@ -322,8 +330,8 @@ class Engine:
             await self._dispatch(conversation, on_reply)
         if conversation.state.token != token:
             self.memories.forget(chat)
-        elif conversation.sight and token:
-            self.memories.note_reply(chat, token, conversation.sight)
+        elif conversation.outcome.sight and token:
+            self.memories.note_reply(chat, token, conversation.outcome.sight)
 
     async def _dispatch(self, conversation: ChatConversation, on_reply: str) -> None:
         incoming, before = conversation.incoming, conversation.state
@@ -360,25 +368,28 @@ class Engine:
     def _save(self, conversation: ChatConversation, request_ids: Sequence[str]) -> None:
         chat, after = conversation.incoming.chat, conversation.state
         with self._chats.transaction(syncs=not self._adapter.capabilities.syncs_store):
-            for message, command in conversation.on_reply.items():
+            for message, command in conversation.outcome.on_reply.items():
                 self._chats.keep_on_reply(chat, message, command)
             self._keep_unfinished(conversation)
-            if conversation.saved and conversation.incoming.private:
-                self._chats.keep_saved(chat, conversation.saved)
+            if conversation.outcome.saved_messages and conversation.incoming.private:
+                self._chats.keep_saved(chat, conversation.outcome.saved_messages)
             self._chats.save(chat, replace(after, handled=(*after.handled, *request_ids)[-HANDLED_MAX:]))
 
     def _keep_unfinished(self, conversation: ChatConversation) -> None:
         """Keeps the store in step with what unfinished messages show, so that finishing one undoes
         nothing."""
         incoming = conversation.incoming
-        changed = {*conversation.replaced, *([incoming.pressed_on] if works_once(incoming.press) else [])}
+        changed = {
+            *conversation.outcome.replaced,
+            *([incoming.pressed_on] if works_once(incoming.press) else []),
+        }
         for messages, reply in self._chats.unfinished(incoming.chat) if changed else ():
-            if not set(messages).isdisjoint(conversation.replaced):
+            if not set(messages).isdisjoint(conversation.outcome.replaced):
                 self._chats.forget_unfinished(incoming.chat, messages)
             elif not changed.isdisjoint(messages):
                 left = reply.keeping_buttons(lambda button: not works_once(button.data))
                 self._chats.keep_unfinished(incoming.chat, messages, left)
-        for messages, reply in conversation.unfinished.items():
+        for messages, reply in conversation.outcome.unfinished.items():
             self._chats.keep_unfinished(incoming.chat, messages, reply)
 
     async def _move(self, chat: str, moved_to: str) -> None:

@@ -316,7 +316,7 @@ async def files_or_buttons(
     buttons = _buttons_for(command, word, files)
     if not sent:
         return [], buttons
-    if not chat.shrinks_pictures:
+    if not chat.adapter.capabilities.shrinks_pictures:
         return sent, []
     # A task can need the exact pixels, so a button sends the original of each picture.
     sent = [replace(file, picture=file.name.lower().endswith(PHOTOS)) for file in sent]

@@ -10,7 +10,7 @@ import segno
 
 from bot.chat import Chat
 from bot.core.i18n import _
-from bot.core.messages import Button, OutgoingFile
+from bot.core.messages import Button, OutgoingFile, web_link
 from bot.core.richtext import Text, code, join
 from bot.replies import button
 from protos.shared.web_addresses import is_loopback
@@ -26,8 +26,15 @@ class ShownLinks:
     qr_codes: tuple[OutgoingFile, ...] = ()
 
 
+def sign_in_links(chat: Chat, start_code: str) -> list[str]:
+    """The ways to open a chat with `/start CODE`: this service's link, or that command if it has no links,
+    and then the web chat's link if that is known and is another one."""
+    in_browser = [web_link(chat.services.web_url, start_code)] if chat.services.web_url else []
+    return list(dict.fromkeys([chat.adapter.sign_in_link(start_code), *in_browser]))
+
+
 def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
-    own, *others = links = chat.sign_in_links(start_code)
+    own, *others = links = sign_in_links(chat, start_code)
     lines: list[Text | str] = [code(own), *(join((_("In a browser:"), code(each)), " ") for each in others)]
     # The console has a command instead of an address.
     addresses = [each for each in links if urlsplit(each).hostname]
@@ -46,7 +53,7 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
 
 def browser_link(chat: Chat, start_code: str) -> str:
     """Empty if the course has no web chat."""
-    return next((each for each in chat.sign_in_links(start_code) if urlsplit(each).fragment), "")
+    return next((each for each in sign_in_links(chat, start_code) if urlsplit(each).fragment), "")
 
 
 def newcomer_buttons(chat: Chat) -> list[Button]:
@@ -57,7 +64,7 @@ def newcomer_buttons(chat: Chat) -> list[Button]:
 
 def also_in_browser(chat: Chat) -> list[Text]:
     """Tells users of another chat service about the web chat, if there is one."""
-    _own, *others = chat.sign_in_links(_ANY_CODE)
+    _own, *others = sign_in_links(chat, _ANY_CODE)
     if chat.ways.provider:
         return [join((_("In a browser:"), code(each.partition("#")[0])), " ") for each in others]
     words = _("With your user name and password, you can also sign in in a browser:")

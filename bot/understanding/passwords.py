@@ -12,6 +12,7 @@ from bot.core.declarations.understanding import Reading, Sense
 from bot.core.parsing.date_phrases import is_date
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.stated_passwords import names_password
+from bot.core.passwords import may_get_unseen_password
 from bot.understanding.course_words import Likeness
 from bot.understanding.foreign_questions import has_question_word
 from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess
@@ -40,7 +41,7 @@ async def is_password(message: Message, whole: Guess, dialog: Dialog | None) -> 
         return False
     if _has_form_of_password(message.text) or tells_password(whole):
         return True
-    if not message.chat.may_get_unseen_password:
+    if not may_get_unseen_password(message.chat):
         return False
     # The tagger can be sure of nonsense.
     has_wording = any(
@@ -68,7 +69,7 @@ def may_be_secret(message: Message, dialog: Dialog | None) -> bool:
     """Whether to believe the tagger, to which a language that it has not learned looks like a password."""
     chat, text = message.chat, message.text
     if is_unlearned(text):
-        return not is_no_password(text) and (chat.may_get_unseen_password or not chat.signed_in)
+        return not is_no_password(text) and (may_get_unseen_password(chat) or not chat.signed_in)
     is_question = ends_with_question_mark(text) and is_no_password(text)
     return not (is_question or _is_expected_formula(message, dialog) or _is_value(message))
 

@@ -8,8 +8,10 @@ import pytest
 
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.running_chat import Host
 from bot.core.messages import FileRef, Mark, Reply
 from bot.core.richtext import plain
+from bot.replies.several_messages import send_once
 from tests.bot.place import Chatting, registry
 
 pytestmark = pytest.mark.slow
@@ -103,10 +105,14 @@ async def test_several_messages_go_on_where_the_bot_stopped(chatting: Chatting) 
     saved = [ChatState()]
     for count in (2, 3):  # the bot stops after the second message, and then runs the command again
         conversation = ChatConversation(
-            registry(chatting.classroom), chatting.place, chatting.incoming("/show"), saved[-1], saved.append
+            registry(chatting.classroom),
+            chatting.place,
+            chatting.incoming("/show"),
+            saved[-1],
+            Host(saved.append),
         )
         conversation.running = Dialog("show", "0123", "grace", 0.0)
         for number in range(count):
-            await conversation.send_once(Reply(plain(f"Question {number + 1}")))
+            await send_once(conversation, number + 1, Reply(plain(f"Question {number + 1}")))
     said = [reply.text.plain for _, reply in chatting.place.said]
     assert said == ["Question 1", "Question 2", "Question 3"]

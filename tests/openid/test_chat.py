@@ -168,7 +168,6 @@ async def test_other_chats_send_a_visitor_to_the_browser(room: Room) -> None:
         replace(WAYS, telegram_bot="class_bot"),
     )
     chat = Chat(build_registry(room.classroom.client, calendar, ShownAnswers(), "Soils", WEB_URL, ways))
-    chat.sign_in_links = lambda code: [f"/start {code}", f"{WEB_URL}#start={code}"]
     assert (await chat.run("start")).text.plain.endswith(f"press “Link Telegram” there: {WEB_URL}")
 
 

@@ -118,7 +118,7 @@ class ChatRoutes:
         accounts = settings.demo_accounts if _is_from_this_machine(request) else ()
         response = json_response(
             {
-                "course": conversation_of(request).course_title,
+                "course": conversation_of(request).services.course_title,
                 "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),

@@ -33,7 +33,7 @@ class Recipients:
         """By the session's token: the titles that its last message has shown, which need no further read."""
 
     def note_message(self, conversation: ChatConversation) -> None:
-        self._titles[conversation.state.token] = conversation.draft_titles
+        self._titles[conversation.state.token] = conversation.outcome.draft_titles
 
     def forget_titles(self) -> None:
         self._titles.clear()
@@ -61,5 +61,5 @@ class Recipients:
                 async with asyncio.timeout(NAME_SECONDS):
                     name = await name_of(chat, recipient.command, recipient.words)
                     reply = with_titles(Reply(plain(name)), self._titles.get(chat.token, {}))
-                    self._names[key] = (await chat.with_titles(reply)).text.plain
+                    self._names[key] = (await chat.registry.with_titles(chat, reply)).text.plain
         return self._names.get(key) or recipient.command.page_title

@@ -19,6 +19,7 @@ from bot.adapters.web.responses import Refusal
 from bot.adapters.web.settings import WebSettings
 from bot.client import LmsError, User
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.running_chat import Host
 from bot.core.i18n import LANGUAGES, _
 from bot.core.messages import MINI_APP_PATH, Incoming
 
@@ -120,11 +121,10 @@ def browser_of(request: web.Request) -> Browser:
 def conversation_of(request: web.Request) -> ChatConversation:
     """The browser's chat, for reading. Raises Refusal."""
     adapter, chat = request.app[ADAPTER], browser_of(request).chat
-    conversation = ChatConversation(
-        adapter.registry, adapter, Incoming(adapter.name, chat, ""), adapter.store.load(chat)
+    host = Host(converted=adapter.store.converted)
+    return ChatConversation(
+        adapter.registry, adapter, Incoming(adapter.name, chat, ""), adapter.store.load(chat), host
     )
-    conversation.converted = adapter.store.converted
-    return conversation
 
 
 async def check_session(adapter: WebAdapter, chat: str) -> User | None:

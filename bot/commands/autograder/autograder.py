@@ -43,7 +43,7 @@ from bot.content.autograder.overview import (
     rerun_button,
 )
 from bot.content.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing
 from bot.core.command import Present
@@ -390,7 +390,7 @@ def _try_first(chat: Chat, values: TestsArgs, settings: AutograderSettings, labe
     words = {name: str(OPTIONS[name].written(value) or NONE) for name, value in options.given(values).items()}
     archive = f"{settings.tests.sha256} {settings.tests.size} {settings.tests.name}"
     words |= {"assignment": values["assignment"], "action": TRY, "archive": archive}
-    return chat.instead(label, COMMAND, words, with_files=False)
+    return repeatable.instead(chat, label, COMMAND, words, with_files=False)
 
 
 async def _trial_question(chat: Chat, values: TestsArgs) -> Reply:

@@ -29,7 +29,7 @@ async def export(chat: Chat) -> Reply:
         {"command": each.command, **each.words, "files": [file.name for file in each.files]}
         for each in chat.drafts
     ]
-    if history := chat.history((await chat.lms.account()).former_usernames):
+    if history := chat.host.history_of([chat.username, *(await chat.lms.account()).former_usernames]):
         data["chat_history"] = history
     document = json.dumps(data, ensure_ascii=False, indent=2)
     texts = [

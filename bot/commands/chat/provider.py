@@ -12,7 +12,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, code, join
 from bot.replies import button, card
-from bot.replies.links import browser_link, qr_code
+from bot.replies.links import browser_link, qr_code, sign_in_links
 
 LINK = "link"
 UNLINK = "unlink"
@@ -74,7 +74,7 @@ def how_to_sign_in(chat: Chat) -> list[Text | str]:
             "To get in, sign in with {provider} in a browser, and press “Link Telegram” there:",
             provider=chat.ways.provider,
         )
-    return [join((words, code(chat.sign_in_links("code")[-1].partition("#")[0])), " ")]
+    return [join((words, code(sign_in_links(chat, "code")[-1].partition("#")[0])), " ")]
 
 
 async def own_link(chat: Chat) -> Reply:
@@ -83,7 +83,7 @@ async def own_link(chat: Chat) -> Reply:
         raise BadValue(_("The link cannot be shown again. Type /whoami link for a new one."))
     in_telegram = chat.ways.telegram_link(link.code, is_bot_known=link.is_bot_known)
     addresses = [in_telegram] if in_telegram else []
-    if chat.ways.telegram_bot and (own := chat.sign_in_links(link.code)[0]).startswith(TELEGRAM_URL):
+    if chat.ways.telegram_bot and (own := sign_in_links(chat, link.code)[0]).startswith(TELEGRAM_URL):
         addresses = [own]  # a Telegram bot knows its name, and the configured one may be mistyped
     in_browser = [address] if (address := browser_link(chat, link.code)) else []
     reply = card(

@@ -15,6 +15,7 @@ from bot.arguments.sections import describe_place, listed
 from bot.chat import Chat
 from bot.client import Assignment, FoundChat, LmsError, NewPassword, Session, User
 from bot.commands.chat import provider, router
+from bot.commands.chat.join_token import begin_joining, end_joining
 from bot.commands.chat.mail_login import mail_buttons
 from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.routing import menu_button
@@ -124,7 +125,7 @@ async def _ask_before_link(chat: Chat, values: StartArgs) -> Card | None:
     chat asks by itself."""
     if (
         values["code"] is None
-        or not (chat.follows_links and chat.signed_in)
+        or not (chat.adapter.capabilities.follows_links and chat.signed_in)
         or await _session_has_ended(chat)
     ):
         return None
@@ -167,7 +168,7 @@ async def _session_has_ended(chat: Chat) -> bool:
 async def start(chat: Chat, values: StartArgs) -> Reply:
     match chat.incoming.credential:
         case MiniAppLaunch(bot_label, init_data):
-            await chat.before_sign_in()
+            await chat.host.before_sign_in()
             return await signed_in(chat, await chat.client.login_by_launch(bot_label, init_data))
         case ProviderResponse(query):
             return await _sign_in_by_provider(chat, values["code"] or "", query)
@@ -179,11 +180,11 @@ async def start(chat: Chat, values: StartArgs) -> Reply:
 
 
 async def _welcome(chat: Chat) -> Reply:
-    roles, welcome = chat.roles, _("Welcome to {course}", course=chat.course_title)
+    roles, welcome = chat.roles, _("Welcome to {course}", course=chat.services.course_title)
     if roles == GROUP and not chat.signed_in:
         return card(welcome, _LINK_FIRST)
-    if roles == NOT_SIGNED_IN and chat.join_token:
-        (status,) = await chat.client.join_statuses([chat.join_token])
+    if roles == NOT_SIGNED_IN and chat.state.join_token:
+        (status,) = await chat.client.join_statuses([chat.state.join_token])
         if status.id:
             return waiting_card(chat, status.id, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
@@ -219,7 +220,7 @@ class LoginArgs(TypedDict):
     label=N_("Sign in"),
 )
 async def login(chat: Chat, values: LoginArgs) -> Reply:
-    await chat.before_sign_in()
+    await chat.host.before_sign_in()
     session = await chat.client.login(values["username"], values["password"], chat.incoming.chat)
     return await signed_in(chat, session)
 
@@ -236,7 +237,7 @@ def _ways_in(chat: Chat) -> list[Button]:
 async def _sign_in_by_link(chat: Chat, code: str) -> Reply:
     """Signs in with a one-time link. The code is not stored, so that no button can repeat this."""
     try:
-        await chat.before_sign_in()
+        await chat.host.before_sign_in()
         session = await chat.client.login_by_link(code)
     except LmsError as error:
         if error.reason in _OPEN_LINK_AGAIN:
@@ -265,8 +266,8 @@ async def _sign_in_by_provider(chat: Chat, secret: str, response: str) -> Reply:
     """After an unknown outcome, the token to join stays, and the check of approvals finds its session."""
     client = chat.lms if chat.signed_in else chat.client
     try:
-        await chat.before_sign_in()
-        done = await client.finish_provider_sign_in(secret, response, chat.begin_joining())
+        await chat.host.before_sign_in()
+        done = await client.finish_provider_sign_in(secret, response, begin_joining(chat))
     except LmsError as error:
         is_outage = error.code in {"UNAVAILABLE", "UNKNOWN"}
         why = (
@@ -279,13 +280,13 @@ async def _sign_in_by_provider(chat: Chat, secret: str, response: str) -> Reply:
             buttons.insert(0, provider.sign_out_button(chat))
         return replace(card(why, buttons=buttons), refused=True)
     # Also while a request waits: somebody else may sit at this computer when it is approved.
-    chat.end_joining()
+    end_joining(chat)
     if (session := done.status.session) is None:
         if chat.signed_in:
             await _end_session(chat)
             chat.sign_out()
         return card(
-            _("You have asked to join {course}", course=chat.course_title),
+            _("You have asked to join {course}", course=chat.services.course_title),
             _("Your university account is not connected to an account in this course."),
             _(
                 "Your request has the number {id}. Sign in again when an instructor has approved it.",
@@ -464,8 +465,8 @@ async def logout(chat: Chat, values: object) -> Reply:
 
 async def _withdraw_request(chat: Chat) -> Reply:
     """The chat forgets the request even if the nodes are down: its approval would sign in the next person."""
-    token = chat.join_token
-    chat.end_joining()
+    token = chat.state.join_token
+    end_joining(chat)
     outcome = _("Your request to join is withdrawn. To ask again, open the invitation.")
     try:
         await chat.client.withdraw_join_request(token, chat.incoming.chat)

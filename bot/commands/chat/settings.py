@@ -323,9 +323,9 @@ def _ways_to_device(chat: Chat) -> tuple[list[str], list[Row]]:
         return [], [Row(title, [details], button=button(title, "settings", "device=yes"))]
     line = _(
         "For the app, its notifications and offline reading, open this on your phone: {url}",
-        url=f"{chat.web_url}#device",
+        url=f"{chat.services.web_url}#device",
     )
-    return [line] if chat.web_url else [], []
+    return [line] if chat.services.web_url else [], []
 
 
 async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:

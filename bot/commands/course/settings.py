@@ -115,7 +115,7 @@ def _row(chat: Chat, group: SettingGroup, change: Button, values: Sequence[str])
 
 def _course_row(chat: Chat) -> Row:
     where = _("The operator sets both in cluster.toml.")
-    return Row(_("Name and time zone"), [chat.course_title, chat.calendar.course_zone.key, where])
+    return Row(_("Name and time zone"), [chat.services.course_title, chat.calendar.course_zone.key, where])
 
 
 async def _term_row(chat: Chat) -> Row:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from typing import TypedDict
 
@@ -127,7 +128,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
     receipt = await chat.lms.start_term(chat.request_id, values[PREPARED])
-    chat.show_term(0, "")
+    _show_term(chat, 0, "")
     roster = [menu_button("importusers")] if Role.ADMINISTRATOR in chat.roles else []
     return saved_card(
         receipt,
@@ -244,10 +245,10 @@ async def show_term(chat: Chat, values: TermArgs) -> Reply:
     if values["term"].lower() in _CURRENT_WORDS:
         if terms and len(terms) == len(past):
             raise BadValue(_("You are not in the class of the current term."))
-        chat.show_term(0, "")
+        _show_term(chat, 0, "")
         return card(_("You see the current term."), buttons=[menu_button("assignments")])
     term = await past_term_named(chat, values["term"])
-    chat.show_term(int(term.id), term_label(term))
+    _show_term(chat, int(term.id), term_label(term))
     buttons = [menu_button("assignments")]
     if chat.role is Role.INSTRUCTOR:
         buttons += [menu_button("submissions"), button(_("Gradebook"), "gradebook")]
@@ -303,3 +304,8 @@ async def past_term_named(chat: Chat, words: str) -> Term:
     if len(found) != 1:
         raise BadValue(_("There is no past term {term}. /term lists them.", term=phrases.shorten(words)))
     return found[0]
+
+
+def _show_term(chat: Chat, number: int, name: str) -> None:
+    """Lists in this chat show the past term from now on. 0 is the current one."""
+    chat.state = replace(chat.state, past_term=number, past_term_name=name)

@@ -12,7 +12,7 @@ from bot.chat import Chat
 from bot.client import AssignmentRules
 from bot.client.long_work import long_work
 from bot.content.tables.grade_columns import NEW, POINTS
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.declarations.args import PartQuestion
@@ -90,7 +90,7 @@ async def create(chat: Chat, prepared: str) -> Reply:
         receipts[-1],
         ngettext("Created {count} assignment", "Created {count} assignments", len(receipts)),
         _("The grades are not imported yet."),
-        buttons=[chat.instead(_("Check the grades"), "importgrades", {}).primary],
+        buttons=[repeatable.instead(chat, _("Check the grades"), "importgrades", {}).primary],
     )
 
 

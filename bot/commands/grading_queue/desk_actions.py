@@ -51,7 +51,7 @@ async def open_pile(chat: Chat, request: requests.Pile) -> DeskResult:
 @router.action("open_piece", STAFF, adapt=without_names)
 async def open_piece(chat: Chat, request: requests.OpenPiece) -> DeskResult:
     if request.hides_names is not None:
-        chat.hides_names = request.hides_names
+        chat.state = replace(chat.state, hides_names=request.hides_names)
     work = await work_at(chat, request.piece)
     step = opening.open_work(chat, work, hides_names=request.hides_names)
     return await _result(chat, await saving.attempt(chat, work, step))

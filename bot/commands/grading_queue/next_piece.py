@@ -77,7 +77,7 @@ keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others=", "
 )
 async def grade_next(chat: Chat, values: GradeNextArgs) -> Reply:
     if values["names"]:
-        chat.hides_names = values["names"] == "hidden"
+        chat.state = replace(chat.state, hides_names=values["names"] == "hidden")
     if released_desk.has_sent(chat):
         return without_names(chat, await released_desk.as_reply(chat, _run(chat, values)))
     try:

@@ -85,7 +85,7 @@ async def claim_next(
 @Replaceable
 def hide_names_as_on_other_devices(chat: Chat, piece: Piece) -> None:
     if piece.hides_names:
-        chat.hides_names = True
+        chat.state = replace(chat.state, hides_names=True)
 
 
 async def where_to_resume(

@@ -24,7 +24,7 @@ from bot.commands.grading_queue.requests import AnswerRegrade
 from bot.commands.grading_queue.saving import is_as_expected
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points_of
 from bot.commands.routing import menu_button
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.declarations.roles import MAY_RELEASE
@@ -69,7 +69,7 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
         words["answer"] = text
     if 0 < len(text) <= COMMENT_CHARACTERS_MAX:
         labels[AS_COMMENT] = _("Comment without a deduction")
-    confirm, *others = chat.choices(labels, words)
+    confirm, *others = repeatable.choices(chat, labels, words)
     reply = card(
         f"{await piece_label(chat, work.submission, piece.submission_ids)}: {points}",
         *chosen_lines(chat, piece, work),

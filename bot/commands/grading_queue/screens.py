@@ -8,7 +8,7 @@ from bot.chat import Chat
 from bot.commands.grading_queue import calls, piece_cards, released_desk, unapplied_lines
 from bot.commands.grading_queue.hidden_names import without_names
 from bot.commands.grading_queue.outcomes import NoPiece, Outcome, PriceQuestion, ShownPiece
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.messages import Reply
 from bot.core.richtext import lines, plain
 from bot.replies import card, in_rows
@@ -36,7 +36,8 @@ async def _piece(chat: Chat, shown: ShownPiece, page: int, *, explain: bool) -> 
 
 
 def _question(chat: Chat, question: PriceQuestion) -> Reply:
-    choices = chat.choices(
+    choices = repeatable.choices(
+        chat,
         {key: phrases.shorten(label) for key, label in question.labels.items()},
         calls.options_of(question.request, question.work),
     )

@@ -93,13 +93,13 @@ async def current_piece(chat: Chat, work: Work, suffix: str = "again") -> Piece:
 
 
 def note_left(chat: Chat, work: Work) -> None:
-    others = (each for each in chat.left_pieces if each != work.opening_call)
-    chat.left_pieces = (*others, work.opening_call)[-TRAIL_MAX:]
+    others = (each for each in chat.state.left_pieces if each != work.opening_call)
+    chat.state = replace(chat.state, left_pieces=(*others, work.opening_call)[-TRAIL_MAX:])
 
 
 def previous_call(chat: Chat, assignment: Assignment, work: Work | None) -> str:
     """Returns the command that opens the piece which the grader had before, or nothing."""
-    trail = [each for each in chat.left_pieces if each.split(":")[1] == assignment.id]
+    trail = [each for each in chat.state.left_pieces if each.split(":")[1] == assignment.id]
     if work and work.opening_call in trail:
         trail = trail[: trail.index(work.opening_call)]
     return trail[-1] if trail else ""

@@ -140,7 +140,7 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
         else _("Students send me the /start line, or:")
     )
     return card(
-        _("Invitation to {course}", course=chat.course_title),
+        _("Invitation to {course}", course=chat.services.course_title),
         *links.lines,
         join((how, code(f"/join {invitation.code}")), " "),
         *([_("The earlier link no longer works.")] if is_replaced else []),

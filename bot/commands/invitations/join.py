@@ -7,6 +7,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.chat import Chat
 from bot.client import LmsError, User
+from bot.commands.chat.join_token import begin_joining, end_joining
 from bot.commands.chat.session import first_steps, signed_in, waiting_card
 from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button
@@ -59,23 +60,23 @@ class JoinArgs(TypedDict):
     label=N_("Join with a code"),
 )
 async def join(chat: Chat, values: JoinArgs) -> Reply:
-    await chat.before_sign_in()
+    await chat.host.before_sign_in()
     code, who = values["code"], values["who"]
     try:
-        status = await chat.client.ask_to_join(code, who, chat.begin_joining(), chat.incoming.chat)
+        status = await chat.client.ask_to_join(code, who, begin_joining(chat), chat.incoming.chat)
     except LmsError as error:
         if error.reason == "NAME_NEEDED":
             raise BadArgument("who", error.message) from error
         raise
     if status.session is not None:
-        chat.end_joining()
+        end_joining(chat)
         return await signed_in(chat, status.session)
     if not status.id:
         return card(_("Your request was not approved"), REJECTED)
     return waiting_card(
         chat,
         status.id,
-        _("You have asked to join {course}", course=chat.course_title),
+        _("You have asked to join {course}", course=chat.services.course_title),
         _("You wrote: {introduction}", introduction=who),
         buttons=[button(_("Correct my name"), "join", code)],
     )

@@ -90,6 +90,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)
 
+PAGES_READ_MAX = 50
 SKIPPED_SHOWN_MAX = 20
 UPLOADS_MAX = 50
 _OPEN_AS_TEXT = frozenset(
@@ -206,12 +207,12 @@ async def _open(chat: Chat, material_id: str, earlier: int | None, spot: Spot | 
     pages = await display.pages() if opens_as_text else []
     address = f"{material.id}/{spot.in_address}" if spot else material.id
     if len(pages) > 1:
-        number = chat.page_read(material.id)
+        number = _page_read(chat, material.id)
         if spot:
             number = page_at(spot, material.text, [text_of(page).plain for page in pages])
         return (await _page(chat, material, display, pages, number, removed)).at("materials", address)
     shown = await display.show(pages[0] if pages else [])
-    read = button(_("Read the text"), "materials", f"text={chat.page_read(material.id)}", material.id)
+    read = button(_("Read the text"), "materials", f"text={_page_read(chat, material.id)}", material.id)
     reply = card(
         phrases.item_label(material.id, material.title),
         *_details(chat, material, is_attached=True),
@@ -306,7 +307,7 @@ async def _page(
 ) -> Reply:
     number = min(page, len(pages))
     chat.opened_id = material.id
-    chat.keep_page_read(material.id, number)
+    _keep_page_read(chat, material.id, number)
     shown = await display.show(pages[number - 1])
     reply = card(
         phrases.item_label(material.id, material.title),
@@ -581,3 +582,14 @@ def _upload_headline(material: Material, planned: Upload, *, replaces: bool) -> 
     if silent:
         return _("Published {item}; nobody was notified", item=item)
     return _("Updated {item}", item=item) if replaces else phrases.published(material.id, material.title)
+
+
+def _page_read(chat: Chat, material_id: str) -> int:
+    """The page that the user last saw; 1 at first."""
+    return chat.state.pages_read.get(material_id, 1)
+
+
+def _keep_page_read(chat: Chat, material_id: str, page: int) -> None:
+    others = {known: at for known, at in chat.state.pages_read.items() if known != material_id}
+    latest = dict([*others.items(), (material_id, page)][-PAGES_READ_MAX:])
+    chat.state = replace(chat.state, pages_read=latest)

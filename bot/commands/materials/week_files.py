@@ -28,6 +28,7 @@ from bot.content.course_folder.sent_files import (
     doubts_about_material,
     doubts_between_materials,
 )
+from bot.core import repeatable
 from bot.core.blocks import Listing
 from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.i18n import _, ngettext
@@ -134,7 +135,7 @@ async def add_files(
         week=shown.name,
     )
     if addition.held:
-        anyway = chat.again(_("Add anyway"), Addition(week, addition.held).prepared).dangerous
+        anyway = repeatable.again(chat, _("Add anyway"), Addition(week, addition.held).prepared).dangerous
         left_out = lines(bold(_("Not added")), *doubts.values())
         opening = button(_("Open the week"), "week", week_id(week)).outside_page
         return saved_card(receipt, headline, Listing(rows), *unused, left_out, buttons=[anyway, opening])

@@ -15,7 +15,8 @@ from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
 from bot.core.errors import ignoring
 from bot.core.i18n import _
-from bot.core.messages import Reply
+from bot.core.messages import ChatGone, Reply
+from bot.core.retries import send_with_retry
 from bot.replies import card
 
 log = logging.getLogger(__name__)
@@ -48,7 +49,7 @@ async def revoke_secret(chat: Chat, line: str) -> Reply:
             _("Everybody here can read your password. Change it now, and delete the message."),
             buttons=[menu_button("password")],
         )
-    if await chat.send_to_sender(_new_link(chat, link)):
+    if await _send_to_sender(chat, _new_link(chat, link)):
         next_step = _("I sent you a new sign-in link in our private chat.")
     else:
         next_step = _("Ask an administrator for a new sign-in link.")
@@ -89,3 +90,15 @@ def _possible_passwords(chat: Chat, line: str) -> Iterator[tuple[str, str]]:
         own = chat.sender.username
         pairs += [(own, words[0]), (own, line.split(maxsplit=1)[1].strip())]
     yield from list(dict.fromkeys(pairs))[:ATTEMPTS_MAX]
+
+
+async def _send_to_sender(chat: Chat, reply: Reply) -> bool:
+    """Sends a message to the private chat with the person who wrote in the group. Returns False if they have
+    not opened it."""
+    if not chat.incoming.sender:
+        return False
+    reply = await chat.registry.with_titles(chat, reply)
+    try:
+        return bool(await send_with_retry(lambda: chat.adapter.send(chat.incoming.sender, reply)))
+    except ChatGone:
+        return False

@@ -175,7 +175,7 @@ async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
 
 async def _content(chat: Chat, values: ImportUsersArgs) -> bytes:
     """A school's export can contain passwords, so the bot does not keep it."""
-    chat.expire_file(values["file"][0])
+    chat.host.expire_file(values["file"][0])
     return await chat.fetch(values["file"][0])
 
 

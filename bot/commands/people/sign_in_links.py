@@ -14,6 +14,7 @@ from bot.client import LinkCode, LmsError, NewLinkCodes, Receipt, User
 from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
+from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.confirmation import PREPARED, Confirmation, Prepared
@@ -23,7 +24,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text
 from bot.replies import button, card, saved_card
-from bot.replies.links import ShownLinks, browser_link, show_links
+from bot.replies.links import ShownLinks, browser_link, show_links, sign_in_links
 from bot.replies.people_lists import account_rows, first_rows, in_name_order
 from protos.limits import LINK_CODES_MAX
 
@@ -134,7 +135,7 @@ async def _unused_links(chat: Chat) -> Reply:
         ),
         *first_rows(account_rows(users), NAMES_SHOWN_MAX),
         _("If you create new links, the earlier ones no longer work."),
-        buttons=[chat.again(_("Create new links for them"), prepared)],
+        buttons=[repeatable.again(chat, _("Create new links for them"), prepared)],
     )
 
 
@@ -187,7 +188,7 @@ def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> Outg
         user, name = users.get(link.username), names.get(link.username, "")
         email = user.email if user and not user.email_unproved else ""
         expires = chat.calendar.absolute(link.expires)
-        own, in_browser = chat.sign_in_links(link.code)[0], browser_link(chat, link.code)
+        own, in_browser = sign_in_links(chat, link.code)[0], browser_link(chat, link.code)
         rows.append((link.username, name, own, expires, email, in_browser))
     return OutgoingFile(_LINKS_FILE, "text/csv", csv_files.write([_LINK_COLUMNS, *rows]))
 

@@ -412,7 +412,7 @@ async def reply_in_thread(chat: ChatConversation, request: ReplyInThread) -> Cha
             files=files,
         ),
     )
-    chat.on_reply[INVITED_REPLY] = ""
+    chat.outcome.on_reply[INVITED_REPLY] = ""
     return ChangedThread(request.thread, _("Your reply is posted."))
 
 

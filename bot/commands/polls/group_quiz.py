@@ -28,6 +28,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Text, bold, join, lines, spoiler
 from bot.replies import button, card
+from bot.replies.several_messages import send_once
 from protos.limits import QUIZ_POOL_MAX
 
 AT_ONCE = 10
@@ -90,7 +91,7 @@ async def send_polls(chat: Chat, values: GroupQuizArgs) -> Reply:
             poll = (await staff.post(f"{chat.request_id}-{number}", new)).item
         text = _ask(quiz, poll.question if poll else question, place, len(questions))
         files = await picture_files(staff, quiz.id, question)
-        await chat.send_once(Reply(text, vote_buttons(poll) if poll else (), files))
+        await send_once(chat, place - first, Reply(text, vote_buttons(poll) if poll else (), files))
     end = _end(quiz, len(questions[first + AT_ONCE :]), first + AT_ONCE + 1)
     if len(questions) < len(content.questions):
         return end.with_line(_("Questions that students draw are left out until the quiz has closed."))

@@ -46,6 +46,7 @@ from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
 from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.study.requests import StudyQuestion
+from bot.core import repeatable
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -54,6 +55,7 @@ from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
+from bot.core.passwords import may_get_unseen_password
 from bot.core.richtext import Text, italic, lines, quote
 from bot.replies import as_saved, button, card, in_rows, saved_card
 from bot.replies.code_check import Finding, check_code, is_python
@@ -119,7 +121,7 @@ def _tutor_reply(
     in_group = chat.role is Role.GROUP
     above = [*remarks, *((PRIVATE,) if receipt.item.private else ())]
     asked = lines(italic(_("Asking the tutor…")), *above)
-    chat.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
+    chat.services.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
     async def pieces() -> AsyncIterator[Text]:
         query, away = receipt.item, False
@@ -131,7 +133,7 @@ def _tutor_reply(
                     yield lines(asked, "", _queue_line(query.ahead)) if query.ahead else asked
         finally:
             shown = [answer.answered_at for answer in query.answers if answer.answered_at]
-            chat.shown_answers.end(chat_id, query_id, shown)
+            chat.services.shown_answers.end(chat_id, query_id, shown)
         if query.answers:
             if query.answers[-1].model != FROM_CLASSROOM:
                 chat.opened_id = query.about_id
@@ -176,7 +178,7 @@ async def _poll(chat: Chat, query: Query) -> AsyncIterator[tuple[Query, bool]]:
     began = reached_at = time.monotonic()
     pause = PAUSE_SECONDS_MIN
     while time.monotonic() < began + ANSWER_SECONDS:
-        await chat.shown_answers.pause(chat.incoming.chat, query.id, pause)
+        await chat.services.shown_answers.pause(chat.incoming.chat, query.id, pause)
         seen, now = await unless_failed(chat.lms.tutor_turn(query.id)), time.monotonic()
         if seen is None:  # The question is saved anyway.
             return
@@ -305,7 +307,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
         return NoCard(prepared)
     buttons = []
     if chat.role is Role.STUDENT:
-        buttons.append(chat.instead(_("Add my name"), "personal", {"text": _typed(values)}))
+        buttons.append(repeatable.instead(chat, _("Add my name"), "personal", {"text": _typed(values)}))
     shown = card(
         _("Send this to the instructors without your name?"),
         quote(_typed(values)),
@@ -343,7 +345,7 @@ class AskSoFar(TypedDict):
 
 def _to_the_class(chat: Chat, values: AskSoFar) -> list[Button]:
     words = {"text": values["question"]} if values["question"] else {}
-    return [] if values["anon"] else [chat.instead(_("Post to the class"), "post", words)]
+    return [] if values["anon"] else [repeatable.instead(chat, _("Post to the class"), "post", words)]
 
 
 async def _question_choices(chat: Chat, values: AskArgs) -> list[Choice]:
@@ -427,14 +429,14 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
             ],
         )
         return replace(asked, on_reply=f"followup:{receipt.item}")
-    with chat.shown_answers.asking(chat.incoming.chat):
+    with chat.services.shown_answers.asking(chat.incoming.chat):
         if values["explain"]:
             return await explain(chat, *values["explain"])
         return await _ask_tutor(chat, values)
 
 
 def asking(chat: Chat) -> LmsClient:
-    return chat.lms.comparing_password if chat.may_get_unseen_password else chat.lms
+    return chat.lms.comparing_password if may_get_unseen_password(chat) else chat.lms
 
 
 async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
@@ -469,22 +471,22 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
     if receipt.item.spelling_corrected:
         read_as = [italic(_("Searched for: {error}", error=error))] if error else spelling.read_as(read)
         if prepared != _WITH_CODE:  # the button would ask without the code, and not privately
-            as_typed = [chat.again(_("Ask as typed"), _AS_TYPED)]
+            as_typed = [repeatable.again(chat, _("Ask as typed"), _AS_TYPED)]
     is_student = chat.role is Role.STUDENT
     readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
     has_work = is_student and prepared != _WITH_CODE and has_code(typed)
-    hand_in = [chat.begin(_("Hand in this code"), "submit", typed)] if has_work else []
+    hand_in = [repeatable.begin(chat, _("Hand in this code"), "submit", typed)] if has_work else []
     remarks: list[Text | AnyText] = [each.text for each in findings]
     if (code := read_code_in_prose(typed)) and code.needs_program and not (findings or programs):
         remarks.append(SEND_CODE)
-    chat.keep_files(receipt.item.id)
+    repeatable.keep_files(chat, receipt.item.id)
     paste = []
     if values["files"] and prepared != _WITH_CODE:
         if not findings:
             remarks.append(_("The tutor answers only your text. An instructor can look at the attachments."))
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)
         if programs and length <= POST_CHARACTERS_MAX:
-            paste = [chat.again(_("Paste my code into the question"), _WITH_CODE)]
+            paste = [repeatable.again(chat, _("Paste my code into the question"), _WITH_CODE)]
     may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs or _is_program(chat))
     return _tutor_reply(
         chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste, may_ask_back=may_ask_back
@@ -515,7 +517,9 @@ async def _study(
 ) -> Reply | StreamedReply:
     if isinstance(study, Reply):
         typed = (
-            [] if values["step"] or chat.role is Role.GROUP else [(chat.again(_("Ask as typed"), _AS_TYPED),)]
+            []
+            if values["step"] or chat.role is Role.GROUP
+            else [(repeatable.again(chat, _("Ask as typed"), _AS_TYPED),)]
         )
         return replace(study, buttons=(*study.buttons, *typed))
     request, private = study.request, bool(values["anon"])
@@ -535,7 +539,7 @@ async def _study(
         *([READERS] if is_first else ()),
         *study.remarks,
     ]
-    as_typed = [chat.again(_("Ask as typed"), _AS_TYPED)] if read.words else []
+    as_typed = [repeatable.again(chat, _("Ask as typed"), _AS_TYPED)] if read.words else []
     return _tutor_reply(chat, receipt, remarks, [*study.offers, *as_typed], (), if_unsure=study.if_unsure)
 
 

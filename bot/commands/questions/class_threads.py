@@ -46,6 +46,7 @@ from bot.commands.questions.threads import faq_entry, readers_of, reply_call, si
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.files.unfiltered_files import hidden_in_attachments
+from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
@@ -93,9 +94,9 @@ async def _post_card(
     else:
         notes += map(bold, await hidden_in_attachments(chat, files, is_feedback=False))
         notes += map(bold, await doubts_about_new(chat, "", files) if files else ())
-    others = [chat.again(_("Send under my name"), _NAMED)] if is_student and not own_name else []
+    others = [repeatable.again(chat, _("Send under my name"), _NAMED)] if is_student and not own_name else []
     if thread and _was_private(thread):
-        others.append(chat.again(_("Reply privately"), _PRIVATE))
+        others.append(repeatable.again(chat, _("Reply privately"), _PRIVATE))
     shown = card(headline, typed_text(values["text"]), *notes, *below, buttons=others)
     if thread and thread.audience is not ThreadAudience.CLASS:
         return Card(shown, _PRIVATE)

@@ -8,6 +8,7 @@ from dataclasses import replace
 from bot.chat import Chat
 from bot.client import LmsError, Query, Rating
 from bot.commands.questions.suggestions import before_handover
+from bot.core import repeatable
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
 from bot.core.messages import Button, ForScripts
@@ -38,7 +39,7 @@ def earlier_lines(query: Query) -> list[Text]:
 
 
 def alone_button(chat: Chat) -> Button:
-    return chat.again(_("Send without the earlier messages"), ALONE)
+    return repeatable.again(chat, _("Send without the earlier messages"), ALONE)
 
 
 async def handover_card(chat: Chat, query: Query, added: str = "") -> Card | None:

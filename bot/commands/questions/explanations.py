@@ -50,7 +50,7 @@ async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | Streamed
         ):
             return _first_use_card(query_id, server)
         raise
-    chat.shown_answers.begin(chat_id, key, REPLY_SECONDS + READ_SECONDS_MAX)
+    chat.services.shown_answers.begin(chat_id, key, REPLY_SECONDS + READ_SECONDS_MAX)
 
     async def pieces() -> AsyncIterator[Text]:
         """The model's text is in no piece, because Telegram's drafts cannot turn link previews off."""
@@ -63,9 +63,9 @@ async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | Streamed
                     reply.final = Reply(_outcome(query), _buttons(query), on_reply="ask")
                 if shown or time.monotonic() >= deadline:
                     return
-                await chat.shown_answers.pause(chat_id, key, deadline - time.monotonic())
+                await chat.services.shown_answers.pause(chat_id, key, deadline - time.monotonic())
         finally:
-            chat.shown_answers.end(chat_id, key, shown)
+            chat.services.shown_answers.end(chat_id, key, shown)
 
     reply = StreamedReply(pieces(), Reply(_still_writing()))
     return reply

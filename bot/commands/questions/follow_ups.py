@@ -35,7 +35,7 @@ from bot.commands.questions.questions import (
 from bot.commands.questions.suggestions import before_handover
 from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously_for_staff
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -84,7 +84,7 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     """The files of a conversation with the tutor, up to this question, that were not handed over yet: the
     latest ones that fit into one message with the new files."""
     files: list[FileRef] = []
-    for kept_id, attached in chat.kept_files().items():
+    for kept_id, attached in repeatable.kept_files(chat).items():
         try:
             query, asked = await asyncio.gather(
                 chat.lms.tutor_turn(values["question"]), chat.lms.tutor_turn(kept_id)
@@ -138,7 +138,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
         *earlier,
         *await before_handover(chat, query),
         buttons=[
-            *([chat.again(without, without_files)] if earlier_files else []),
+            *([repeatable.again(chat, without, without_files)] if earlier_files else []),
             *([alone_button(chat)] if earlier else []),
         ],
     )

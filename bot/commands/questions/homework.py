@@ -12,7 +12,7 @@ from bot.client import Assignment, ListSlice, Material, Query, Sheet
 from bot.commands.routing import menu_button
 from bot.content.study.items import has_tasks, is_about_course
 from bot.content.study.tasks import own_words
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
@@ -103,7 +103,7 @@ async def policy_ids(chat: Chat) -> list[str]:
 
 async def trouble_card(chat: Chat, message: str, rules: Sequence[Text]) -> Reply:
     corrections = [button(label, "submit", id_) for id_, label in await corrections_to_offer(chat)]
-    to_instructor = chat.instead(_("Write to an instructor"), "personal", {"text": message})
+    to_instructor = repeatable.instead(chat, _("Write to an instructor"), "personal", {"text": message})
     return card(
         _("Trouble with handing in"),
         _(

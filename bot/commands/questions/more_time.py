@@ -16,7 +16,7 @@ from bot.commands.assignments.assignments import find_assignment, require_not_wi
 from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import facts
 from bot.core.dates import Calendar, elapsed
@@ -106,7 +106,7 @@ class MoreTimeSoFar(TypedDict):
 
 def _as_personal_message(chat: Chat, values: MoreTimeSoFar) -> Sequence[Button]:
     words = {"text": values["text"]} if values["text"] else {}
-    return [chat.instead(_("Just send a personal message"), "personal", words)]
+    return [repeatable.instead(chat, _("Just send a personal message"), "personal", words)]
 
 
 class MoreTimeArgs(TypedDict):

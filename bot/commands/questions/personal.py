@@ -12,7 +12,7 @@ from bot.client import Assignment, NewThread, Recipient, Submission, ThreadAudie
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STUDENTS
@@ -71,7 +71,7 @@ async def preview_personal(chat: Chat, values: PersonalArgs) -> Reply:
         quote(text),
         *file_lines(values["files"]),
         readers(asks_for_time=False),
-        buttons=[] if subject_id else [chat.instead(_("Remove my name"), "ask", anonymous)],
+        buttons=[] if subject_id else [repeatable.instead(chat, _("Remove my name"), "ask", anonymous)],
     )
 
 

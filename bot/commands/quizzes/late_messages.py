@@ -63,7 +63,7 @@ async def purpose_of(
         return Purpose.ANSWER
     is_recent = _is_recent(chat, quiz, end)
     # Messages that have waited for the bot were all sent before its first reply.
-    has_moved_on = max(end, asked_at) < chat.previous_message_at <= sent_at
+    has_moved_on = max(end, asked_at) < chat.before.active_at <= sent_at
     if not takes_text:
         return Purpose.ANSWER if is_recent and not has_moved_on else Purpose.OTHER
     is_request = await _is_request(chat, text)

@@ -72,20 +72,22 @@ async def begin_practice(chat: Chat, topic: str, *, repeats: bool = False) -> Re
     if not ranked:
         return _nothing_on(scope)
     forgotten = {each.fact for each in ranked if repeats}
-    asked = tuple(key for key in chat.practice.asked if fact_of(key) not in forgotten)
+    asked = tuple(key for key in chat.state.practice.asked if fact_of(key) not in forgotten)
     topic = EVERYTHING if scope.is_whole_course else _for_button(scope.words or topic)
-    if not (chosen := next_round(ranked, asked, chat.missed_practice)):
+    if not (chosen := next_round(ranked, asked, chat.state.missed_practice)):
         again = button(_("Repeat them"), "quiz", PRACTICE, f"step={REVIEW}", *filter(None, [topic]))
         buttons = [again] if scope.is_whole_course else [again, _other_topics()]
         return _ending([_("You have had all my questions on this.")], buttons)
-    chat.practice = Practice(topic, tuple(each.key for each in chosen), asked=asked)
+    chat.state = replace(
+        chat.state, practice=Practice(topic, tuple(each.key for each in chosen), asked=asked)
+    )
     name = scope.words or (scope.materials[0].title if len(scope.materials) == 1 else "")
     remarks = [
         _("Practice on {material}. It is not graded.", material=phrases.quoted(phrases.shorten(name)))
         if name
         else _("This practice is not graded.")
     ]
-    if chosen[0].key in chat.missed_practice:
+    if chosen[0].key in chat.state.missed_practice:
         remarks.append(_("It begins with a question that you missed before."))
     return await _ask(chat, Round(chosen[0].key), chosen[0], remarks)
 
@@ -95,7 +97,7 @@ async def continue_practice(chat: Chat, round_: Round, words: str) -> Reply:
     await require_practice(chat)
     sources = await Sources.of(chat)
     exercise = await sources.exercise(round_.key)
-    if exercise is None or round_.key not in chat.practice.questions[round_.answered :][:1]:
+    if exercise is None or round_.key not in chat.state.practice.questions[round_.answered :][:1]:
         gone = _("That question is no longer available.")
         if (
             not chat.incoming.press
@@ -109,12 +111,14 @@ async def continue_practice(chat: Chat, round_: Round, words: str) -> Reply:
         return _ending([_("The practice has ended.")], [_more(chat)])
     if outcome is PracticeWish.HINT:
         return await _give_hint(chat, sources, round_, exercise)
-    others = tuple(each for each in chat.missed_practice if fact_of(each) != exercise.fact)
-    chat.missed_practice = others if outcome is True else (*others, exercise.key)[-MISSED_MAX:]
-    chat.practice = replace(chat.practice, hints=0)
+    others = tuple(each for each in chat.state.missed_practice if fact_of(each) != exercise.fact)
+    chat.state = replace(
+        chat.state, missed_practice=others if outcome is True else (*others, exercise.key)[-MISSED_MAX:]
+    )
+    chat.state = replace(chat.state, practice=replace(chat.state.practice, hints=0))
     answered, right = round_.answered + 1, round_.right + (outcome is True)
     remarks = _feedback(exercise, outcome)
-    for key in chat.practice.questions[answered:][:1]:
+    for key in chat.state.practice.questions[answered:][:1]:
         if following := await sources.exercise(key):
             return await _ask(chat, Round(key, answered, right), following, remarks)
     result = bold(_("{right} of {count} right.", right=right, count=answered))
@@ -162,8 +166,8 @@ async def _wish(chat: Chat, words: str) -> PracticeWish:
 
 async def _give_hint(chat: Chat, sources: Sources, round_: Round, exercise: Exercise) -> Reply:
     hints = await asyncio.to_thread(hints_for, exercise, await sources.materials_for_hint(exercise))
-    count = chat.practice.hints + 1
-    chat.practice = replace(chat.practice, hints=count)
+    count = chat.state.practice.hints + 1
+    chat.state = replace(chat.state, practice=replace(chat.state.practice, hints=count))
     remarks = [*hints, _("Make a guess, or ask for the answer.")][:count]
     return await _ask(chat, round_, exercise, remarks, offers_hint=count < len(hints))
 
@@ -181,9 +185,9 @@ def _feedback(exercise: Exercise, outcome: bool | PracticeWish) -> list[Text | s
 async def _ask(
     chat: Chat, round_: Round, exercise: Exercise, remarks: Sequence[Text | str], *, offers_hint: bool = True
 ) -> Reply:
-    practice, question = chat.practice, exercise.question
+    practice, question = chat.state.practice, exercise.question
     earlier = (key for key in practice.asked if key != round_.key)
-    chat.practice = replace(practice, asked=(*earlier, round_.key)[-ASKED_MAX:])
+    chat.state = replace(chat.state, practice=replace(practice, asked=(*earlier, round_.key)[-ASKED_MAX:]))
     number = _("Question {number} of {count}", number=round_.answered + 1, count=len(practice.questions))
     if exercise.statement:
         shown = lines(question.text, *display.lettered_choices(question))
@@ -227,7 +231,7 @@ def _for_button(topic: str) -> str:
 
 
 def _more(chat: Chat) -> Button:
-    return button(_("Practise more"), "quiz", PRACTICE, *filter(None, [chat.practice.topic]))
+    return button(_("Practise more"), "quiz", PRACTICE, *filter(None, [chat.state.practice.topic]))
 
 
 def _other_topics() -> Button:

@@ -61,7 +61,10 @@ class Sources:
         now, item_id = chat.calendar.now(), arguments.plain_id(topic)
         if arguments.is_item_id(item_id, "M"):
             return Scope([await self._read(item_id)])
-        missed, asked = set(map(source_of, chat.missed_practice)), list(map(source_of, chat.practice.asked))
+        missed, asked = (
+            set(map(source_of, chat.state.missed_practice)),
+            list(map(source_of, chat.state.practice.asked)),
+        )
         Random(chat.request_id).shuffle(shuffled := list(self.listed))  # noqa: S311
         shuffled.sort(key=lambda each: (each.id not in missed, is_about_course(each), asked.count(each.id)))
         query, words = None, _NO_TOPIC.sub("", topic)

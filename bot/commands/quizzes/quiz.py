@@ -30,7 +30,7 @@ from bot.commands.quizzes.saving import (
     save_answer,
     was_masked,
 )
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Choice, Words
@@ -240,7 +240,7 @@ def confirm_after_time_limit(chat: Chat, assignment: Assignment, quiz: Quiz, att
     return card(
         _("Your time for {quiz} is up", quiz=assignment.label),
         _("This answer is not saved. Send it only if you gave it in time and it did not arrive."),
-        buttons=chat.choices({text_answers.SAVE: _("Send it as a late answer")}, {}),
+        buttons=repeatable.choices(chat, {text_answers.SAVE: _("Send it as a late answer")}, {}),
     )
 
 
@@ -251,7 +251,7 @@ def _confirm_if_late(
         return time_is_up
     is_new = all(each.question != asked[0] for each in quiz.answers)
     if (is_new or replaces) and _would_make_late(chat, assignment, quiz, asked, words):
-        save = chat.choices({text_answers.SAVE: _("Save, and make the quiz late")}, {})
+        save = repeatable.choices(chat, {text_answers.SAVE: _("Save, and make the quiz late")}, {})
         return card(
             _("Not saved yet"),
             _("The due date has passed. A further answer makes the whole quiz late."),

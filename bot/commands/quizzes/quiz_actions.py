@@ -27,6 +27,7 @@ from bot.core.declarations.actions import ActionRefused, Nothing
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.memory.known_passwords import MASK
+from bot.core.passwords import without_passwords
 from bot.core.phrases import item_label
 from bot.replies import card
 
@@ -130,7 +131,7 @@ async def hand_in_quiz(chat: Chat, request: HandInQuiz) -> Nothing:
 
 @router.action("save_answer", STUDENTS, is_field=True)
 async def save_answer(chat: Chat, request: SaveAnswer) -> SavedAnswer:
-    words = chat.without_passwords(request.words)
+    words = without_passwords(chat, request.words)
     try:
         with using(MADE_AT, chat.incoming.delay.entered_at or MADE_AT.get()):
             saved = await _save(chat, replace(request, words=words))

@@ -316,7 +316,7 @@ async def press_below_text(
     )
     removed = _("Removed from your answer: “{text}”", text=excerpt(text))
     if action == text_answers.INSTEAD and (other := (await text_answers.meanings(chat, text)).get(meaning)):
-        chat.follow(other)
+        chat.to_follow = other
     quiz = await chat.lms.get(Quiz, assignment.id)
     return as_saved(await next_reply(chat, assignment, quiz, [removed], again=True), receipt)
 

@@ -24,7 +24,7 @@ from bot.commands.quizzes.text_answers import (
     other_meanings,
 )
 from bot.content.quiz_formats.display import excerpt
-from bot.core import phrases
+from bot.core import phrases, repeatable
 from bot.core.context import MADE_AT, using
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
@@ -94,7 +94,7 @@ def asks_something_else(chat: Chat) -> bool:
         return False
     asked_at = max(prompt.shown_at, prompt.changed_at)
     is_late = (chat.incoming.sent_at or chat.calendar.now().timestamp()) > asked_at + AWAY_SECONDS
-    return bool(asked_at) and (is_late or chat.previous_message_at > asked_at)
+    return bool(asked_at) and (is_late or chat.before.active_at > asked_at)
 
 
 def _is_left(chat: Chat, assignment: Assignment, shown: OpenQuestion) -> bool:
@@ -208,7 +208,7 @@ async def ask(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str) -> Reply:
     is_new = quiz.finished and asked[1] == quiz.attempt
     labels = {USE: _("Use it for a new attempt") if is_new else _("Use it for the quiz")}
     labels |= {key: each.label for key, each in (await meanings(chat, text)).items()}
-    use, *others = chat.choices(labels, {"answer": text})
+    use, *others = repeatable.choices(chat, labels, {"answer": text})
     use = replace(use, data=f"{use.data}:{again_button(quiz).data}")
     return Reply(lines(doubt), tuple((each,) for each in (use, *others)))
 
@@ -219,7 +219,7 @@ async def use_otherwise(chat: Chat, quiz: Quiz, asked: Sequence[int], text: str,
     if meaning := (await meanings(chat, text)).get(choice):
         if not chat.expected:
             await leave(chat, quiz)
-        chat.follow(meaning)
+        chat.to_follow = meaning
         return reply
     return replace(reply.with_line(_("Please send your request again.")), refused=True)
 
@@ -231,7 +231,7 @@ async def already_saved(chat: Chat, assignment: Assignment, quiz: Quiz, place: i
         labels[USE] = _("Use it for question {number}", number=following + 1)
         words["question"] = f"{following + 1}/{quiz.attempt}/{assignment.version}"
     labels |= {key: each.label for key, each in (await other_meanings(chat, text)).items()}
-    buttons = chat.choices(labels, words)
+    buttons = repeatable.choices(chat, labels, words)
     shown = [
         _(
             "You have already saved your answer to question {number}, perhaps in another tab or on another "
@@ -242,7 +242,7 @@ async def already_saved(chat: Chat, assignment: Assignment, quiz: Quiz, place: i
         _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz."),
     ]
     if len(text) <= QUESTION_CHARACTERS_MAX:
-        buttons.append(chat.instead(_("Send it to an instructor"), PERSONAL, {"text": text}))
+        buttons.append(repeatable.instead(chat, _("Send it to an instructor"), PERSONAL, {"text": text}))
     else:
         shown.append(_("With /personal you can send it to an instructor as a file."))
     return Reply(lines(*shown), tuple((each,) for each in buttons), refused=True)

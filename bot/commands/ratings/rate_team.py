@@ -149,7 +149,7 @@ async def _may_mean_something_else(chat: Chat, text: str) -> bool:
         return False
     if (
         incoming.ends_with_question_mark
-        or chat.calendar.now().timestamp() > chat.previous_message_at + WRITING_SECONDS
+        or chat.calendar.now().timestamp() > chat.before.active_at + WRITING_SECONDS
     ):
         return True
     if understanding is None or text.endswith("."):

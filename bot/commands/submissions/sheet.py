@@ -185,5 +185,5 @@ def _found(chat: Chat, request: FileOfDraft) -> tuple[Dialog, int]:
 
 
 def _kept(chat: Chat, draft: Dialog) -> SheetFiles:
-    chat.change_draft(draft)
+    chat.changed_draft = draft
     return sheet_files(draft)

@@ -42,6 +42,7 @@ from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.student_view import student_view
 from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
+from bot.core import repeatable
 from bot.core.bad_values import BadFiles
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.confirmation import (
@@ -59,6 +60,7 @@ from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.references import plain_titles
 from bot.replies import card
+from bot.replies.several_messages import send_once
 
 LINES_SHOWN = 6
 """The most lines of one section in a reply. An attached file has all of them."""
@@ -192,16 +194,16 @@ async def sync(chat: Chat, values: SyncArgs) -> Reply:
         return [*describe_outcome(plan, steps, refusals, lines_max), *describe(remaining, (), lines_max)]
 
     is_decidable = any(each.key for each in remaining) or (plan.choices.groups and not steps)
-    buttons = [chat.again(_("Decide line by line"), "")] if is_decidable else []
+    buttons = [repeatable.again(chat, _("Decide line by line"), "")] if is_decidable else []
     buttons.append(menu_button("scheduled"))
     if missing:
         label = ngettext("Withdraw {count} item", "Withdraw {count} items", len(missing))
-        buttons.append(chat.again(label, _name_of(missing)).dangerous)
+        buttons.append(repeatable.again(chat, label, _name_of(missing)).dangerous)
     if unsynced:
         label = ngettext(
             "Withdraw {count} item made in the chat", "Withdraw {count} items made in the chat", len(unsynced)
         )
-        buttons.append(chat.again(label, _name_of(unsynced)).dangerous)
+        buttons.append(repeatable.again(chat, label, _name_of(unsynced)).dangerous)
     shown = described(LINES_SHOWN)
     reply = card(*shown, buttons=buttons, files=_in_full(described(None), shown))
     return replace(reply, saved=bool(steps or plan.answers or plan.choices.open))
@@ -274,7 +276,7 @@ async def _export(chat: Chat) -> Reply:
     *earlier, last = division.parts
     for number, members in enumerate(earlier, start=1):
         part = await packed(chat, f"course-{number}.zip", members)
-        await chat.send_once(card(_("Unpack all parts into one folder."), files=[part]))
+        await send_once(chat, number, card(_("Unpack all parts into one folder."), files=[part]))
     name = f"course-{len(division.parts)}.zip" if earlier else "course.zip"
     return card(
         _("The course as a folder"),

@@ -65,18 +65,18 @@ def pages_of(chat: Chat, file: OfficeFile, stack: ExitStack) -> LargeFile | NoPa
     name = file.member or file.name
     if not can_have_pages(name, is_work=file.is_work):
         return NoPages.NOT_NEEDED
-    if chat.converted is None or libreoffice.library() is None:
+    if chat.host.converted is None or libreoffice.library() is None:
         return NoPages.NOT_INSTALLED
     key = _key(file.sha256, name, file.member, is_work=file.is_work)
-    if stored := chat.converted.open(key):
+    if stored := chat.host.converted.open(key):
         return on_disk(stack.enter_context(stored)) or NoPages.FAILED
-    if task := chat.converted.start(key, chat.username, partial(_convert, file)):
+    if task := chat.host.converted.start(key, chat.username, partial(_convert, file)):
         raise Converting(task)
     return NoPages.FAILED
 
 
 def convert_if_idle(chat: Chat, handed_in: Submission) -> None:
-    if chat.converted and chat.converted.note_hand_in(time.monotonic()):
+    if chat.host.converted and chat.host.converted.note_hand_in(time.monotonic()):
         convert_ahead(chat, handed_in)
 
 
@@ -85,12 +85,12 @@ def convert_ahead(chat: Chat, work: Submission, reader: str = "") -> None:
     if chat.incoming.adapter in {"console", "script"}:  # its process may end at once
         return
     for file in work.files:
-        if can_have_pages(file.name, is_work=True) and libreoffice.library() and chat.converted:
+        if can_have_pages(file.name, is_work=True) and libreoffice.library() and chat.host.converted:
             key = _key(file.sha256, file.name, "", is_work=True)
-            if stored := chat.converted.open(key):
+            if stored := chat.host.converted.open(key):
                 stored.close()
             else:
-                chat.converted.start(key, reader, partial(_fetch_and_convert, chat.lms, work.id, file))
+                chat.host.converted.start(key, reader, partial(_fetch_and_convert, chat.lms, work.id, file))
 
 
 def _key(sha256: str, name: str, member: str, *, is_work: bool) -> str:

@@ -20,6 +20,7 @@ from bot.core.messages import (
     Reply,
     Role,
 )
+from bot.core.references import resolved
 
 if TYPE_CHECKING:
     from bot.core.parsing.parser import Arguments
@@ -87,7 +88,7 @@ class Registry:
     overviews: OverviewSource | None = None
     essentials: Mapping[frozenset[Role], Sequence[str]] = field(default_factory=dict)
     """The most important commands of each role."""
-    services: Services | None = None
+    services: Services[Any] | None = None
     """None only if no command uses the classroom."""
     unlisted: frozenset[str] = frozenset()
     """Commands that are of no use in this course. They are never offered, but say why if they are typed."""
@@ -128,6 +129,9 @@ class Registry:
         """The names of the arguments of a button's command."""
         command = self.command_of(data)
         return [arg.name for arg in command.args] if command else []
+
+    async def with_titles(self, chat: Conversation[Any], reply: Reply) -> Reply:
+        return await self.titles.shown(chat, reply) if self.titles else resolved(reply)
 
     def without_forbidden(self, reply: Reply, roles: frozenset[Role]) -> Reply:
         """An assistant gets the replies of an instructor, without the buttons that need a permission."""

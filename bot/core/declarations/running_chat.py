@@ -1,32 +1,42 @@
-"""What a running command can ask of its chat. `conversation` implements it."""
+"""The chat as a running command sees it: who the user is, the classroom, the message, and how to reply."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol, Self, TypeVar
+import asyncio
+import secrets
+from abc import ABC, abstractmethod
+from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Generic, Protocol, Self, TypeVar
 
-from bot.core.chat_state import Account, Dialog, Practice, Prompt, Session, Settings
-from bot.core.declarations.naming import NameQuestion
+from bot.core.chat_state import Account, ChatState, Dialog, Practice, Prompt, Session, Settings, set_locale
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.declarations.understanding import Reading, Recent
+from bot.core.drafts.draft_store import Attempts
+from bot.core.errors import NotSignedIn
 from bot.core.files.converted_files import ConvertedFiles
-from bot.core.i18n import AnyText
+from bot.core.files.file_content import collected, part_of
+from bot.core.i18n import _
+from bot.core.memory.known_passwords import KnownPasswords
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import (
-    Button,
+    Adapter,
     FileRef,
+    FileUnavailable,
     Incoming,
     Reply,
     Role,
+    StoredFile,
     StreamedReply,
+    file_too_large,
 )
+from documents.large_files import Content
+from protos.limits import FILE_BYTES_MAX
 
 if TYPE_CHECKING:
     from bot.core.dates import Calendar
-    from bot.core.declarations.args import Arg
     from bot.core.declarations.registry import Registry
-    from documents.large_files import Content
 
 
 class Client(Protocol):
@@ -34,15 +44,17 @@ class Client(Protocol):
 
     def as_user(self, token: str) -> Self: ...
 
+    def read(self, file: StoredFile, /) -> AsyncGenerator[bytes]: ...
+
 
 Client_co = TypeVar("Client_co", bound=Client, covariant=True)
 
 
 @dataclass(frozen=True, slots=True)
-class Services:
+class Services(Generic[Client_co]):
     """What the commands of all chats share."""
 
-    client: Client
+    client: Client_co
     calendar: Calendar
     shown_answers: ShownAnswers
     course_title: str
@@ -51,281 +63,275 @@ class Services:
     ways: SignInWays = PASSWORDS_AND_LINKS
 
 
-class Conversation(Protocol[Client_co]):
-    """The chat, as a running command sees it."""
+@dataclass(frozen=True, slots=True)
+class Host:
+    """Access to the bot's storage. With the defaults, nothing is stored."""
 
-    opened_id: str
-    """What the user is looking at: an assignment, a material, or the submission of a grade. A command that
-    shows one sets it. It lasts until a question on another subject, or an hour without a message."""
-    line_below: str
-    """The offer of help for the next reply, if the message has weak signs of distress."""
-    time_left_ms: int
-    """A command that shows a timed attempt sets it."""
-    has_countdown: bool
-    """Without one, the chat gets warnings before that time ends."""
-    was_held: bool
-    """Whether the user has pressed a button to go on with this message."""
-    hides_names: bool
-    """Whether the user grades without seeing the students' names. It lasts until it is changed."""
-    left_pieces: tuple[str, ...]
-    """The calls that open the pieces which the user has last saved or left, the newest last."""
-    converted: ConvertedFiles | None
-    practice: Practice
-    missed_practice: tuple[str, ...]
-    """The practice questions that the user has last answered wrongly, the oldest first."""
+    save: Callable[[ChatState], None] = lambda state: None
+    """Stores a state of this chat at once."""
+    passwords: KnownPasswords = field(default_factory=KnownPasswords)
+    attempts: Attempts | None = None
+    converted: ConvertedFiles | None = None
+    history_of: Callable[[Sequence[str]], list[dict[str, object]]] = lambda usernames: []
+    """ChatStore.history_of."""
+    before_sign_in: Callable[[], Awaitable[None]] = lambda: asyncio.sleep(0)
+    """Await it before asking for a session, so that a refusal uses up no link. Raises LmsError."""
+    expire_file: Callable[[FileRef], None] = lambda file: None
+    """Has the bot's copy of an upload deleted once no dialog needs it."""
 
-    def choices(self, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
-        """Buttons of which one can be pressed. It runs this command again with these `words`, and the key of
-        its label as `prepared` input. The request keeps the time of this message. A call that is appended
-        to a button's data runs instead when the words are no longer kept."""
-        ...
+
+class Conversation(ABC, Generic[Client_co]):
+    """A chat while one message is handled. The engine's subclass sends the replies."""
+
+    def __init__(
+        self, adapter: Adapter, incoming: Incoming, state: ChatState, host: Host | None = None
+    ) -> None:
+        self.adapter = adapter
+        self.incoming = incoming
+        self.state = state
+        """To remember something for later messages, replace it. It is saved after this message."""
+        self.before = state
+        """The state when the message came."""
+        self.host = host or Host()
+
+        # What the engine has found out about the message.
+        self.running: Dialog | None = None
+        """The dialog of the current command."""
+        self.draws_card = False
+        self.sender: Session | None = None
+        """In a group: the session in the private chat with the person who wrote this, if there is one."""
+        self.expected = ""
+        """The latest Reply.next_message."""
+        self.prompts: tuple[Prompt, ...] = (Prompt(),)
+        """The latest prompts before this message, the open one last."""
+        self.was_held = False
+        """The message was held, and the user has pressed a button to go on with it."""
+        self.line_below = ""
+        """Added to the next reply, such as the offer of help if the message has weak signs of distress."""
+
+        # What a command tells the engine.
+        self.opened_id = ""
+        """What the user is looking at: an assignment, a material, or the submission of a grade. It lasts
+        until a question on another subject, or an hour without a message."""
+        self.time_left_ms = 0
+        """Of the timed attempt that the command shows."""
+        self.has_countdown = False
+        """Without one, the chat gets warnings before that time ends."""
+        self.to_follow: Reading | None = None
+        """The meaning of an earlier plain message, which is carried out after this command's reply."""
+        self.changed_draft: Dialog | None = None
+        """Only for an action. The draft is stored and its card drawn before the page gets the result."""
+
+        self._menu: frozenset[Role] | None = None
+        """The roles whose menu the next reply shows."""
+        self._has_read_drafts = False
+
+    # --- the classroom ---
+
+    @property
+    @abstractmethod
+    def registry(self) -> Registry:
+        """The commands."""
+
+    @property
+    @abstractmethod
+    def services(self) -> Services[Client_co]: ...
 
     @property
     def lms(self) -> Client_co:
         """The classroom, for calls in the user's name. Raises NotSignedIn."""
-        ...
+        return self.client.as_user(self.token)
 
     @property
     def client(self) -> Client_co:
         """The classroom, for calls without a session or with another one."""
-        ...
+        return self.services.client
 
     @property
-    def calendar(self) -> Calendar: ...
+    def calendar(self) -> Calendar:
+        return self.services.calendar
 
     @property
-    def shown_answers(self) -> ShownAnswers: ...
-
-    @property
-    def course_title(self) -> str: ...
-
-    @property
-    def web_url(self) -> str:
-        """Empty if the course has no web chat."""
-
-    @property
-    def ways(self) -> SignInWays: ...
-
-    @property
-    def shrinks_pictures(self) -> bool:
-        """Whether a file that is sent as a picture loses quality."""
-        ...
-
-    @property
-    def follows_links(self) -> bool:
-        """Whether a tap on a link can send /start (Capabilities.follows_links)."""
-        ...
-
-    @property
-    def streams_files(self) -> bool:
-        """Whether a reply can have files of any size (Capabilities.streams_files)."""
-        ...
-
-    @property
-    def has_history(self) -> bool:
-        """Whether this is the web chat (Capabilities.has_history)."""
-        ...
-
-    @property
-    def registry(self) -> Registry: ...
-
-    @property
-    def may_get_unseen_password(self) -> bool:
-        """Whether a sign-in was begun shortly before, and the core has no password to compare with."""
-        ...
-
-    @property
-    def recent(self) -> Recent:
-        """What this message can refer to."""
-        ...
-
-    @property
-    def previous_message_at(self) -> float:
-        """When the user's previous message or press was handled, in seconds since the epoch."""
-        ...
-
-    @property
-    def expected(self) -> str:
-        """The latest Reply.next_message."""
-        ...
-
-    @property
-    def prompts(self) -> Sequence[Prompt]:
-        """The latest prompts before this message, the open one last."""
-        ...
-
-    @property
-    def began_plainly(self) -> bool:
-        """Whether the user has not typed the running command: a plain message began it, or `instead`."""
-        ...
-
-    @property
-    def incoming(self) -> Incoming: ...
+    def ways(self) -> SignInWays:
+        return self.services.ways
 
     @property
     def request_id(self) -> str:
         """The id that makes the command's write idempotent: 32 hexadecimal characters.
 
         It stays the same when the message is delivered again, and when "Check now" repeats the command. Each
-        further write of one command needs a suffix. Each dry run gets a new one, so that it is not answered
-        from an earlier one."""
-        ...
+        further write of one command needs a suffix. Each preview of a card gets a new one, so that it is not
+        answered from an earlier one."""
+        if self.draws_card:
+            return secrets.token_hex(16)
+        return self.running.request_id if self.running is not None else ""
 
-    @property
-    def token(self) -> str:
-        """Raises NotSignedIn, as `username` does."""
-        ...
-
-    @property
-    def username(self) -> str: ...
-
-    @property
-    def role(self) -> Role:
-        """The main role. It is INSTRUCTOR also for an assistant, and for an administrator who teaches."""
-        ...
-
-    @property
-    def roles(self) -> frozenset[Role]:
-        """All roles. Decides what the user may do."""
-        ...
+    # --- the user ---
 
     @property
     def signed_in(self) -> bool:
         """Whether there is a session. That of a group is its link to the course."""
-        ...
+        return self.state.session is not None
 
     @property
-    def sender(self) -> Session | None:
-        """In a group: the session in the private chat with the person who wrote this, if there is one."""
-        ...
+    def session(self) -> Session:
+        """Raises NotSignedIn, as `token` and `username` do."""
+        if self.state.session is None:
+            raise NotSignedIn
+        return self.state.session
 
     @property
-    def settings(self) -> Settings: ...
+    def token(self) -> str:
+        return self.session.token
 
     @property
-    def drafts(self) -> Sequence[Dialog]:
-        """What this user has collected for a command (Command.collector) and not confirmed yet."""
-        ...
+    def username(self) -> str:
+        return self.session.username
 
-    async def read_drafts(self) -> None:
-        """Adds those that the user has begun on other devices to `drafts`."""
-        ...
+    @property
+    def role(self) -> Role:
+        """The main role. It is INSTRUCTOR also for an assistant, and for an administrator who teaches."""
+        if not self.incoming.private:
+            return Role.GROUP
+        return self.state.session.role if self.state.session else Role.ANYONE
 
-    def change_draft(self, draft: Dialog) -> None:
-        """Only for an action. The draft is stored and its card drawn before the page gets the result."""
-        ...
+    @property
+    def roles(self) -> frozenset[Role]:
+        """All roles. Decides what the user may do."""
+        if not self.incoming.private:
+            return frozenset({Role.GROUP})
+        return self.state.session.roles if self.state.session else frozenset({Role.ANYONE})
+
+    @property
+    def settings(self) -> Settings:
+        return self.state.settings
+
+    @property
+    def hides_names(self) -> bool:
+        """Whether the user grades without seeing the students' names."""
+        return self.state.hides_names
 
     def change_settings(self, settings: Settings) -> None:
         """The command's own reply already uses the new settings."""
-        ...
+        if settings.language != self.settings.language:
+            # The menu contains translated texts.
+            self._menu = self.roles
+        self.state = replace(self.state, settings=settings)
+        set_locale(self.state)
 
-    @property
-    def before_sign_in(self) -> Callable[[], Awaitable[None]]:
-        """Await it before asking for a session, so that a refusal uses up no link. Raises LmsError."""
-        ...
-
-    @property
-    def expire_file(self) -> Callable[[FileRef], None]:
-        """Has the bot's copy of an upload deleted once no dialog needs it."""
-        ...
-
-    async def content_of(self, file: FileRef) -> Content:
-        """Raises FileUnavailable."""
-        ...
-
-    async def fetch(self, file: FileRef) -> bytes:
-        """Raises FileUnavailable, also if the file is too large for the memory."""
-        ...
-
-    def name_question(self, arg: Arg) -> NameQuestion | None:
-        """The open dialog's question about an unclear name in this argument."""
-
-    def again(self, label: AnyText, prepared: str) -> Button:
-        """A button that runs this command again with the same arguments and other `prepared` input, as a
-        new request. If that is empty, it shows the command's card again.
-
-        It works for the chat's latest commands only."""
-        ...
-
-    def follow(self, reading: Reading) -> None:
-        """For a button: after this command's reply, does what an earlier plain message means."""
-        ...
-
-    def begin(self, label: AnyText, command: str, text: str) -> Button:
-        """A button that begins a command that `collects`, with more text than a button can carry. It works
-        for the chat's latest commands only."""
-        ...
-
-    def instead(
-        self, label: AnyText, command: str, words: Mapping[str, str], *, with_files: bool = True
-    ) -> Button:
-        """A button for a card or a question. It replaces the dialog by another command with these arguments,
-        which saves nothing without a card."""
-        ...
-
-    def keep_files(self, item_id: str) -> None:
-        """Remembers the files of this command, which the cluster has not stored, for about a day."""
-        ...
-
-    def kept_files(self) -> Mapping[str, Sequence[FileRef]]:
-        """The files of the user's latest calls of `keep_files`, by item id."""
-        ...
-
-    def sign_in_links(self, code: str) -> list[str]:
-        """The ways to open a chat with `/start code`: this service's link, or that command if it has no
-        links, and then the web chat's link if that is known and is another one."""
-        ...
-
-    def history(self, former_usernames: Sequence[str]) -> list[dict[str, object]]:
-        """The user's messages and replies that the bot has stored, in all chats."""
-        ...
-
-    async def send(self, reply: Reply | StreamedReply) -> object:
-        """Send a message before the command returns its reply."""
-        ...
-
-    async def send_in_place(self, reply: Reply, replaced: str) -> object:
-        """Shows the reply in the place of the bot's message `replaced`, or as a new one if that is empty."""
-        ...
-
-    def without_passwords(self, line: str, /) -> str: ...
-
-    async def send_once(self, reply: Reply) -> None:
-        """Sends one of a command's several messages. If the bot stops between them and the command runs
-        again, those that were sent are left out."""
-        ...
-
-    async def send_to_sender(self, reply: Reply) -> bool:
-        """In a group: send a message to the private chat with the person who wrote this. Returns False if
-        they have not opened it."""
-        ...
-
-    def sign_in(self, session: Session) -> None: ...
+    def sign_in(self, session: Session) -> None:
+        self._forget_passwords()
+        self.state = replace(
+            self.state,
+            session=session,
+            wrong_passwords=0,
+            left_pieces=(),
+            missed_practice=(),
+            practice=Practice(),
+            past_term=0,
+            past_term_name="",
+        )
+        self._menu = self.roles
 
     def change_role(self, account: Account) -> None:
         """The user is still signed in, with other permissions."""
-        ...
+        session = self.session.with_roles_of(account)
+        if session != self.session:
+            self.state = replace(self.state, session=session)
+            self._menu = self.roles
 
-    def sign_out(self) -> None: ...
+    def sign_out(self) -> None:
+        self.state = replace(self.state, session=None, practice=Practice()).without_offers()
+        self._forget_passwords()
+        self._menu = self.roles
+
+    def _forget_passwords(self) -> None:
+        """The next user of a shared browser could test guesses with "That looks like a password"."""
+        if self.has_history:
+            self.host.passwords.forget(self.incoming.chat)
 
     @property
-    def join_token(self) -> str:
-        """The token of the request to join that waits for approval; empty if there is none."""
-        ...
+    def drafts(self) -> tuple[Dialog, ...]:
+        """What this user has collected for a command (Command.collector) and not confirmed yet."""
+        return self.state.own_drafts
 
-    def begin_joining(self) -> str:
-        """Returns the join token. A new one is stored at once, so that a message that is delivered again
-        makes no second request."""
-        ...
+    async def read_drafts(self) -> None:
+        """Adds those that the user has begun on other devices to `drafts`. A chat that had a draft or was
+        collecting one has read them before this message."""
+        opened = self.before.dialog
+        if (
+            self.host.attempts
+            and self.role is Role.STUDENT
+            and not (self._has_read_drafts or self.drafts or (opened and opened.origin))
+        ):
+            self._has_read_drafts = True
+            self.state = await self.host.attempts.with_others(self.incoming.chat, self.state)
 
-    def end_joining(self) -> None: ...
+    def save_at_once(self, before: ChatState) -> None:
+        """Stores a changed copy of `before`. If the bot stops, the message is handled again from that."""
+        self.before = before
+        self.host.save(before)
 
-    def page_read(self, material_id: str) -> int:
-        """The page that the user last saw; 1 at first."""
-        ...
+    # --- the message ---
 
-    def keep_page_read(self, material_id: str, page: int) -> None: ...
+    @property
+    def began_plainly(self) -> bool:
+        """Whether a plain message or `repeatable.instead` began the running command."""
+        return self.running is not None and bool(self.running.intent)
 
-    def show_term(self, number: int, name: str) -> None:
-        """Lists in this chat show the past term from now on. 0 is the current one."""
-        ...
+    @property
+    @abstractmethod
+    def recent(self) -> Recent:
+        """What this message can refer to."""
+
+    async def fetch(self, file: FileRef) -> bytes:
+        """Raises FileUnavailable, also if the file is too large for the memory."""
+        if file.size > FILE_BYTES_MAX or len(content := await self.content_of(file)) > FILE_BYTES_MAX:
+            raise FileUnavailable(file_too_large(file.name, FILE_BYTES_MAX), file)
+        if isinstance(content, bytes):
+            return content
+        return await asyncio.to_thread(part_of, content, 0, FILE_BYTES_MAX)
+
+    async def content_of(self, file: FileRef) -> Content:
+        """Raises FileUnavailable."""
+        if file.sha256:
+            with suppress(FileUnavailable):
+                if file.is_editable:
+                    return await self.adapter.fetch(file)
+                is_on_disk = self.has_history and not file.is_elsewhere
+                if is_on_disk and len(content := await self.adapter.fetch(file)) == file.size:
+                    return content
+            return await collected(self.lms.read(StoredFile("", file.sha256)))
+        if file.is_elsewhere:  # the error names no file, so the draft keeps it
+            raise FileUnavailable(
+                _(
+                    "{name} is not stored yet. Wait a moment, hand in where you sent it, "
+                    "or remove it and send it again.",
+                    name=file.name,
+                )
+            )
+        try:
+            return await self.adapter.fetch(file)
+        except FileUnavailable as unavailable:
+            raise FileUnavailable(str(unavailable), file) from unavailable
+
+    # --- replies ---
+
+    @property
+    def has_history(self) -> bool:
+        """Whether this is the web chat."""
+        return self.adapter.capabilities.has_history
+
+    @property
+    def streams_files(self) -> bool:
+        """Whether a reply can have files of any size."""
+        return self.adapter.capabilities.streams_files
+
+    @abstractmethod
+    async def send(self, reply: Reply | StreamedReply) -> tuple[str, ...]:
+        """Sends a message before the command returns its reply. Returns the ids of its parts, or nothing if
+        it was not sent. Raises nothing if the chat service fails: the command itself was successful."""
+
+    @abstractmethod
+    async def send_in_place(self, reply: Reply | StreamedReply, replaced: str) -> tuple[str, ...]:
+        """Shows the reply in the place of the bot's message `replaced`, or as a new one if that is empty."""

@@ -20,7 +20,8 @@ from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts import draft_questions, draft_versions
 from bot.core.drafts.drafts import Drafts, without_last
 from bot.core.errors import LmsError
-from bot.core.i18n import N_, _
+from bot.core.i18n import N_, _, megabytes
+from bot.core.messages import FileRef, file_too_large
 from bot.core.parsing import parser
 from bot.core.parsing.grader_words import DEDUCTION, is_for_bot
 from bot.core.parsing.vocabulary import (
@@ -49,7 +50,7 @@ def with_sent_files(conversation: ChatConversation, command: Command, dialog: Di
     if arg is None:
         return dialog, ""
     sent = [replace(parser.safe_file(file), message=incoming.message) for file in incoming.files]
-    problems = [conversation.size_problem(file, arg) for file in sent]
+    problems = [_size_problem(conversation, file, arg) for file in sent]
     fitting = [file for file, problem in zip(sent, problems, strict=True) if not problem]
     dialog, surplus = steps.add_files(dialog, arg, fitting)
     return dialog, "\n".join(filter(None, [*problems, surplus]))
@@ -337,3 +338,19 @@ class AnswerHandler:
             await self._answer_files(command, dialog, line, "")
         else:
             await self._runner.show_again(dialog, _("Please confirm or cancel first."))
+
+
+def _size_problem(chat: ChatConversation, file: FileRef, arg: FilesArg) -> str:
+    """Returns why a file of this message is too large, if it is."""
+    of_course = None if arg.unpacked else chat.file_bytes_max
+    of_service = chat.adapter.capabilities.download_bytes_max
+    if of_service and file.size > of_service and not (of_course and of_course <= of_service):
+        why = file_too_large(file.name, of_service)
+        url = chat.registry.services.web_url if chat.registry.services else ""
+        if not url:
+            return why
+        if of_course and file.size > of_course:
+            size = megabytes(of_course)
+            return f"{why} " + _("In the browser it is {size}: {url}", size=size, url=url)
+        return f"{why} " + _("Send it in the browser: {url}", url=url)
+    return file_too_large(file.name, of_course) if of_course and file.size > of_course else ""

@@ -12,6 +12,7 @@ from dataclasses import replace
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
+from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog
 from bot.core.command import Command
@@ -191,7 +192,7 @@ class Batches:
         ]
         rows = tuple(steps.repeatable_words(command, row) for row, _why in failed)
         retry = replace(steps.next_row(dialog, Batch(rows, batch.differing)), words=rows[0])
-        button = self._chat.repeat_button(_("Try again"), retry)
+        button = repeatable.button(self._chat, _("Try again"), retry)
         await self._chat.send(Reply(join(texts, "\n\n"), ((button,),), refused=True))
 
 

@@ -6,6 +6,7 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.core import repeatable
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
@@ -69,7 +70,7 @@ class DialogRunner(DialogReplies):
         self._drafts.discard(dialog)
         args = self._registry.commands[dialog.command].args
         texts = [dialog.words[arg.name] for arg in args if arg.rest and dialog.words.get(arg.name)]
-        self._conversation.forget_offers(
+        self._conversation.state = self._conversation.state.without_offers(
             lambda offer: any(text in word for text in texts for word in offer.words.values())
         )
         state = self._conversation.state
@@ -139,7 +140,7 @@ class DialogRunner(DialogReplies):
             await self.asking.ask_for_files(command, steps.without_files(dialog), str(bad))
         except FileUnavailable as lost:
             # The other files are kept.
-            self._conversation.forget_kept_file(lost.file)
+            repeatable.forget_kept_file(self._conversation, lost.file)
             await self.asking.ask_for_files(command, steps.without_file(dialog, lost.file), str(lost))
         except BadValue as bad:
             if not self.reports_bad_values:
@@ -292,7 +293,7 @@ class DialogRunner(DialogReplies):
         else:
             dialog = replace(drawn.dialog, confirmed=True)
             if PREPARED in dialog.words:
-                self._conversation.save_repeatable(self.with_send_times(dialog))
+                repeatable.save(self._conversation, self.with_send_times(dialog))
             self._without_card = dialog.request_id
             if dialog.files:  # earlier releases had more doubts about files
                 self._dropped_questions = _former_cards(dialog)
@@ -343,7 +344,7 @@ class DialogRunner(DialogReplies):
             self.expect_secrets(0.0)
         for arg in command.args:
             if isinstance(arg, PasswordArg) and (password := self._secrets.get(arg.name)):
-                self._conversation.passwords.add(self._conversation.incoming.chat, password)
+                self._conversation.host.passwords.add(self._conversation.incoming.chat, password)
         if isinstance(reply, Reply) and reply.next_message:
             await self.suspended.drop()
         reply = with_term(reply, self._conversation.state)

@@ -7,12 +7,14 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from bot.core import repeatable
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, SecretArg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.registry import Registry
+from bot.core.deletion import delete_text_of
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import sign_in_first, signs_in, wrong_role
 from bot.core.dialogs.cards import Refusal
@@ -62,10 +64,10 @@ class Failures:
                 await self._report_unauthenticated(command, dialog, error)
             case _ if error.reason == "TEXT_IS_PASSWORD":
                 self._runner.offers = []
-                self._conversation.forget_offers(lambda offer: True)
-                await self._conversation.delete_text_of(dialog)
+                self._conversation.state = self._conversation.state.without_offers()
+                await delete_text_of(self._conversation, dialog)
                 await self._runner.refuse(error.message)
-                self._conversation.sight = Sight()  # no follow-up may repeat the text
+                self._conversation.outcome.sight = Sight()  # no follow-up may repeat the text
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
                 await self._runner.refuse(wrong_role(command, self._conversation.roles))
             case "INVALID_ARGUMENT" if error.violations:
@@ -116,7 +118,7 @@ class Failures:
         return [self._repeat_button(_("Try again"), steps.new_request(dialog))]
 
     def _repeat_button(self, text: AnyText, dialog: Dialog) -> Button:
-        return self._conversation.repeat_button(text, self._runner.with_send_times(dialog))
+        return repeatable.button(self._conversation, text, self._runner.with_send_times(dialog))
 
     async def report_bug(self, dialog: Dialog) -> None:
         await self._runner.refuse(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.core import repeatable
 from bot.core.chat_state import Dialog
 from bot.core.conversation import ChatConversation
 from bot.core.dialogs.dialog import awaited_text
@@ -49,7 +50,7 @@ class SuspendedDialog:
                 "Stopped: {recipient}. Nothing was saved.",
                 recipient=await name_of(chat, command, dialog.words),
             )
-            await chat.send(Reply(plain(text), ((chat.repeat_button(_("Continue"), dialog),),)))
+            await chat.send(Reply(plain(text), ((repeatable.button(chat, _("Continue"), dialog),),)))
 
     async def resume(self) -> None:
         """The other command may have ended the session."""

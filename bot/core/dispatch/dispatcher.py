@@ -13,6 +13,7 @@ from bot.core.declarations.arg_kinds import LinkCodeArg
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.understanding import Sense
+from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
@@ -128,7 +129,7 @@ class Dispatcher:
 
     async def _refuse_forwarded(self, call: Call) -> None:
         if may_hold_secret(call, self._incoming.text.strip(), self._registry):
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
         await self._runner.refuse(FORWARDED_COMMAND)
         await self._starter.ask_secret_again()
 
@@ -183,7 +184,7 @@ class Dispatcher:
         late = (asked_secret and expired is not None) or self._may_be_secret()
         may_be_secret = (asked_secret or late) and not known and not (late and self._on_reply)
         if may_be_secret and not self._conversation.was_held:
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
         if await distress.holds(self._conversation, call, self._on_reply, may_be_secret=may_be_secret):
             await self._starter.ask_secret_again()
             return
@@ -210,7 +211,7 @@ class Dispatcher:
             not _PATH_OR_CODE.match(line) or access.may_hold_secret(self._registry, line)
         )
         is_answer = is_command or self._starter.asks_secret()
-        has_password = not known and self._conversation.passwords.occurs_in(self._incoming.chat, line)
+        has_password = not known and self._conversation.host.passwords.occurs_in(self._incoming.chat, line)
         if call is not None and call.name == _CANCEL and cancellable is not None:
             await self._runner.cancel(cancellable)
         elif call is not None and known and self._sends_only_password(call):
@@ -234,21 +235,23 @@ class Dispatcher:
 
     def _sends_only_password(self, call: Call) -> bool:
         text = call.body.strip()
-        is_password = text != MASK and self._conversation.passwords.masked(self._incoming.chat, text) == MASK
+        is_password = (
+            text != MASK and self._conversation.host.passwords.masked(self._incoming.chat, text) == MASK
+        )
         return is_password and steps.message_arg(self._commands[call.name]) is not None
 
     async def _line_with_password(self, line: str) -> None:
         """Of a text for a quiz, only the password is dropped."""
         conversation = self._conversation
         answered = self._on_reply or ("" if self._dialog else conversation.expected)
-        rest = conversation.passwords.masked(self._incoming.chat, line)
+        rest = conversation.host.passwords.masked(self._incoming.chat, line)
         if self._incoming.files or not answered.endswith(KEEPS_TEXT) or rest in {MASK, line}:
             await self._plain.guesses.refuse_password()
             return
         await self._route(None, rest, None)
         if not conversation.outcome.has_saved:
             await self._plain.guesses.return_other_words()
-        await conversation.delete_incoming()
+        await delete_incoming(conversation)
 
     async def _answer(self, prompt: Prompt, line: str, expired: Dialog | None, *, has_slash: bool) -> None:
         """Handles a message that gets its meaning from the prompt."""
@@ -303,7 +306,7 @@ class Dispatcher:
         """The line begins with a slash, and is no known command."""
         typed, *words = line.split()
         if words and access.may_hold_secret(self._registry, line):
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
             words = []
         name = typed[1:]
         found = suggest(name, self._registry.for_roles(self._conversation.roles))
@@ -425,7 +428,9 @@ class Dispatcher:
             dialog = None
         later = state.later if dialog or waiting else ()
         self._conversation.state = replace(state, dialog=dialog, waiting=waiting, later=later)
-        self._conversation.forget_offers(lambda offer: self._now > offer.expires_at + OFFER_SECONDS)
+        self._conversation.state = self._conversation.state.without_offers(
+            lambda offer: self._now > offer.expires_at + OFFER_SECONDS
+        )
         is_lost = state.dialog is not None and state.dialog not in Drafts(self._conversation)
         return state.dialog if dialog is None and is_lost else None
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import takewhile
 
+from bot.core import repeatable
 from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
@@ -16,6 +17,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import InPlaceOption
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.understanding import Reading, Sense
+from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON
@@ -108,8 +110,10 @@ class GroupDispatcher:
             private = self._continue_in_private(parser.call_with(command, reading.words))
             return replace(private, label=reading.label)
         dialog = self._conversation.new_dialog(command, self._now, reading.intent, f"/{reading.intent}")
-        return self._conversation.repeat_button(
-            reading.label, replace(dialog, words=dict(reading.words), unused=reading.unused)
+        return repeatable.button(
+            self._conversation,
+            reading.label,
+            replace(dialog, words=dict(reading.words), unused=reading.unused),
         )
 
     async def _press(self, data: str) -> None:
@@ -176,7 +180,7 @@ class GroupDispatcher:
 
     async def _remove_secret(self, line: str) -> None:
         """Delete the message with a password or a sign-in code. If that is not possible, make it useless."""
-        if await self._conversation.delete_incoming() or self._registry.revoke_secret is None:
+        if await delete_incoming(self._conversation) or self._registry.revoke_secret is None:
             text = _("I deleted that message: passwords and sign-in links do not belong in a group.")
             sign_in = self._continue_in_private(Call("login", ""))
             await self._conversation.send(Reply(plain(text), ((sign_in,),), refused=True))
@@ -211,6 +215,6 @@ class GroupDispatcher:
         return button if command is None or command.works_in_groups else replace(button, opens=Opens.PRIVATE)
 
     def _repeated_by(self, data: str) -> Dialog | None:
-        """The dialog of the ChatConversation.repeat_button with this data."""
+        """The dialog of the repeatable.button with this data."""
         dialogs = self._conversation.state.repeatable
         return next((each for each in dialogs if data == f"repeat:{each.request_id}"), None)

@@ -5,12 +5,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
+from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, LaterRequest
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
+from bot.core.deletion import delete_incoming
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import with_sent_files
 from bot.core.dialogs.dialog_runner import DialogRunner
@@ -22,6 +24,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.memory.known_passwords import MASK
 from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.parsing.vocabulary import SHORT_WORDS_MAX, begins_as_question
+from bot.core.passwords import without_passwords
 from bot.core.phrases import shorten
 from bot.core.richtext import plain
 
@@ -82,7 +85,7 @@ class Guesses:
 
     def _with_created(self, later: LaterRequest) -> LaterRequest | None:
         """None if the request is about an assignment that the user has not created after all."""
-        sight, created = self._conversation.sight, {}
+        sight, created = self._conversation.outcome.sight, {}
         assignments = [each for each in sight.ids if each.startswith("A")] if sight else []
         if sight and sight.is_saved and sight.request and assignments:
             created[CREATED_BY + sight.request.command] = assignments[0]
@@ -141,20 +144,22 @@ class Guesses:
         conversation, before = self._conversation, self._conversation.state.dialog
         guessed = self._starter.new_dialog(self._registry.commands[reading.command], suffix=suffix)
         self._runner.offers = [
-            conversation.instead_button(each.label, guessed, self._dialog(each, suffix))
+            repeatable.replacing_button(conversation, each.label, guessed, self._dialog(each, suffix))
             for each in reading.others
         ]
         await self._starter.start_reading(reading, expired, suffix)
         self._runner.offers = []
-        after, sight = conversation.state.dialog, conversation.sight
+        after, sight = conversation.state.dialog, conversation.outcome.sight
         if sight and sight.request and reading.question:  # for "no, I want help with it"
-            conversation.sight = replace(sight, request=replace(sight.request, others=[reading.question]))
+            conversation.outcome.sight = replace(
+                sight, request=replace(sight.request, others=[reading.question])
+            )
         return after is not None and (before is None or after.request_id != before.request_id)
 
     async def _offer_rest(self, rest: Reading, suffix: str) -> None:
         text = _("You also wrote “{words}”. For that, tap the button.", words=shorten(rest.part))
         await self._runner.send(
-            text, self._conversation.repeat_button(rest.label, self._dialog(rest, suffix))
+            text, repeatable.button(self._conversation, rest.label, self._dialog(rest, suffix))
         )
 
     def offer_help(self, reading: Reading | None) -> None:
@@ -166,7 +171,7 @@ class Guesses:
         """Below the next reply: a button that adds the text to the draft after all."""
         collector = self._registry.commands[hand_in.command]
         work = self._work(collector, item_of(collector, hand_in), text)
-        self._runner.offers = [self._conversation.repeat_button(label, work)]
+        self._runner.offers = [repeatable.button(self._conversation, label, work)]
 
     def _work(self, collector: Command, item: Mapping[str, str], text: str) -> Dialog:
         text_arg = steps.text_arg(collector)
@@ -182,7 +187,7 @@ class Guesses:
             self._conversation, collector, self._work(collector, item or {}, text)
         )
         question = (reading and reading.question) or _ASK_TUTOR
-        buttons = [self._conversation.repeat_button(_("Hand in"), steps.with_time(work, incoming))]
+        buttons = [repeatable.button(self._conversation, _("Hand in"), steps.with_time(work, incoming))]
         buttons += map(self.button, self.as_reply(text))
         if text:
             buttons.append(self.button(replace(question, label=_("Get help"))))
@@ -213,7 +218,7 @@ class Guesses:
             empty = self._starter.new_dialog(command, command.name, f"/{command.name}")
             dialog, left_out = with_sent_files(conversation, command, empty)
             if not left_out:
-                fitting.append(conversation.repeat_button(plain.label, dialog))
+                fitting.append(repeatable.button(conversation, plain.label, dialog))
             buttons.append(plain if left_out else fitting[-1])
         count = len(conversation.incoming.files)
         question = ngettext("What is this file for?", "What are these {count} files for?", count)
@@ -241,11 +246,11 @@ class Guesses:
 
     async def refuse_password(self) -> None:
         incoming = self._conversation.incoming
-        is_known = self._conversation.passwords.occurs_in(incoming.chat, incoming.text.strip())
+        is_known = self._conversation.host.passwords.occurs_in(incoming.chat, incoming.text.strip())
         if await self.return_other_words():
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
         elif len(incoming.text.split()) <= SHORT_WORDS_MAX or is_known:
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
             await self._runner.refuse(LOOKS_LIKE_PASSWORD)
         else:  # the chat has the only copy, and nothing says which word to hide
             text = _(
@@ -259,7 +264,7 @@ class Guesses:
         """Sends the message back without its password, and returns whether it did. It may have a second
         password, so no history stores it, and a short one is sent back only during a hand-in."""
         conversation, text = self._conversation, self._conversation.incoming.text.strip()
-        rest = conversation.without_passwords(text)
+        rest = without_passwords(conversation, text)
         dialog = conversation.state.dialog
         if rest in {MASK, text} or (len(text.split()) <= SHORT_WORDS_MAX and not (dialog and dialog.origin)):
             return False
@@ -270,7 +275,7 @@ class Guesses:
         return True
 
     def button(self, reading: Reading, suffix: str = "") -> Button:
-        return self._conversation.repeat_button(reading.label, self._dialog(reading, suffix))
+        return repeatable.button(self._conversation, reading.label, self._dialog(reading, suffix))
 
     def first_steps(self) -> list[Button]:
         roles = self._conversation.roles

@@ -18,6 +18,7 @@ from bot.core.drafts.drafts import Drafts
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import Button, Incoming
+from bot.core.passwords import without_passwords
 from bot.core.phrases import shorten
 
 USE_LINE = "useline"
@@ -91,7 +92,7 @@ async def _ask(conversation: ChatConversation, runner: DialogRunner, earlier: Pr
         Button(await _label(conversation, each), f"{USE_LINE}:{steps.message_tag(incoming)}:{key}")
         for key, each in choices.items()
     ]
-    line = conversation.without_passwords(incoming.text.strip())
+    line = without_passwords(conversation, incoming.text.strip())
     text = _(
         "I have not used “{text}” yet, because the chat may have moved on while you wrote it.",
         text=shorten(line or ", ".join(file.name for file in incoming.files)),

@@ -37,6 +37,7 @@ from bot.core.memory.recent import needs_whole_list, with_whole_list
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
 from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short
+from bot.core.passwords import hide_passwords
 from protos.shared.scripts import word_count
 from protos.shared.typed_text import has_traceback
 
@@ -115,7 +116,7 @@ class PlainMessages:
     async def _leave_ended_prompts(self) -> None:
         chat = self.conversation
         if reason := await self._why_call_ended(chat.expected):
-            chat.expected = chat.on_reply[NEXT_MESSAGE] = ""
+            chat.expected = chat.outcome.on_reply[NEXT_MESSAGE] = ""
             chat.state = replace(chat.state, open_question=())
             chat.line_below = chat.line_below or reason
         if reason := await self._why_call_ended(chat.invited):
@@ -220,7 +221,9 @@ class PlainMessages:
     async def note_held(self, line: str) -> None:
         """A held line may be work with a deadline."""
         conversation = self.conversation
-        line = await conversation.hide_passwords(conversation.passwords.masked(self._incoming.chat, line))
+        line = await hide_passwords(
+            conversation, conversation.host.passwords.masked(self._incoming.chat, line)
+        )
         for command in self._registry.for_roles(conversation.roles):
             if line and isinstance(command.listener, AnswerListener):
                 with suppress(LmsError, TimeoutError):  # the message has its reply

@@ -72,7 +72,7 @@ def after_message(
     is_same = (new.key, new.version) == (last.key, last.version)
     # After a mistyped "/grade Essay bne", the points for Ben must not reach the piece that is still open.
     if is_same and not (new.work and is_command and conversation.outcome.has_refused):
-        is_asked_again = new.call and not new.work and NEXT_MESSAGE in conversation.on_reply
+        is_asked_again = new.call and not new.work and NEXT_MESSAGE in conversation.outcome.on_reply
         if new.content != last.content or is_asked_again:
             last = replace(last, content=new.content, changed_at=now, changed_by=request_id)
         return (*known[:-1], last)

@@ -13,6 +13,7 @@ from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
 from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener
 from bot.core.declarations.understanding import Reading
+from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
@@ -23,6 +24,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, Call
+from bot.core.passwords import hide_passwords
 
 
 class CommandStarter:
@@ -47,7 +49,7 @@ class CommandStarter:
         is_answer = may_keep_text and isinstance(command.listener, AnswerListener)
         for arg in command.args:
             if is_answer and isinstance(arg, TextArg) and arg.name in given.words:
-                given.words[arg.name] = await self._conversation.hide_passwords(given.words[arg.name])
+                given.words[arg.name] = await hide_passwords(self._conversation, given.words[arg.name])
         await self._start(command, given, expired)
 
     async def start_reading(self, reading: Reading, expired: Dialog | None, suffix: str = "") -> None:
@@ -90,7 +92,7 @@ class CommandStarter:
         takes_secret = access.asks_secret(command)
         code = command.has_given(LinkCodeArg, given.words)
         if code or (takes_secret and given.surplus):
-            await self._conversation.delete_incoming()
+            await delete_incoming(self._conversation)
         is_continued = (
             self._incoming.form is not None and expired is not None and expired.command == command.name
         )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.core import repeatable
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
@@ -56,7 +57,7 @@ def whether_work(conversation: ChatConversation, line: str, now: float, *others:
     if text := steps.text_arg(command):
         line = steps.with_indentation(command, text, line, incoming)
         work = steps.with_time(steps.append_paragraph(work, text, line, incoming.message), incoming)
-    add = conversation.repeat_button(_("Add to the draft"), work)
+    add = repeatable.button(conversation, _("Add to the draft"), work)
     question = lines(*_described(command, draft), bold(_("Does your message belong to it?")))
     return Reply(question, tuple((each,) for each in (add, *others)))
 

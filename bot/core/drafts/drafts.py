@@ -14,6 +14,7 @@ from hashlib import sha256
 from bot.core.chat_state import OUT_OF_SIGHT, ChatState, Dialog, TextPart
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.deletion import delete_message
 from bot.core.dialogs import dialog as steps
 from bot.core.i18n import _
 from bot.core.messages import ELSEWHERE, Button, FileRef, Incoming, Reply
@@ -92,7 +93,7 @@ class Drafts:
         return [each for each in drafts if each.command == dialog.command and each.origin != dialog.origin]
 
     def _is_in_progress(self, draft: Dialog, now: float) -> bool:
-        opened = self._conversation.dialog_before
+        opened = self._conversation.before.dialog
         is_open = opened is not None and opened.origin == draft.origin
         sent_at = min(now, self._conversation.incoming.sent_at or now)
         return is_open and not draft.resumed and sent_at < draft.expires_at
@@ -124,7 +125,7 @@ class Drafts:
             (each for each in self._like(dialog) if self._goes_on(command, each, dialog, now)), None
         )
         if earlier is None:
-            opened = self._conversation.dialog_before
+            opened = self._conversation.before.dialog
             replaces_question = dialog.origin and opened and opened not in self and self._is_from_card(opened)
             return dialog.with_shown(
                 card=self._conversation.incoming.pressed_on
@@ -146,7 +147,7 @@ class Drafts:
     async def hide(self, dialog: Dialog) -> Dialog:
         """Deletes the card, so that the next one is a new message."""
         if dialog.shown.card and self._conversation.adapter.capabilities.edits:
-            await self._conversation.delete(dialog.shown.card)
+            await delete_message(self._conversation, dialog.shown.card)
         return dialog.with_shown(card="")
 
     async def show(self, dialog: Dialog, reply: Reply) -> Dialog:
@@ -165,7 +166,7 @@ class Drafts:
         messages = await conversation.send_in_place(reply, "" if moves else dialog.shown.card)
         if messages and messages[-1] != dialog.shown.card:
             if moves and dialog.shown.card:
-                await conversation.delete(dialog.shown.card)
+                await delete_message(conversation, dialog.shown.card)
             dialog, below = dialog.with_shown(card=messages[-1]), 0
         shown = tuple(
             each.with_shown(card=dialog.shown.card, below=below) if each.origin == dialog.origin else each

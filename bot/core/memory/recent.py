@@ -14,13 +14,14 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from typing import Any
 
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
+from bot.core.declarations.running_chat import Conversation
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.dialogs import dialog as steps
 from bot.core.errors import LmsError
@@ -30,9 +31,6 @@ from bot.core.messages import Button, Reply
 from bot.core.parsing import parser
 from bot.core.references import referenced_ids
 from bot.core.richtext import rewritten, strings_in
-
-if TYPE_CHECKING:
-    from bot.core.conversation import ChatConversation
 
 ATTENTION_SECONDS = 120.0
 """For so long, what the user has asked for counts before a notification."""
@@ -111,7 +109,7 @@ class Memories:
 
     def note_place(
         self,
-        conversation: ChatConversation,
+        conversation: Conversation[Any],
         name: str,
         request: object,
         result: object,
@@ -154,11 +152,11 @@ def sight_of(reply: Reply) -> Sight:
     return Sight(calls, (*referenced_ids(reply), *([reply.document.item] if reply.document else [])))
 
 
-def after_reply(chat: ChatConversation, running: Dialog, reply: Reply) -> Sight:
+def after_reply(chat: Conversation[Any], running: Dialog, reply: Reply, shown: Sight | None) -> Sight:
     """Adds a reply to what the same command has shown for this message."""
     command, new = chat.registry.commands[running.command], sight_of(reply)
     request = None if reply.next_message else _request_of(command, running)
-    before = chat.sight or Sight()
+    before = shown or Sight()
     if not (before.request and before.request.command == command.name):
         before = Sight()
     lists = LISTED.get() or []
@@ -208,9 +206,9 @@ def _of_place(registry: Registry, name: str, request: object, result: object) ->
     return Sight(tuple(calls), ids, () if is_part else None, request=reading)
 
 
-def recent_of(chat: ChatConversation) -> Recent:
+def recent_of(chat: Conversation[Any], memory: Memory) -> Recent:
     """Each kind of thing comes from the first sight that has any."""
-    memory, dialog = chat.memory, chat.dialog_before
+    dialog = chat.before.dialog
     sights = [memory.asked, memory.unasked]
     if memory.unasked_at > memory.asked_at + ATTENTION_SECONDS:
         sights.reverse()
@@ -232,11 +230,11 @@ def recent_of(chat: ChatConversation) -> Recent:
     return Recent(seen, tuple(items), request, last.is_saved, last.calls)
 
 
-def _sees_class(chat: ChatConversation) -> bool:
+def _sees_class(chat: Conversation[Any]) -> bool:
     return bool(chat.roles & (STAFF | ADMINISTRATORS))
 
 
-def _things_in(chat: ChatConversation, sight: Sight) -> Things:
+def _things_in(chat: Conversation[Any], sight: Sight) -> Things:
     """What a request names is its subject. Other things of that kind only stand beside it."""
     registry, shown = chat.registry, list(filter(_ID.fullmatch, sight.ids))
     for call in dict.fromkeys(sight.calls):
@@ -268,7 +266,7 @@ def _words_of(registry: Registry, data: str) -> dict[str, str]:
     return {}
 
 
-def _named(chat: ChatConversation, command: Command, words: Mapping[str, str]) -> Iterator[str]:
+def _named(chat: Conversation[Any], command: Command, words: Mapping[str, str]) -> Iterator[str]:
     """Yields the ids and usernames among a command's words."""
     for arg in command.args:
         word = words.get(arg.name, "")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.core.chat_state import Session
 from bot.core.declarations.registry import Registry
 from bot.core.messages import Role
 from bot.tools.generate import commands_page
@@ -12,7 +13,7 @@ from tests.bot.commands.chatting import Chat
 
 async def test_only_a_program_finds_them_in_the_help(registry: Registry) -> None:
     chat = Chat(registry)
-    chat.role = Role.STUDENT
+    chat.sign_in(Session("token", "ada", Role.STUDENT))
     for_people = (await chat.run("help", command="materials")).text.plain
     chat.incoming = replace(chat.incoming, adapter="console")
     for_programs = (await chat.run("help", command="materials")).text.plain

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, is_dataclass
+from dataclasses import dataclass, is_dataclass, replace
 from datetime import datetime
 from enum import Enum
 from types import NoneType
@@ -49,7 +49,7 @@ async def announce(chat: Chat, request: Words) -> Announcement:
 
 @router.action("sample_hide_names", INSTRUCTORS)
 async def hide_names(chat: Chat, request: Nothing) -> Nothing:
-    chat.hides_names = True
+    chat.state = replace(chat.state, hides_names=True)
     return request
 
 

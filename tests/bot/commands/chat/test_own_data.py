@@ -6,6 +6,7 @@ import io
 import json
 import zipfile
 from collections.abc import Awaitable, Callable
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -37,7 +38,7 @@ def unpacked(*replies: object) -> dict[str, bytes]:
 
 async def test_one_archive_has_the_rows_the_files_and_the_drafts(chat: ChatOf, clock: Clock) -> None:
     ada = await handed_in(chat, clock)
-    ada.drafts = [Dialog("submit", "request", "ada", 0.0, {"text": "Not sent"})]
+    ada.state = replace(ada.state, drafts=(Dialog("submit", "request", "ada", 0.0, {"text": "Not sent"}),))
     files = unpacked(await ada.run("whoami", export=True))
     data = json.loads(files["data.json"])
     assert {row["name"]: files[row["path"]] for row in data["submission_file"]} == CONTENTS

@@ -9,9 +9,9 @@ import pytest
 import pytest_asyncio
 
 from bot.client import Grade, LmsClient, LmsError, Quiz, Submission, User
-from bot.core.conversation import REPEATABLE_MAX
 from bot.core.dispatch.moves import after_move
 from bot.core.messages import Moment, View
+from bot.core.repeatable import REPEATABLE_MAX
 from lms_cluster.node.replication import Proposer
 from tests.bot.client.intercepting import intercept
 from tests.cards.course import FILES, mid_term
