@@ -14,6 +14,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import AMEND, AMENDMENTS, AmendableConfirmation
 from bot.core.declarations.naming import UnclearName
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows, unknown_options
 from bot.core.dialogs.dialog_runner import DialogRunner
@@ -56,7 +57,8 @@ def with_sent_files(conversation: ChatConversation, command: Command, dialog: Di
     return dialog, "\n".join(filter(None, [*problems, surplus]))
 
 
-def _is_ready_for_card(command: Command, dialog: Dialog) -> bool:
+@Replaceable
+def is_ready_for_card(chat: ChatConversation, command: Command, dialog: Dialog) -> bool:
     """Whether one message has brought a text with files, a sentence its files, or all but a text that the
     card takes."""
     if command.collects or not command.always_confirms:
@@ -215,9 +217,8 @@ class AnswerHandler:
         elif (form := self._incoming.form) and (files := steps.files_arg(command)):
             only_names_item = command.present and not (form.present or files.unasked)
             dialog = replace(dialog, files_done=bool(dialog.files) or not (files.required or only_names_item))
-        elif _is_ready_for_card(command, dialog):
-            # The card takes more files. A script answers the question for them.
-            dialog = replace(dialog, files_done=dialog.files_done or not self._incoming.may_be_program)
+        elif is_ready_for_card(self._conversation, command, dialog):
+            dialog = replace(dialog, files_done=True)  # the card takes more files
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))
         again = errors[0][1] if errors else None
         text = next((dialog.words.get(arg.name) for arg in command.args if arg.rest), None)

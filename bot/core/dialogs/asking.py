@@ -13,6 +13,7 @@ from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.batches import row_line
 from bot.core.dialogs.cards import Cards
@@ -56,12 +57,7 @@ class Asking:
             or arg
             or self._missing_change(command, dialog)
         )
-        if (
-            isinstance(arg, DecidingArg)
-            and (dialog.intent or (dialog.files and not self._conversation.adapter.capabilities.draws_forms))
-            and not (again or self._conversation.incoming.may_be_program)
-        ):
-            # It comes last, so that it can include the card.
+        if isinstance(arg, DecidingArg) and not again and decision_comes_last(self._conversation, dialog):
             args = tuple(replace(each, required=False) if each is arg else each for each in command.args)
             return await self.next_question(replace(command, args=args), dialog) or arg
         return arg
@@ -214,3 +210,9 @@ def _collected(command: Command, dialog: Dialog) -> list[str]:
 
 def got_text(text: str) -> str:
     return _("I have your text: “{text}”.", text=shorten(text))
+
+
+@Replaceable
+def decision_comes_last(chat: ChatConversation, dialog: Dialog) -> bool:
+    """Whether the question of a DecidingArg waits for all others, so that it can include the card."""
+    return bool(dialog.intent or (dialog.files and not chat.adapter.capabilities.draws_forms))

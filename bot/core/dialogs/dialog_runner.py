@@ -16,6 +16,7 @@ from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import unknown_options
@@ -250,13 +251,7 @@ class DialogRunner(DialogReplies):
     def _question_before(self, command: Command, drawn: Drawn) -> Arg | None:
         """Returns the argument that the command would ask for after its card."""
         arg = command.arg(min(drawn.rejected.violations)) if drawn.rejected else None
-        if arg is None or not arg.is_word:
-            return None
-        if self._conversation.incoming.may_be_program:  # it answers in the order of its release
-            return arg if isinstance(arg, DecidingArg) and not drawn.is_own else None
-        return (
-            arg if isinstance(arg, DecidingArg) or not drawn.dialog.files else None
-        )  # a rehearsal reads no files
+        return arg if arg and arg.is_word and is_asked_before_card(self._conversation, arg, drawn) else None
 
     async def _confirm(
         self, command: Command, dialog: Dialog, error: AnyText, refusal: Refusal | None
@@ -413,3 +408,9 @@ def _has_card(command: Command, dialog: Dialog) -> bool:
 def _former_cards(dialog: Dialog) -> int:
     """Up to 0.6.0, a card came both before and after "Overwrite it?"."""
     return 2 if dialog.on_yes else 1
+
+
+@Replaceable
+def is_asked_before_card(chat: ChatConversation, rejected: Arg, drawn: Drawn) -> bool:
+    """A rehearsal reads no files, so with files it may reject an argument that the command would accept."""
+    return isinstance(rejected, DecidingArg) or not drawn.dialog.files

@@ -7,6 +7,7 @@ from dataclasses import replace
 from bot.core import repeatable
 from bot.core.chat_state import Dialog
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs.dialog import awaited_text
 from bot.core.dispatch.recipients import name_of
 from bot.core.drafts.drafts import Drafts
@@ -38,10 +39,9 @@ class SuspendedDialog:
             await self._report_dropped(dropped)
 
     async def end_free_text(self) -> None:
-        """A later question for the tutor must not become that text. A page names the recipient instead,
-        and a script may look something up before it answers."""
+        """A later question for the tutor must not become that text."""
         chat, dialog = self._conversation, self.dialog
-        if dialog is None or chat.incoming.draws_blocks or chat.incoming.may_be_program or not chat.signed_in:
+        if dialog is None or not command_ends_free_text(chat):
             return
         command = chat.registry.commands[dialog.command]
         if awaited_text(command, dialog):
@@ -74,3 +74,9 @@ class SuspendedDialog:
             return
         text = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
         await self._conversation.send(Reply(plain(text)))
+
+
+@Replaceable
+def command_ends_free_text(chat: ChatConversation) -> bool:
+    """Whether another command ends a dialog that waits for a text. A page names the recipient instead."""
+    return chat.signed_in and not chat.incoming.draws_blocks

@@ -10,8 +10,9 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.args import Arg
+from bot.core.declarations.args import Arg, Choices
 from bot.core.declarations.naming import UnclearName
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.forms import Forms
 from bot.core.dialogs.questions import Questions, keep_part
@@ -43,19 +44,18 @@ class ValueChecks:
         return meant is arg and (part is not None or arg.takes(word))
 
     async def repeats_item(self, dialog: Dialog, line: str) -> bool:
-        """Whether a person's answer only names the item, for which the bot did not have to ask."""
+        """Whether the answer only names the item, for which the bot did not have to ask."""
         command = self._registry.commands[dialog.command]
         arg = next((each for each in command.args if each.known and each.name in dialog.words), None)
         asked = command.arg(dialog.asking)
         may_repeat = len(dialog.words) == 1 or (
             asked and not isinstance(asked, FilesArg) and not asked.takes(line)
         )
-        if not (arg and arg.choices and may_repeat) or self._conversation.incoming.may_be_program:
+        if not (arg and arg.choices and may_repeat):
             return False
         with suppress(BadValue, LmsError):
-            match await arg.choices(self._conversation, steps.values(command, dialog, self._secrets)):
-                case [only]:
-                    return line.casefold() in {only.value.casefold(), plain_titles(only.label).casefold()}
+            values = steps.values(command, dialog, self._secrets)
+            return await names_only_choice(self._conversation, line, arg.choices, values)
         return False
 
     async def rules_out(self, dialog: Dialog, arg: Arg, line: str) -> bool:
@@ -93,3 +93,11 @@ class ValueChecks:
         except BadValue as bad:
             return str(bad)
         return ""
+
+
+@Replaceable
+async def names_only_choice(chat: ChatConversation, line: str, choices: Choices, values: object) -> bool:
+    match await choices(chat, values):
+        case [only]:
+            return line.casefold() in {only.value.casefold(), plain_titles(only.label).casefold()}
+    return False

@@ -10,6 +10,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, LaterRequest
 from bot.core.command import Command
 from bot.core.conversation import ChatConversation
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
 from bot.core.deletion import delete_incoming
@@ -121,17 +122,12 @@ class Guesses:
 
     def after_answer(self, reading: Reading | None, line: str) -> Reading | None:
         """Right below a person's answer, a line that asks for no command gets the card of a reply. For other
-        lines, a script's question, and a question below a thread that only allows a reply, it is a button."""
+        lines, and for a question below a thread that only allows a reply, it is a button."""
         if reading is None or not (replies := self.as_reply(line)) or self._error_in(replies[0]):
             return reading
-        incoming = self._conversation.incoming
-        if self._conversation.is_reply_likely:
-            is_for_tutor = incoming.may_be_program and incoming.ends_with_question_mark
-        elif reading.sense is Sense.REMARK:
+        if reading.sense is Sense.REMARK and not self._conversation.is_reply_likely:
             return reading
-        else:
-            is_for_tutor = incoming.ends_with_question_mark or begins_as_question(line)
-        if is_for_tutor or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
+        if is_for_tutor(self._conversation, line) or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
             return replace(reading, others=[*reading.others, *replies])
         return replace(replies[0], others=[each for each in (reading, *reading.others) if each.command])
 
@@ -198,11 +194,8 @@ class Guesses:
         meant = []
         if reading is not None and reading.sense is not Sense.QUESTION:
             meant = [reading] if reading.command else [*reading.others]
-        may_post = (
-            incoming.files and text and not incoming.may_be_program and _POST in self._registry.commands
-        )
-        if may_post and all(each.command != _POST for each in meant):
-            meant.append(Reading(Sense.COMMAND, 1.0, _POST, _("Post to the class"), _POST, {"text": text}))
+        if all(each.command != _POST for each in meant):
+            meant += as_post_with_files(self._conversation, text)
         # A second button for the collector would replace the dialog of the first, which has the files.
         meant = [each for each in meant if each.command != collector.name]
         buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
@@ -210,8 +203,8 @@ class Guesses:
         await self._runner.send("\n".join(filter(None, lines)), *buttons)
 
     async def ask_what_files_are_for(self, commands: Sequence[Command]) -> None:
-        """Offers the commands that can take all files of the message. If none can, and for a script, which
-        counts the buttons, the others are offered too, and ask for their files."""
+        """Offers the commands that can take all files of the message. If none can, the others are offered,
+        and ask for their files."""
         conversation, buttons, fitting = self._conversation, [], []
         for command in commands:
             (plain,) = buttons_for(self._registry, [command.name], conversation.roles)
@@ -220,12 +213,8 @@ class Guesses:
             if not left_out:
                 fitting.append(repeatable.button(conversation, plain.label, dialog))
             buttons.append(plain if left_out else fitting[-1])
-        count = len(conversation.incoming.files)
-        question = ngettext("What is this file for?", "What are these {count} files for?", count)
-        if count > 1 and 0 < len(fitting) < len(buttons) and not conversation.incoming.may_be_program:
-            hint = _("For other choices, such as an import, send one file at a time.")
-            question, buttons = f"{question}\n{hint}", fitting
-        await self._runner.send(question, *buttons)
+        question, offered = question_about_files(conversation, buttons, fitting)
+        await self._runner.send(question, *offered)
 
     async def offer_long_text(self, collector: Command, text: str, reading: Reading | None) -> None:
         """Begins a draft with the text, so that the next messages are added to it: a chat service may have
@@ -299,3 +288,30 @@ class Guesses:
         except BadValue as bad:
             return str(bad)
         return ""
+
+
+@Replaceable
+def is_for_tutor(chat: ChatConversation, line: str) -> bool:
+    """Whether a line below a message that takes replies is a question for the tutor, and no reply."""
+    return not chat.is_reply_likely and (chat.incoming.ends_with_question_mark or begins_as_question(line))
+
+
+@Replaceable
+def as_post_with_files(chat: ChatConversation, text: str) -> list[Reading]:
+    """The message as a post to the class, if it has both a text and files."""
+    if not (chat.incoming.files and text and _POST in chat.registry.commands):
+        return []
+    return [Reading(Sense.COMMAND, 1.0, _POST, _("Post to the class"), _POST, {"text": text})]
+
+
+@Replaceable
+def question_about_files(
+    chat: ChatConversation, buttons: Sequence[Button], fitting: Sequence[Button]
+) -> tuple[str, Sequence[Button]]:
+    """Returns the question and its buttons. `fitting` are the `buttons` whose command takes all files."""
+    count = len(chat.incoming.files)
+    question = ngettext("What is this file for?", "What are these {count} files for?", count)
+    if count > 1 and 0 < len(fitting) < len(buttons):
+        hint = _("For other choices, such as an import, send one file at a time.")
+        return f"{question}\n{hint}", fitting
+    return question, buttons

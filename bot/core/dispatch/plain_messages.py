@@ -1,7 +1,7 @@
 """Handles a message that is no command: passes it to the open dialog or quiz, or has its meaning followed.
 
 The first line below a person's answer (LineBelow.INVITED) gets the card of a reply to that thread, and the
-tutor is offered as a button. A request, or a script's question, is followed as usual, and the reply is
+tutor is offered as a button. A request is followed as usual, and the reply is
 offered.
 """
 
@@ -19,6 +19,7 @@ from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener, MayBeAnswer
 from bot.core.declarations.meanings import Sort
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs import dialog as steps
@@ -358,8 +359,7 @@ class PlainMessages:
 
     async def _is_about_card(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         """Whether the line may correct the card that the question includes, as "no, 14" does."""
-        is_literal = self._incoming.may_be_program and not dialog.intent
-        if is_literal or not dialog.asks_on_card or confirms(line, self._registry.commands[dialog.command]):
+        if not may_correct_card(self.conversation, dialog, line):
             return False
         return not (any(map(str.isalpha, line)) and await self.runner.checks.accepts(dialog, asked, line))
 
@@ -388,9 +388,7 @@ class PlainMessages:
         is_valid_answer = asked is not None and await self._takes(dialog, asked, line, best)
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_valid_answer or bool(dialog.intent)
-        is_doubtful = (
-            best.sense is Sense.CANCEL or not line.strip("?") or self._may_be_for_tutor(dialog, best)
-        )
+        is_doubtful = may_be_no_answer(self.conversation, dialog, line, best)
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         is_prose = command.collects and best.sense is Sense.COMMAND and self._may_be_work(line)
         may_be_points = _takes_points(asked) and line[:1].isdigit()
@@ -425,14 +423,6 @@ class PlainMessages:
         else:
             await self.answers.handle(dialog, line)
 
-    def _may_be_for_tutor(self, dialog: Dialog, reading: Reading) -> bool:
-        """A script's dialog outlasts other commands, and no message box names it."""
-        command, incoming = self._registry.commands[dialog.command], self._incoming
-        has_moved_on = incoming.may_be_program and dialog.shown.below >= OUT_OF_SIGHT
-        is_question = reading.sense is Sense.QUESTION and incoming.ends_with_question_mark
-        is_request = command.roles == STUDENTS and not (command.begun_by_question or command.confirm)
-        return has_moved_on and is_question and is_request
-
     def _continued_text(self, command: Command, reading: Reading, line: str) -> Arg | None:
         """The text on the card that the line adds to. Only a question mark sends it to the tutor instead."""
         if reading.sense is Sense.COMMAND:
@@ -457,8 +447,8 @@ class PlainMessages:
         if others or reading.unused:
             # The user has to see how the sentence was divided. With an intent, there is a card.
             dialog = replace(dialog, intent=dialog.intent or steps.INSTEAD)
-        elif self.conversation.roles.isdisjoint(STUDENTS) and not self._incoming.may_be_program:
-            dialog = replace(dialog, intent=dialog.intent or steps.FOLLOW_UP)  # a card if it saves
+        else:
+            dialog = after_interpreted_answer(self.conversation, dialog)
         dialog = steps.with_reading(command, dialog, replace(reading, words=others), self._incoming.message)
         await self.runner.answer(dialog, asked, reading.words[asked.name])
 
@@ -543,7 +533,9 @@ class PlainMessages:
         item = await self._named_item(commands, caption)
         if item and reading and _is_likely_offer(reading, commands[0]):
             reading = reading.others[0]  # the files settle the doubt
-        if reading and (any(each.name == reading.command for each in commands) or self._wants_files(reading)):
+        if reading and (
+            any(each.name == reading.command for each in commands) or wants_files(self.conversation, reading)
+        ):
             await self.starter.start_reading(replace(reading, words={**item, **reading.words}), expired)
         elif isinstance(last := self.conversation.last, AwaitedFiles) and not caption:
             await self.starter.start(
@@ -583,13 +575,6 @@ class PlainMessages:
             if named := await asyncio.wait_for(naming, END_CHECK_SECONDS):
                 return {commands[0].args[0].name: named}
         return {}
-
-    def _wants_files(self, reading: Reading) -> bool:
-        """Whether a caption by staff asks for a command that takes files without asking for them."""
-        if reading.sense is not Sense.COMMAND or self._incoming.may_be_program:
-            return False
-        is_staff = self.conversation.roles.isdisjoint(STUDENTS)
-        return is_staff and steps.files_arg(self._registry.commands[reading.command]) is not None
 
     async def _only_names_item(self, command: Command, caption: str) -> bool:
         """Whether the caption says what the work is for, and nothing else: "hw2"."""
@@ -655,3 +640,31 @@ def _call_with_caption(command: Command, caption: str, item: Mapping[str, str]) 
     if text and caption:
         words.setdefault((command.args[0] if command.args[0].takes(caption) else text).name, caption)
     return Call(command.name, " ".join(f"{name}={parser.quote(word)}" for name, word in words.items()))
+
+
+@Replaceable
+def may_correct_card(chat: ChatConversation, dialog: Dialog, line: str) -> bool:
+    """Whether the open question includes a card, and the line does not confirm that."""
+    return dialog.asks_on_card and not confirms(line, chat.registry.commands[dialog.command])
+
+
+@Replaceable
+def may_be_no_answer(chat: ChatConversation, dialog: Dialog, line: str, reading: Reading) -> bool:
+    """Whether a line that the open question accepts may still mean something else."""
+    return reading.sense is Sense.CANCEL or not line.strip("?")
+
+
+@Replaceable
+def after_interpreted_answer(chat: ChatConversation, dialog: Dialog) -> Dialog:
+    """The model has read an answer. So staff get a card before the command saves something."""
+    is_staff = chat.roles.isdisjoint(STUDENTS)
+    return replace(dialog, intent=dialog.intent or steps.FOLLOW_UP) if is_staff else dialog
+
+
+@Replaceable
+def wants_files(chat: ChatConversation, reading: Reading) -> bool:
+    """Whether a caption by staff asks for a command that takes files without asking for them."""
+    if reading.sense is not Sense.COMMAND:
+        return False
+    is_staff = chat.roles.isdisjoint(STUDENTS)
+    return is_staff and steps.files_arg(chat.registry.commands[reading.command]) is not None
