@@ -51,12 +51,13 @@ from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
 from bot.core.passwords import may_get_unseen_password
-from bot.core.richtext import Text, italic, lines, quote
+from bot.core.richtext import Content, Text, italic, lines, quote
 from bot.replies import as_saved, button, card, in_rows, saved_card
 from bot.replies.code_check import Finding, check_code, is_python
 from bot.replies.mark_lines import about_mark
@@ -292,6 +293,12 @@ def _typed(values: AskArgs) -> str:
     return values["question"] or ""
 
 
+@Replaceable
+async def suggestions_before_asking(chat: Chat, question: str) -> list[Content]:
+    """Each of them is a reason for the card."""
+    return await suggestions(chat, question)
+
+
 async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
     the course has a similar thread or the answer, or if the matter sounds personal. A question to the tutor
@@ -302,7 +309,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    found = await suggestions(chat, read.text, only_answers=chat.incoming.may_be_program)
+    found = await suggestions_before_asking(chat, read.text)
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
     buttons = []
@@ -487,28 +494,24 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         length = len(typed) + sum(file.size + len(_code_block("")) for file in programs)
         if programs and length <= POST_CHARACTERS_MAX:
             paste = [repeatable.again(chat, _("Paste my code into the question"), _WITH_CODE)]
-    may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs or _is_program(chat))
+    may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs)
     return _tutor_reply(
         chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste, may_ask_back=may_ask_back
     )
 
 
-def _is_program(chat: Chat) -> bool:
-    return chat.incoming.may_be_program and not chat.began_plainly
-
-
 async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | StreamedReply | None:
-    """A correction can destroy the words that show the kind of a message, as with "year" for "yeah".
-    A program that sends the command relies on a stored question with its own text."""
-    opened_id = chat.opened_id  # a choice of tasks opens its assignment
-    for each in (*([read] if read.words else []), Spelling(_typed(values))):
+    found = await find_study(chat, _typed(values), read)
+    return await _study(chat, values, *found) if found else None
+
+
+@Replaceable
+async def find_study(chat: Chat, typed: str, read: Spelling) -> tuple[StudyQuestion | Reply, Spelling] | None:
+    """Returns the request to study, and the spelling in which it was found. A correction can destroy the
+    words that show the kind of a message, as with "year" for "yeah"."""
+    for each in (*([read] if read.words else []), Spelling(typed)):
         if study := await typed_study(chat, each.text):
-            if _is_program(chat):
-                if isinstance(study, Reply):
-                    chat.opened_id = opened_id
-                    return None
-                study = replace(study, text="")
-            return await _study(chat, values, study, each)
+            return study, each
     return None
 
 

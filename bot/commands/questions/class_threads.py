@@ -51,6 +51,7 @@ from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -177,9 +178,14 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
     return await _receipt(chat, receipt, values["text"])
 
 
+@Replaceable
+def reply_needs_card(chat: Chat, thread: Thread, values: Posting) -> bool:
+    has_warning = _was_private(thread) or thread.student_disabled
+    return bool(not thread.own_name or values["files"] or chat.began_plainly or has_warning)
+
+
 async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | NoCard:
-    warns = thread.student_disabled and not chat.incoming.may_be_program
-    if thread.own_name and not (values["files"] or chat.began_plainly or _was_private(thread) or warns):
+    if not reply_needs_card(chat, thread, values):
         return NoCard(_AS_BEFORE if thread.audience is ThreadAudience.CLASS else _PRIVATE)
     headline = _("Send this as a reply to {thread}?", thread=label_of(thread))
     readers = f"{readers_of(thread)} {REPLY_NOT_READ}" if thread.student_disabled else readers_of(thread)

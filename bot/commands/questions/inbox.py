@@ -54,6 +54,7 @@ from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -164,10 +165,15 @@ class AnswerContent(TypedDict):
     files: tuple[FileRef, ...]
 
 
+@Replaceable
+def answer_needs_card(chat: Chat, thread: Thread, values: AnswerContent) -> bool:
+    return bool(values["files"] or thread.student_disabled)
+
+
 async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = True) -> Reply | None:
     """While the card for files is open, more can be added."""
     thread = await chat.lms.get(Thread, values["question"])
-    if not (values["files"] or (thread.student_disabled and not chat.incoming.may_be_program)):
+    if not answer_needs_card(chat, thread, values):
         return await names_card(chat, values["question"], values["text"]) if for_faq else None
     if (query := thread.query) is None:
         return None

@@ -15,6 +15,7 @@ from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.richtext import Content, bold, quote
@@ -28,29 +29,29 @@ WAIT_SECONDS = 5.0
 EXCERPT_CHARACTERS = 160
 
 
-async def _in_time(call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | None:
+async def in_time(call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | None:
     with suppress(TimeoutError):
         return await asyncio.wait_for(unless_failed(call), seconds)
     return None
 
 
 async def similar_threads(chat: Chat, question: str) -> list[Thread]:
-    return await _in_time(chat.lms.similar_threads(abridged(question))) or []
+    return await in_time(chat.lms.similar_threads(abridged(question))) or []
 
 
 async def tutor_passage(chat: Chat, question: str) -> TutorPassage | None:
-    return await _in_time(chat.lms.tutor_passage(abridged(question)), TUTOR_SECONDS)
+    return await in_time(chat.lms.tutor_passage(abridged(question)), TUTOR_SECONDS)
+
+
+@Replaceable
+async def similar_ids_of_class(chat: Chat, question: str) -> list[str]:
+    return [each.id for each in await similar_threads(chat, question)]
 
 
 async def _similar_ids(chat: Chat, question: str) -> list[str]:
-    """Those of the class, then the student's own with an answer. Scripts expect a card only for nearly the
-    same question, as the FAQ's search finds it."""
-    words = abridged(question)
-    own = await _in_time(chat.lms.similar_own_threads(words)) or []
-    if chat.incoming.may_be_program:
-        public = [each.id for each in await _in_time(chat.lms.faq(words, limit=SIMILAR_MAX)) or ()]
-    else:
-        public = [each.id for each in await similar_threads(chat, question)]
+    """Those of the class, then the student's own with an answer."""
+    own = await in_time(chat.lms.similar_own_threads(abridged(question))) or []
+    public = await similar_ids_of_class(chat, question)
     queries = (thread.query for thread in own if thread.query)
     answered = (query.id for query in queries if any(answer.is_complete for answer in query.answers))
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
@@ -62,13 +63,14 @@ async def _rows(chat: Chat, thread_ids: Sequence[str]) -> list[Row]:
     return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
 
 
-async def _similar_rows(chat: Chat, question: str) -> list[Row]:
+async def similar_rows(chat: Chat, question: str) -> list[Row]:
     return await _rows(chat, await _similar_ids(chat, question))
 
 
+@Replaceable
 async def before_handover(chat: Chat, query: Query) -> list[Content]:
     """The similar threads of the class, without those that the tutor has quoted to the student."""
-    if chat.incoming.may_be_program or query.with_instructors or query.is_about_feedback:
+    if query.with_instructors or query.is_about_feedback:
         return []
     # A later turn, such as "Why?", may not name its subject.
     question = "\n".join([query.text, *(turn.text for turn in query.earlier[:1])])
@@ -93,14 +95,13 @@ def _with_answer(thread: Thread) -> Row:
     return replace(row, body=quote(phrases.excerpt(" ".join(words.split()), EXCERPT_CHARACTERS)))
 
 
-async def suggestions(chat: Chat, question: str, *, only_answers: bool = False) -> list[Content]:
-    """The tutor finds an unsure passage for most questions, so that alone does not stop the student.
-    `only_answers` is for scripts, which expect no card of /ask for a passage or an unanswered thread."""
-    if only_answers and not chat.began_plainly:
-        rows, passage = await _similar_rows(chat, question), None
-    else:
-        rows, passage = await asyncio.gather(_similar_rows(chat, question), tutor_passage(chat, question))
-    rows = [row for row in rows if row.body or not only_answers]
+async def suggestions(chat: Chat, question: str) -> list[Content]:
+    rows, passage = await asyncio.gather(similar_rows(chat, question), tutor_passage(chat, question))
+    return as_suggestions(chat, rows, passage)
+
+
+def as_suggestions(chat: Chat, rows: Sequence[Row], passage: TutorPassage | None) -> list[Content]:
+    """The tutor finds an unsure passage for most questions, so that alone does not stop the student."""
     is_answered = all(row.body for row in rows)
     heading = _("Similar questions have been answered:") if is_answered else _("Similar threads")
     found: list[Content] = [Listing(rows, heading)] if rows else []

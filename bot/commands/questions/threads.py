@@ -33,6 +33,7 @@ from bot.commands.questions.thread_steps import ThreadStep, steps_of_post, steps
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Tone
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, LineBelow, Reply, Role
@@ -196,13 +197,17 @@ async def entry_card(chat: Chat, thread_id: str) -> Reply:
     )
 
 
+@Replaceable
+def replies_per_page(chat: Chat, thread: Thread) -> int:
+    return PAGE_ITEMS
+
+
 async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | None = None) -> Reply:
-    """It begins at the page with `post`, or with the first unread reply, or else at the last. Scripts expect
-    one page."""
+    """It begins at the page with `post`, or with the first unread reply, or else at the last."""
     if thread.excerpt:
         return await entry_card(chat, thread.id)
     (question, *replies), query, request = thread.posts, thread.query, thread.time_request
-    size = len(thread.posts) if query and chat.incoming.may_be_program else PAGE_ITEMS
+    size = replies_per_page(chat, thread)
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
     first = unread if post is None else sum(reply.number < post for reply in replies)
     listed = paginate(replies, page or first // size + 1, "questions", thread.id, size=size)
@@ -228,7 +233,7 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
         buttons=[*links(thread), *_step_buttons(chat.role, thread, listed.items), *changes],
     )
     is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
-    is_in_chat = not (chat.incoming.may_be_program or chat.incoming.draws_blocks)
+    is_in_chat = not chat.incoming.draws_blocks
     has_readers = query is None or query.with_instructors
     if is_answered:
         line_below = LineBelow.INVITED
