@@ -277,8 +277,8 @@ class Incoming:
 
     @property
     def may_be_program(self) -> bool:
-        """Whether a script may have sent this, and not a person. A script answers by position, so it gets no
-        question that its release lacked, unless the result would be wrong."""
+        """Whether a script may have sent this, and not a person. Commands do not ask this: such a message is
+        handled with `Registry.for_scripts`."""
         return self.adapter in {"console", "script", "web"} and self.frontend is Frontend.OTHER
 
     @property

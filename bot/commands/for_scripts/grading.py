@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import wraps
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Submission
@@ -91,17 +92,17 @@ def _with_conflict_after_card(command: Command, version: VersionArgument, work_a
     """A person gets the card of a sentence and "Overwrite it?" as one question. A script's "yes" to the card
     must not replace the grade of a colleague or a team, so the card's rehearsal hides that question."""
 
+    @wraps(command.run)
     async def run(chat: Chat, values: Declared) -> Reply | StreamedReply:
         try:
             return await command.run(chat, values)
         except BadArgument as question:
             conflict = question.__cause__
-            is_conflict = isinstance(conflict, LmsError) and conflict.code == "ABORTED"
-            if not (conflict and is_conflict and version.name in question.violations and REHEARSING.get()):
-                raise
-            if await _is_own_grade(chat, version, values[work_arg]):
-                raise
-            raise conflict from None
+            if isinstance(conflict, LmsError) and conflict.code == "ABORTED" and REHEARSING.get():
+                is_about_version = version.name in question.violations
+                if is_about_version and not await _is_own_grade(chat, version, values[work_arg]):
+                    raise conflict from None
+            raise
 
     return replace(command, run=run)
 

@@ -21,7 +21,10 @@ NUMBER = arguments.whole_number(1, 9)
 
 
 def test_handlers_and_hooks_declare_what_the_parsers_return() -> None:
-    found = [each for command in full_registry().commands.values() for each in mistakes(command)]
+    registry = full_registry()
+    for_scripts = registry.for_scripts.commands.items()
+    changed = [command for name, command in for_scripts if command is not registry.commands[name]]
+    found = [each for command in (*registry.commands.values(), *changed) for each in mistakes(command)]
     assert not found, "\n".join(found)
 
 
