@@ -10,6 +10,7 @@ from bot.arguments.spelling import Spelling
 from bot.chat import Chat
 from bot.client import File, Query, Thread
 from bot.commands.for_scripts import scripts
+from bot.commands.for_scripts.translations import with_card
 from bot.commands.grading.grades import ResolveArgs, ask_before_reply
 from bot.commands.questions import suggestions
 from bot.commands.questions.ask import find_study, suggestions_before_asking
@@ -106,4 +107,4 @@ def _close_request_of_disabled_student(command: Command) -> Command:
         offers_release = card is not None and card.buttons  # the other card is about the disabled student
         return card if offers_release else None
 
-    return replace(command, confirm=confirm)
+    return with_card(command, confirm)
