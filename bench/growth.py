@@ -32,10 +32,10 @@ from bot.app import STORE_FILE, Classroom, open_classroom, run_adapter, sign_in
 from bot.commands.overview.source import begin
 from bot.commands.places.views import PlaceRequest
 from bot.config import from_file
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Action
 from bot.core.dispatch.action_runner import ActionCall, run_action
 from bot.core.messages import Frontend, Handler, Incoming, Reply
+from bot.core.turn.conversation import ChatConversation
 from bot.state.store import BotStore
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster

@@ -27,9 +27,7 @@ from bot.commands.chat.help import menu_of
 from bot.commands.registry import build_registry
 from bot.config import Config, TelegramSettings
 from bot.core.chat_state import ChatState, Session, using_locale
-from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.dialogs.access import may_hold_secret
 from bot.core.dispatch.completion import Completer, Suggestion
@@ -37,6 +35,8 @@ from bot.core.engine import Engine
 from bot.core.errors import ignoring
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import Adapter, Incoming, Role
+from bot.core.registry import Registry
+from bot.core.turn.conversation import ChatConversation
 from bot.notifications.after_absence import Absences, after_absence
 from bot.notifications.alerts import Alerts
 from bot.notifications.approvals import Approvals

@@ -1,9 +1,10 @@
-"""The core's conversation, joined with the classroom's client."""
+"""The core's chat, joined with the classroom's client."""
 
 from __future__ import annotations
 
 from bot.client import LmsClient
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
+from bot.core.registry import Registry
 
-Chat = Conversation[LmsClient]
+Chat = RunningChat[LmsClient, Registry]
 """What a command gets: the user, the classroom (`lms`) and the calendar."""

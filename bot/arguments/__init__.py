@@ -18,7 +18,7 @@ from bot.core.declarations.inputs import Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
@@ -299,17 +299,17 @@ def item_choices(items: Iterable[Assignment | Material], if_none: str) -> list[C
     raise BadValue(if_none)
 
 
-def only_choice(choices: Choices) -> Callable[[Conversation[Any], object], Awaitable[str | None]]:
+def only_choice(choices: Choices) -> Callable[[AnyChat, object], Awaitable[str | None]]:
     """Returns an Arg.known that spares people a question with one choice. The next question names it."""
 
-    async def known(chat: Conversation[Any], values: object) -> str | None:
+    async def known(chat: AnyChat, values: object) -> str | None:
         return await value_of_only_choice(chat, choices, values)
 
     return known
 
 
 @Replaceable
-async def value_of_only_choice(chat: Conversation[Any], choices: Choices, values: object) -> str | None:
+async def value_of_only_choice(chat: AnyChat, choices: Choices, values: object) -> str | None:
     with suppress(BadValue):
         if len(found := await choices(chat, values)) == 1:
             return found[0].value

@@ -17,14 +17,15 @@ from bot.chat import Chat
 from bot.client import Assignment, Material, Section, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.chat_state import NameQuestion
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.naming import NameQuestion, People, UnclearName
+from bot.core.declarations.naming import People, UnclearName
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
-from bot.core.dialogs.dialog import name_question
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
+from bot.core.turn.dialog_steps import name_question
 from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
 from protos.shared.person_names import Match, people_called, person_fits

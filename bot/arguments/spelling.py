@@ -11,11 +11,11 @@ from typing import Generic, TypeVar
 
 from bot.chat import Chat
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
-from bot.core import repeatable
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
+from bot.core.turn import repeatable
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 log = logging.getLogger(__name__)

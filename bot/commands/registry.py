@@ -16,10 +16,10 @@ from bot.commands.people.exposed_secrets import revoke_secret
 from bot.commands.routing import actions, routers
 from bot.commands.topics import TOPICS
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Services
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.memory.shown_answers import ShownAnswers
+from bot.core.registry import Registry
 from bot.understanding.lazy_reader import LazyReader
 
 

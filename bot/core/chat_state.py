@@ -9,9 +9,8 @@ from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from typing import Any, Protocol, TypeVar
 
-from bot.core.declarations.naming import NameQuestion
 from bot.core.files.converted_files import ConvertedFiles
-from bot.core.i18n import set_language, set_time_zone, using_language, using_time_zone
+from bot.core.i18n import _, set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
 from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 -- part of the state
 
@@ -97,6 +96,23 @@ class TextPart:
     """The id of that message."""
     end: int
     """Where the part ends in the text."""
+
+
+@dataclass(frozen=True, slots=True)
+class NameQuestion:
+    """Asks about a name that is not clear. The answer goes between `before` and `after`, which are the other
+    parts of the argument's value."""
+
+    arg: str
+    text: str
+    labels: dict[str, str] = field(default_factory=dict)
+    """The labels of the buttons, by username or id."""
+    before: str = ""
+    after: str = ""
+
+    def as_refusal(self) -> str:
+        """For a command that cannot wait for the answer, which would reach another dialog."""
+        return "\n".join([_("That name is not clear. Enter the whole command again."), *self.labels.values()])
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,7 +21,7 @@ from bot.core.declarations.listeners import (
     RecipientName,
     Subject,
 )
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import LazyText
 from bot.core.messages import (
     Reply,
@@ -49,7 +49,7 @@ class Present:
 SubmitLabel = LazyText | Callable[[Collection[str]], LazyText | None]
 FIELDS_MIN = 3
 """Fewer arguments are faster to answer one by one."""
-Run = Callable[[Conversation[Any], Declared], Awaitable[Reply | StreamedReply]]
+Run = Callable[[AnyChat, Declared], Awaitable[Reply | StreamedReply]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +79,7 @@ class Command:
     listener: Listener | None = None
 
     # Its form
-    present: Callable[[Conversation[Any], Declared], Awaitable[Present | None]] | None = None
+    present: Callable[[AnyChat, Declared], Awaitable[Present | None]] | None = None
     """For a command that changes only the values that it is given. Gets the required values, and returns the
     stored ones, or None if the user gets no form."""
     submit_label: SubmitLabel | None = None

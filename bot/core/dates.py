@@ -13,8 +13,7 @@ from babel.dates import get_day_names, get_month_names
 
 from bot.core.bad_values import BadValue
 from bot.core.blocks import When
-from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
-from bot.core.parsing.date_phrases import (
+from bot.core.date_phrases import (
     BEGINNING_OF_DAY,
     END_OF_DAY,
     corrected,
@@ -22,6 +21,7 @@ from bot.core.parsing.date_phrases import (
     read_date,
     read_span,
 )
+from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
 from bot.core.phrases import shorten
 
 ZONE_NAME = r"(?:UTC|GMT)(?: ?[+-]\d[\d:]*)?|[ECMP][SD]?T|[CE]ES?T|MES?Z|[BJ]ST|AE[SD]T|A[Oo]E|(?-i:IST)"

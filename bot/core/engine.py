@@ -29,11 +29,7 @@ from bot.core.chat_state import (
     with_username,
 )
 from bot.core.context import PAST_TERM, SHARED_READS, using
-from bot.core.conversation import ChatConversation
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.running_chat import Host
-from bot.core.dialogs.dialog import input_id, is_on_card
-from bot.core.dialogs.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dispatch import distress, prompts
 from bot.core.dispatch.action_runner import ActionCall, ActionConversation, ActionOutcome, run_action
@@ -43,15 +39,19 @@ from bot.core.dispatch.held_lines import HeldLines
 from bot.core.dispatch.lost_presses import ask_again
 from bot.core.dispatch.moves import of_visitor
 from bot.core.dispatch.progress import show_progress, works_once
-from bot.core.drafts.draft_store import Attempts
+from bot.core.draft_store import Attempts
 from bot.core.drafts.drafts import draft_with, recent_draft
 from bot.core.i18n import _
 from bot.core.memory.known_passwords import KnownPasswords
 from bot.core.memory.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.memory.listed_people import LISTED
-from bot.core.memory.recent import Memories, sight_of
 from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, LineBelow, Reply
+from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.dialog_dates import with_open_dialog_in_chat_zone
+from bot.core.turn.dialog_steps import input_id, is_on_card
+from bot.core.turn.recent import Memories, sight_of
 
 log = logging.getLogger(__name__)
 

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from bot.client.drafts import COMMAND, assignment_id_of
 from bot.core import phrases
 from bot.core.chat_state import Dialog
-from bot.core.dialogs.dialog import tag
 from bot.core.drafts.draft_versions import with_version
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
+from bot.core.turn.dialog_steps import tag
 from bot.replies import card
 
 

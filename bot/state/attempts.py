@@ -24,7 +24,6 @@ from bot.client.drafts import COMMAND, as_dialog, as_message, as_stored, change_
 from bot.client.uploads import described
 from bot.content.files.photos import reduced
 from bot.core.chat_state import ChatState, Dialog, StoredDraft, fingerprint, using_locale
-from bot.core.declarations.registry import Registry
 from bot.core.dispatch.progress import DIALOG_BUTTONS, own_messages
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import DRAFTS_MAX, recent_draft
@@ -34,6 +33,7 @@ from bot.core.i18n import _
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import Adapter, FileRef, FileUnavailable, Incoming, Mark, Reply, Role
 from bot.core.parsing.vocabulary import confirms
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.released_drafts import convert_document, without_dropped
 from bot.state.standby.keeper import RETRY_SECONDS

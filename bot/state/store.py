@@ -26,6 +26,7 @@ from bot.core.chat_state import (
     ChatState,
     Dialog,
     LaterRequest,
+    NameQuestion,
     Practice,
     Prompt,
     Session,
@@ -35,7 +36,6 @@ from bot.core.chat_state import (
     TextPart,
     Timing,
 )
-from bot.core.declarations.naming import NameQuestion
 from bot.core.files.converted_files import ConvertedFiles
 from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
 from bot.core.richtext import Span, Style, Text

@@ -23,12 +23,12 @@ from bot.commands.chat.help import usage
 from bot.commands.registry import build_registry
 from bot.core.command import Command
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE, GROUP, SIGNED_IN
 from bot.core.i18n import DOMAIN, LOCALE
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import PERMISSIONS, Role
 from bot.core.phrases import capitalize, names_together
+from bot.core.registry import Registry
 from bot.tools.settings_page import SETTINGS_PAGE, settings_page
 from bot.understanding.intents import intents
 from protos.errors import ERRORS, FIELD_ERRORS

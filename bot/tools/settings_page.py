@@ -6,9 +6,9 @@ from pathlib import Path
 
 import tomli_w
 
-from bot.core.declarations.registry import Registry
 from bot.core.parsing.parser import quote
 from bot.core.phrases import names_together
+from bot.core.registry import Registry
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.catalog import CATALOG, Listed
 from bot.settings.kinds import DateKind

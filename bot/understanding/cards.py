@@ -16,11 +16,11 @@ from bot.core.declarations.arg_kinds import SkippableChoice, VersionOption
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
-from bot.core.dialogs.dialog import FOLLOW_UP, values
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.core.previews.rehearsal import ReadOnlyChat, only_reads
 from bot.core.richtext import Content, quote
+from bot.core.turn.dialog_steps import FOLLOW_UP, values
 from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
 

@@ -7,12 +7,12 @@ import re
 from bot.arguments import spelling
 from bot.client import LmsError, Material
 from bot.core.chat_state import Dialog
+from bot.core.date_phrases import is_date
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.parsing.date_phrases import is_date
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.stated_passwords import names_password
-from bot.core.passwords import may_get_unseen_password
+from bot.core.turn.passwords import may_get_unseen_password
 from bot.understanding.course_words import Likeness
 from bot.understanding.foreign_questions import has_question_word
 from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.chat import Chat
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
-from bot.core.dialogs import dialog as steps
+from bot.core.turn import dialog_steps as steps
 from bot.understanding.course import read_course
 from bot.understanding.intents import Template
 from bot.understanding.tags import Span

@@ -9,8 +9,8 @@ from dataclasses import replace
 from bot.core.command import Command
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading
-from bot.core.dialogs.dialog import text_arg
 from bot.core.parsing.grader_words import DEDUCTION
+from bot.core.turn.dialog_steps import text_arg
 from bot.understanding.guess import REGRADE
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, UNUSED, Span
 from bot.understanding.unused import WORDS_MAX, WordCheck

@@ -17,9 +17,8 @@ from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, PasswordArg, 
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import Confirmation
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE, GROUP
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -37,6 +36,7 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.store import BotStore
 
@@ -129,7 +129,7 @@ class Classroom:
     first_sent: list[float] = field(default_factory=list)
     """FIRST_SENT in each call."""
 
-    def act(self, conversation: Conversation, what: str) -> Reply:
+    def act(self, conversation: RunningChat, what: str) -> Reply:
         self.first_sent.append(FIRST_SENT.get())
         if self.failures:
             raise self.failures.pop(0)
@@ -151,14 +151,14 @@ def code(word: str) -> str:
 def registry(classroom: Classroom) -> Registry:
     """/login, /start, /logout, /help, /cancel, and of a classroom what the tests of the core need."""
 
-    async def login(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def login(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         if values["password"] != f"password of {values['username']}":
             raise LmsError("UNAUTHENTICATED", "BAD_CREDENTIALS", "no")
         role = Role.INSTRUCTOR if values["username"] == "grace" else Role.STUDENT
         conversation.sign_in(Session(f"token of {values['username']}", values["username"], role))
         return Reply(plain(f"Welcome, {values['username']}."))
 
-    async def start(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def start(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         if values["code"] is None:
             return Reply(plain("Hello."))
         if values["code"] != "code-of-ada":
@@ -167,12 +167,12 @@ def registry(classroom: Classroom) -> Registry:
         conversation.sign_in(Session("token of ada", "ada", Role.STUDENT))
         return Reply(plain("Welcome, ada."))
 
-    async def logout(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def logout(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         conversation.sign_out()
         return Reply(plain("Signed out."))
 
-    def does(name: str) -> Callable[[Conversation, Mapping[str, Any]], Awaitable[Reply]]:
-        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    def does(name: str) -> Callable[[RunningChat, Mapping[str, Any]], Awaitable[Reply]]:
+        async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
             if name != "help":
                 _ = conversation.token
             for value in values.values():
@@ -182,36 +182,36 @@ def registry(classroom: Classroom) -> Registry:
 
         return run
 
-    async def submissions(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def submissions(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         if classroom.failures:
             raise classroom.failures.pop(0)
         return [Choice("S1", "S1 by Ada"), Choice("S2", "S2 by Linus")]
 
-    async def show(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def show(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         shown = classroom.act(conversation, f"show {values['submission']}")
         return replace(shown, on_reply=f"feedback:{values['submission']}")
 
-    async def careful(conversation: Conversation, values: Mapping[str, Any]) -> Reply | None:
+    async def careful(conversation: RunningChat, values: Mapping[str, Any]) -> Reply | None:
         return Reply(plain("Is that kind?")) if "bad" in values["text"] else None
 
-    async def card(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def card(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Submit {values['assignment']} with {len(values['files'])} files?"))
 
-    async def handin_card(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def handin_card(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         files = "+".join(file.name for file in values["files"])
         return Reply(
             plain(f"{values['assignment']} with {', '.join(filter(None, [files, values['text']]))}?")
         )
 
-    async def assignments(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def assignments(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice("A1", "A1"), Choice("A2", "A2")]
 
-    async def drill(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def drill(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         if values["answer"] is None:
             return Reply(plain("3 + 4?"), next_message="drill:sum")
         return replace(classroom.act(conversation, f"drill {values['answer']}"), next_message="")
 
-    async def is_open(conversation: Conversation, value: str) -> None:
+    async def is_open(conversation: RunningChat, value: str) -> None:
         if value == "A9":
             raise BadValue("A9 is closed.")
 

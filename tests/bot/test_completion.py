@@ -13,16 +13,16 @@ import pytest
 from bot.adapters.console.input import complete_directive
 from bot.core.chat_state import ChatState, Session
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.registry import Registry
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.dispatch import completion
 from bot.core.dispatch.completion import Completer, Suggestion
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.core.richtext import Text
+from bot.core.turn.conversation import ChatConversation
 from tests.bot.place import INSTRUCTOR, Chatting, Classroom, Place, registry
 
 
@@ -80,10 +80,10 @@ async def test_nothing_is_offered_where_anything_may_stand(typing: Typing, line:
 
 
 async def test_a_value_of_several_words_is_put_in_quotes(typing: Typing) -> None:
-    async def topics(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def topics(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice('Raft "in" one page', "a topic")]
 
-    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(Text())
 
     found = Registry()
@@ -127,7 +127,7 @@ async def test_a_look_up_that_takes_too_long_is_given_up(
 ) -> None:
     given_up = asyncio.Event()
 
-    async def never(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def never(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         try:
             await asyncio.Event().wait()
         finally:

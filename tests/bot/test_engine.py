@@ -17,12 +17,12 @@ from hypothesis import strategies as st
 from bot.core.chat_state import ChatState
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import QUEUE_MAX, Engine
 from bot.core.i18n import N_
 from bot.core.messages import FileRef, FromGroup, Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.state.store import BotStore
 from tests.bot.place import Chatting, Place, as_shown
@@ -134,7 +134,7 @@ class Slow:
         registry.add([Command("wait", N_("wait"), "", self._wait, EVERYONE, (Arg("word", N_("?")),))])
         self.engine = Engine(self.place, registry, BotStore(folder / "bot.db", "place"), lambda: 0.0)
 
-    async def _wait(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def _wait(self, conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         word = values["word"]
         self.heard.append(word)
         await self.gates.setdefault(word, asyncio.Event()).wait()

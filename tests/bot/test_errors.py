@@ -6,8 +6,8 @@ from dataclasses import replace
 
 import pytest
 
-from bot.core.dialogs.dialog import request_id_of
 from bot.core.errors import LmsError
+from bot.core.turn.dialog_steps import request_id_of
 from tests.bot.place import Chatting, as_shown
 
 UNKNOWN = LmsError("UNKNOWN", "OUTCOME_UNKNOWN", "")

@@ -14,13 +14,13 @@ from bot.core.chat_state import ChatState, Session
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import GROUP, INSTRUCTORS
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Button, FromGroup, Incoming, Opens, Reply, Role, StreamedReply
+from bot.core.registry import Registry
 from bot.core.richtext import Text, plain
 from bot.state.store import BotStore
 from tests.bot.place import Place, as_shown
@@ -49,16 +49,16 @@ class Group:
         self.store = BotStore(folder / "bot.db", "place")
         self._engine = Engine(self.place, registry, self.store, lambda: 0.0)
 
-    async def _ask(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def _ask(self, conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         self.asked.append(conversation.request_id)
         if self.failures:
             raise self.failures.pop()
         return Reply(plain(f"Asked: {values['question']}"))
 
-    async def _poll(self, conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def _poll(self, conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(plain("Which one?"), ((Button("More", "poll:2"),),))
 
-    async def _stream(self, conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
+    async def _stream(self, conversation: RunningChat, values: Mapping[str, Any]) -> StreamedReply:
         async def pieces() -> AsyncIterator[Text]:
             yield plain("Because")
 

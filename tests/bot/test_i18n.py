@@ -20,12 +20,12 @@ from bot.arguments import total_rules
 from bot.client import Recipient
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
-from bot.core.conversation import ChatConversation
-from bot.core.declarations.registry import Registry
 from bot.core.errors import LmsError
 from bot.core.i18n import LANGUAGES, N_, _, current_language, ngettext, translation, using_language
 from bot.core.messages import Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.core.richtext import bold, lines, plain
+from bot.core.turn.conversation import ChatConversation
 from bot.tools import generate
 from tests.bot.catalog import catalog, forms, placeholders
 from tests.bot.place import Chatting, Place, as_shown

@@ -26,10 +26,10 @@ from bot.client import (
 )
 from bot.client.coursework import NO_RULES
 from bot.core.chat_state import ChatState, Session
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import Refused, Reply, Role
+from bot.core.registry import Registry
 from bot.notifications import notifier
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified

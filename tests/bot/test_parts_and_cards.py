@@ -11,7 +11,7 @@ from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
@@ -38,7 +38,7 @@ async def grading(chatting: Chatting) -> Chatting:
     classroom = chatting.classroom
     moved = iter(("one", "two", "three"))
 
-    async def next_line(conversation: Conversation, values: Mapping[str, Any]) -> PartQuestion | None:
+    async def next_line(conversation: RunningChat, values: Mapping[str, Any]) -> PartQuestion | None:
         if classroom.failures:
             raise classroom.failures.pop(0)
         given: tuple[int, ...] = values["scores"] or ()
@@ -52,14 +52,14 @@ async def grading(chatting: Chatting) -> Chatting:
 
         return PartQuestion(f"How much for {LINES[len(given)]}?", keep)
 
-    async def score(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def score(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return classroom.act(conversation, f"score {values['scores']}")
 
-    async def card(conversation: Conversation, values: Mapping[str, Any]) -> Card:
+    async def card(conversation: RunningChat, values: Mapping[str, Any]) -> Card:
         basis = next(moved)
         return Card(Reply(plain(f"Move {basis}?")), basis)
 
-    async def move(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def move(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return classroom.act(conversation, f"move {values[PREPARED]}")
 
     scores = Arg("scores", N_("Which scores?"), parse=numbers, parts=next_line)

@@ -7,10 +7,10 @@ from dataclasses import replace
 import pytest
 
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.running_chat import Host
 from bot.core.messages import FileRef, Mark, Reply
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
 from bot.replies.several_messages import send_once
 from tests.bot.place import Chatting, registry
 

@@ -14,10 +14,10 @@ import pytest
 from bot.client import Assignment, Extension, LmsClient, Query, Recipient, Thread, ThreadAudience
 from bot.core.chat_state import ChatState, Settings
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import AMBIGUOUS
+from bot.core.registry import Registry
 from bot.notifications import notifier
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified

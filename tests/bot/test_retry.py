@@ -11,13 +11,13 @@ import pytest
 
 from bot.core import retries
 from bot.core.command import Command
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import Engine
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import OutgoingFile, Refused, Reply, StreamedReply
+from bot.core.registry import Registry
 from bot.core.richtext import Text, plain
 from tests.bot.place import Chatting, as_shown
 from tests.waiting import DEADLINE_SECONDS
@@ -112,11 +112,11 @@ async def test_an_outage_takes_no_buttons_away() -> None:
     assert await retries.send_with_retry(as_it_is, in_words) == "as it is"
 
 
-async def show(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+async def show(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
     return Reply(plain("Page 1"), files=(OutgoingFile("page.md", "text/markdown", b"text"),))
 
 
-async def grow(conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
+async def grow(conversation: RunningChat, values: Mapping[str, Any]) -> StreamedReply:
     async def pieces() -> AsyncIterator[Text]:
         yield plain("Asked")
         reply.final = Reply(plain("Asked. Answered."))
@@ -125,7 +125,7 @@ async def grow(conversation: Conversation, values: Mapping[str, Any]) -> Streame
     return reply
 
 
-async def break_off(conversation: Conversation, values: Mapping[str, Any]) -> StreamedReply:
+async def break_off(conversation: RunningChat, values: Mapping[str, Any]) -> StreamedReply:
     async def pieces() -> AsyncIterator[Text]:
         yield plain("Asked")
         raise LmsError("NOT_FOUND", "NO_SUCH_ITEM", "It is gone.")

@@ -12,7 +12,7 @@ from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.engine import Engine
 from bot.core.i18n import N_
 from bot.core.messages import Reply
@@ -34,25 +34,25 @@ def talk(word: str) -> str:
 async def visiting(chatting: Chatting) -> Chatting:
     """Ada is signed in, and was asked which talk to /visit. What she says of one with /praise is a text."""
 
-    async def talks(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def talks(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         return [
             Choice("T1", "T1: Five logs"),
             Choice("T2", "T2: A counter that counts once"),
             Choice("T3", "T3: Once more, with logs"),
         ]
 
-    async def visit(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def visit(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Off to {values['talk']}."))
 
     known = registry(chatting.classroom)
 
-    async def praise(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def praise(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(plain(f"Of {values['talk']}: {values['text']}"))
 
-    async def enter(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def enter(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         return Reply(plain("You are in."))
 
-    async def no_key(conversation: Conversation, values: Mapping[str, Any]) -> list[Choice]:
+    async def no_key(conversation: RunningChat, values: Mapping[str, Any]) -> list[Choice]:
         return [Choice("without one", "By a link")]
 
     key = PasswordArg("key", N_("Which key?"), parse=new_password, choices=no_key)

@@ -6,9 +6,9 @@ from dataclasses import replace
 
 import pytest
 
-from bot.core.conversation import ChatConversation
 from bot.core.dialogs.cards import Cards
-from bot.core.dialogs.dialog import INSTEAD
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.dialog_steps import INSTEAD
 from tests.cards.course import mid_term
 from tests.cards.scenes import scenes
 

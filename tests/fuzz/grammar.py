@@ -10,11 +10,11 @@ from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.registry import Registry
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.errors import LmsError
 from bot.core.messages import Role
 from bot.core.parsing import parser
+from bot.core.registry import Registry
 from tests.fuzz.fragments import CALLS, DATES, IDS, NUMBERS, WORDS, any_character, fragment
 
 _CANDIDATES = (*IDS, *NUMBERS, *DATES, *WORDS)
@@ -36,7 +36,7 @@ class Grammar:
             commands = list(self._registry.commands.values())
         return self._random.choice(commands)
 
-    async def line(self, command: Command, conversation: Conversation) -> str:
+    async def line(self, command: Command, conversation: RunningChat) -> str:
         """A call that the command would take, as far as can be known; passwords and files come after it."""
         random = self._random
         if random.random() < 0.1:
@@ -58,7 +58,7 @@ class Grammar:
         return " ".join(words)
 
     async def value(
-        self, command: Command, arg: Arg, conversation: Conversation, given: Mapping[str, Any]
+        self, command: Command, arg: Arg, conversation: RunningChat, given: Mapping[str, Any]
     ) -> str:
         """One that the argument takes, where one is found."""
         if arg.choices is not None and self._random.random() < 0.7:

@@ -17,9 +17,7 @@ import structlog
 from bot.client import LmsError
 from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
-from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import (
@@ -33,7 +31,9 @@ from bot.core.messages import (
     Role,
     StreamedReply,
 )
+from bot.core.registry import Registry
 from bot.core.richtext import Text
+from bot.core.turn.conversation import ChatConversation
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore
 from lms_cluster.config import HourlyLimits

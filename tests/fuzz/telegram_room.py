@@ -19,11 +19,11 @@ from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsError
 from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
-from bot.core.conversation import ChatConversation
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import Incoming, Role
+from bot.core.turn.conversation import ChatConversation
 from bot.state.store import BotStore
 from lms_cluster.api.auth import digest
 from lms_cluster.config import HourlyLimits

@@ -12,11 +12,11 @@ from bot.adapters.console import output as console
 from bot.adapters.telegram import api_calls as telegram
 from bot.client import LmsClient, NewAnnouncement
 from bot.core.command import Command
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.errors import LmsError
 from bot.core.messages import Button, Incoming, OutgoingFile, Reply
+from bot.core.registry import Registry
 from bot.core.richtext import Style, Text, bold, plain
 from tests.fuzz.oracle import violations
 from tests.fuzz.people import furnish
@@ -33,19 +33,19 @@ class Broken:
         self.client: LmsClient
 
     async def says(self, reply: Reply, to: str = "grace") -> list[str]:
-        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+        async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
             return reply
 
         return await self.found(run, to)
 
     async def raises(self, error: Exception) -> list[str]:
-        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+        async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
             raise error
 
         return await self.found(run)
 
     async def writes_and_refuses(self) -> list[str]:
-        async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+        async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
             await self.client.as_user(conversation.token).post(
                 conversation.request_id, NewAnnouncement(text="Free ice cream.")
             )
@@ -126,7 +126,7 @@ async def test_a_secret_in_a_reply_or_in_the_log_isfound() -> None:
         "a password was shown"
     ]
 
-    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         logging.getLogger("bot").info("signing in with %s", PEOPLE["ada"].password)
         return Reply(plain("Fine."))
 

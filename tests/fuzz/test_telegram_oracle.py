@@ -12,12 +12,12 @@ from bot.adapters.telegram import api_calls, incoming, pieces
 from bot.client import NewAnnouncement
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, TextArg
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import EVERYONE
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from bot.core.messages import Reply
+from bot.core.registry import Registry
 from bot.core.richtext import Style, Text, plain
 from bot.state.store import BotStore
 from tests.fuzz.telegram import compare, violations
@@ -78,7 +78,7 @@ async def test_this_mistake_is_noticed(
 
 
 async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly() -> None:
-    async def announce_and_refuse(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def announce_and_refuse(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         client = room.classroom.client
         await client.as_user(conversation.token).post(
             conversation.request_id, NewAnnouncement(text="Free ice cream.")
@@ -99,7 +99,7 @@ async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly
 
 @pytest.mark.slow
 async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPatch) -> None:
-    async def act(conversation: Conversation, values: Mapping[str, Any]) -> Reply:
+    async def act(conversation: RunningChat, values: Mapping[str, Any]) -> Reply:
         if "write" in values["how"]:
             client = room.classroom.client.as_user(conversation.token)
             await client.post(

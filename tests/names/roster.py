@@ -10,9 +10,9 @@ from pathlib import Path
 from unicodedata import normalize
 
 from bot.client import NewMaterial
-from bot.core.conversation import ChatConversation
 from bot.core.dispatch.completion import Completer
 from bot.core.messages import Incoming
+from bot.core.turn.conversation import ChatConversation
 from tests.solo.classroom import SoloClassroom
 from tests.understanding.course import _NO_LIMITS, NOW, Clock, Course, Person, password_of
 

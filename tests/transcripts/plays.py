@@ -20,7 +20,7 @@ from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.command import Command
 from bot.core.dates import Calendar
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import Handler, Incoming, Reply, StreamedReply
 from bot.core.parsing import parser
@@ -107,7 +107,7 @@ def with_leader_killed(steps: Sequence[Step]) -> list[Step]:
 
 
 def _noted(command: Command, succeeded: Counter[str]) -> Command:
-    async def run(conversation: Conversation, values: Mapping[str, Any]) -> Reply | StreamedReply:
+    async def run(conversation: RunningChat, values: Mapping[str, Any]) -> Reply | StreamedReply:
         reply = await command.run(conversation, values)
         if isinstance(reply, StreamedReply) or not reply.refused:
             succeeded[command.name] += 1

@@ -10,9 +10,9 @@ import pytest
 
 from bot.client import Submission, Thread
 from bot.core.declarations.understanding import Reading
-from bot.core.dialogs.dialog import message_arg
 from bot.core.messages import Role
 from bot.core.parsing import parser
+from bot.core.turn.dialog_steps import message_arg
 from bot.understanding.intents import intents
 from bot.understanding.message import Message
 from protos.limits import TEXT_CHARACTERS_MAX

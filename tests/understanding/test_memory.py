@@ -16,13 +16,13 @@ from bot.commands.places.students import TickedStudents
 from bot.commands.places.views import PlaceRequest
 from bot.core.chat_state import Dialog
 from bot.core.context import using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.dispatch.action_runner import ActionCall, run_action
 from bot.core.errors import LmsError
 from bot.core.memory.listed_people import LISTED, Listed
 from bot.core.messages import Button, Incoming, Reply
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
 from bot.understanding.cards import card_for
 from bot.understanding.lazy_reader import LazyReader
 from tests.understanding.course import Course, Person

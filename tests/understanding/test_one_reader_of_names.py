@@ -14,7 +14,7 @@ from random import Random
 import pytest
 
 from bot.client import AssignmentRules, NewAssignmentWithdrawal, QuizQuestion
-from bot.core.memory.recent import Sight
+from bot.core.turn.recent import Sight
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from protos.lms_pb2 import Answer
 from tests.seeds import seeds

@@ -10,9 +10,9 @@ from pathlib import Path
 import pytest
 
 import bot
-from bot.core.conversation import ChatConversation
 from bot.core.messages import NOTIFICATION_MARK, Reply
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
 from tests.understanding.course import NOW, Course
 
 pytestmark = pytest.mark.slow

@@ -19,13 +19,13 @@ from bot.adapters.web.visitors import browser_of, language_of, page_cursor, sign
 from bot.client import LmsError
 from bot.core.chat_state import ChatState
 from bot.core.context import using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Action
 from bot.core.dispatch.action_runner import ActionCall, ActionOutcome, run_action
 from bot.core.i18n import _
 from bot.core.memory.listed_people import LISTED, Listed
-from bot.core.memory.recent import TICKS
 from bot.core.messages import FileRef, Frontend, Incoming
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.recent import TICKS
 from bot.state.history import Json
 
 _FIELDS = frozenset({"id", "owner", "data", "effects", "repeatsAfterMs"})

@@ -30,11 +30,8 @@ from bot.client import Event, LivePoll, LmsClient
 from bot.client.classmates import ON_CLASSMATES
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.context import PROGRESS_LINE
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import SecretArg
-from bot.core.declarations.registry import Registry
 from bot.core.dialogs import access
-from bot.core.dialogs.dialog import source_messages, tag
 from bot.core.dispatch import dispatcher, prompts
 from bot.core.dispatch.action_runner import ActionCall, ActionOutcome
 from bot.core.dispatch.progress import ONCE_BUTTONS, own_messages, works_once
@@ -59,7 +56,10 @@ from bot.core.messages import (
 )
 from bot.core.parsing.parser import BadLine
 from bot.core.phrases import shorten
+from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.dialog_steps import source_messages, tag
 from bot.state.attempts import NodeAttempts
 from bot.state.group_commit import without_sync
 from bot.state.history import Json, Message

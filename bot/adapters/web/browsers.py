@@ -15,7 +15,7 @@ from hashlib import sha256
 from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX, VISITOR_SECONDS_MAX
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, StoredDraft, with_username
-from bot.core.repeatable import REPEATABLE_MAX
+from bot.core.turn.repeatable import REPEATABLE_MAX
 from bot.state.store import BotStore
 
 ADAPTER = "web"

@@ -19,9 +19,9 @@ from bot.adapters.web.responses import Refusal, file_headers
 from bot.adapters.web.timelines import NEWEST
 from bot.adapters.web.visitors import ADAPTER, check_session, sign_in_first, signed_in
 from bot.content.files.sent_archives import streamed_archive
-from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, StoredFile, Stream
+from bot.core.turn.conversation import ChatConversation
 from bot.state.kept_files import KeptFiles
 
 log = logging.getLogger(__name__)

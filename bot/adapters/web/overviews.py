@@ -15,10 +15,10 @@ from bot.adapters.web import drawing, limits
 from bot.adapters.web.timelines import Timelines
 from bot.client import Event
 from bot.core.chat_state import ChatState, Session
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.overview import TOPICS, Overview
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Role
+from bot.core.registry import Registry
+from bot.core.turn.conversation import ChatConversation
 from bot.state.history import Json
 from protos.lms_pb2 import EVENT_KIND_SUBMISSION_RECEIVED
 

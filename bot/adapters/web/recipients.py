@@ -8,14 +8,15 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, using_locale
-from bot.core.conversation import ChatConversation
-from bot.core.declarations.registry import Registry
-from bot.core.dispatch.recipients import Recipient, name_of, open_recipient
+from bot.core.dialogs.recipient_names import name_of
+from bot.core.dispatch.recipients import Recipient, open_recipient
 from bot.core.i18n import current_language
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import Incoming, Reply
 from bot.core.references import with_titles
+from bot.core.registry import Registry
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
 from bot.state.history import Json
 from bot.state.store import BotStore
 

@@ -8,10 +8,10 @@ from bot.core.chat_state import ChatState, Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg
 from bot.core.declarations.inputs import Kind
-from bot.core.declarations.registry import Registry
-from bot.core.dialogs import dialog as steps
 from bot.core.dispatch import dispatcher
 from bot.core.messages import Incoming, Reply
+from bot.core.registry import Registry
+from bot.core.turn import dialog_steps as steps
 from bot.state.history import Json, Message
 
 

@@ -18,10 +18,10 @@ from bot.adapters.web.browsers import Browser, digest
 from bot.adapters.web.responses import Refusal
 from bot.adapters.web.settings import WebSettings
 from bot.client import LmsError, User
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.running_chat import Host
 from bot.core.i18n import LANGUAGES, _
 from bot.core.messages import MINI_APP_PATH, Incoming
+from bot.core.turn.conversation import ChatConversation
 
 ADAPTER = web.AppKey("adapter", WebAdapter)
 BROWSER = web.RequestKey("browser", Browser)

@@ -39,6 +39,7 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
+from bot.core.date_phrases import END_OF_DAY
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, NameArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice
@@ -47,7 +48,6 @@ from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _
 from bot.core.messages import Button, FileRef, Reply
-from bot.core.parsing.date_phrases import END_OF_DAY
 from bot.core.richtext import Content, Text, bold, lines, quote
 from bot.replies import button, card, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import early_marks

@@ -15,10 +15,10 @@ from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.chat_state import Dialog
 from bot.core.dates import Calendar
-from bot.core.dialogs.dialog import claimed_times
 from bot.core.i18n import _
 from bot.core.messages import NOTIFICATION_MARK, Button, Reply
 from bot.core.richtext import bold, join, lines
+from bot.core.turn.dialog_steps import claimed_times
 from bot.replies import button
 from bot.replies.drafts import assignment_of, contents, delete_button, draft_line
 

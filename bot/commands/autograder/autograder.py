@@ -43,7 +43,7 @@ from bot.content.autograder.overview import (
     rerun_button,
 )
 from bot.content.autograder.packing import ARCHIVE_NAME, CHECKED_BYTES_MAX, ZIP, packed, remarks_on_tests
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Listing
 from bot.core.command import Present
@@ -56,6 +56,7 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, AnyText, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Awaited, Button, FileRef, Reply, file_too_large
 from bot.core.richtext import Content
+from bot.core.turn import repeatable
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card, upload_files
 from protos.errors import FIELD_ERRORS
 from protos.limits import FILE_BYTES_MAX

@@ -19,7 +19,6 @@ from bot.core.blocks import Listing, Row, facts, rearranged
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, InPlaceOption, PasswordArg, TextArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import (
     ADMINISTRATORS,
     ASSISTANTS,
@@ -32,6 +31,7 @@ from bot.core.declarations.roles import (
 )
 from bot.core.i18n import N_, _
 from bot.core.messages import PERMISSIONS, Reply, Role
+from bot.core.registry import Registry
 from bot.core.richtext import Content, Text, bold, code, link, plain
 from bot.replies import button, card, in_rows
 from protos.shared.web_addresses import is_loopback

@@ -5,7 +5,6 @@ from __future__ import annotations
 from bot.commands.for_scripts import scripts
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg, Choices
 from bot.core.dialogs.answers import is_ready_for_card
@@ -14,6 +13,7 @@ from bot.core.dialogs.cards import Drawn
 from bot.core.dialogs.dialog_runner import is_asked_before_card
 from bot.core.dialogs.suspended_dialog import command_ends_free_text
 from bot.core.dialogs.value_checks import names_only_choice
+from bot.core.turn.conversation import ChatConversation
 
 
 @scripts.instead_of(is_ready_for_card)

@@ -13,9 +13,9 @@ from bot.commands.materials.replacement import REPLACES, UploadArgs, doubts_abou
 from bot.commands.materials.search import Result, is_in_material, result_card
 from bot.content.reading.display import published_materials
 from bot.core.chat_state import Dialog
-from bot.core.dialogs.dialog import values
 from bot.core.dialogs.questions import choice_data
 from bot.core.messages import FileRef, ForScripts, Reply
+from bot.core.turn.dialog_steps import values
 
 scripts.always_ask("upload", "notify")
 

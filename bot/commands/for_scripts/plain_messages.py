@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from bot.chat import Chat
 from bot.commands.for_scripts import scripts
 from bot.core.chat_state import OUT_OF_SIGHT, Dialog
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dispatch.guesses import as_post_with_files, is_for_tutor, question_about_files
@@ -18,6 +17,7 @@ from bot.core.dispatch.plain_messages import (
     wants_files,
 )
 from bot.core.messages import Button
+from bot.core.turn.conversation import ChatConversation
 from bot.understanding.stored_grades import stored_points
 
 

@@ -11,9 +11,9 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirm, Confirmation
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.replaceable import HasRegistry, Replaceable
 from bot.core.messages import Reply
+from bot.core.registry import Registry
 
 C = TypeVar("C", bound=HasRegistry)
 P = ParamSpec("P")

@@ -12,13 +12,14 @@ from bot.chat import Chat
 from bot.client import AssignmentRules
 from bot.client.long_work import long_work
 from bot.content.tables.grade_columns import NEW, POINTS
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.declarations.args import PartQuestion
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
+from bot.core.turn import repeatable
 from bot.replies import card, saved_card, total_group
 from protos.limits import POINTS_MAX
 

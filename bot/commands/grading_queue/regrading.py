@@ -24,7 +24,7 @@ from bot.commands.grading_queue.requests import AnswerRegrade
 from bot.commands.grading_queue.saving import is_as_expected
 from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points_of
 from bot.commands.routing import menu_button
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.context import using
 from bot.core.declarations.roles import MAY_RELEASE
@@ -34,6 +34,7 @@ from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.core.richtext import lines, quote
+from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card
 from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.grade_lines import grade_points

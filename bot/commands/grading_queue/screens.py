@@ -8,9 +8,10 @@ from bot.chat import Chat
 from bot.commands.grading_queue import calls, piece_cards, released_desk, unapplied_lines
 from bot.commands.grading_queue.hidden_names import without_names
 from bot.commands.grading_queue.outcomes import NoPiece, Outcome, PriceQuestion, ShownPiece
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.messages import Reply
 from bot.core.richtext import lines, plain
+from bot.core.turn import repeatable
 from bot.replies import card, in_rows
 
 

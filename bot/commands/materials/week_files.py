@@ -28,12 +28,12 @@ from bot.content.course_folder.sent_files import (
     doubts_about_material,
     doubts_between_materials,
 )
-from bot.core import repeatable
 from bot.core.blocks import Listing
 from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Text, bold, lines
+from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card, upload_files
 
 

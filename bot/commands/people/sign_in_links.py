@@ -14,7 +14,6 @@ from bot.client import LinkCode, LmsError, NewLinkCodes, Receipt, User
 from bot.client.long_work import long_work
 from bot.commands.people import router
 from bot.content.tables import csv_files
-from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import PeopleArg
 from bot.core.declarations.confirmation import PREPARED, Confirmation, Prepared
@@ -23,6 +22,7 @@ from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import OutgoingFile, Reply
 from bot.core.richtext import Text
+from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card
 from bot.replies.links import ShownLinks, browser_link, show_links, sign_in_links
 from bot.replies.people_lists import account_rows, first_rows, in_name_order

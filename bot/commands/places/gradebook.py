@@ -29,12 +29,12 @@ from bot.commands.gradebook.open_work import not_counted, open_work
 from bot.commands.places import router
 from bot.commands.places.student_filters import AppliedFilter, ReadCondition, StudentFilter, applied_filter
 from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import SignedInt
 from bot.core.declarations.roles import INSTRUCTORS, MAY_RELEASE, STAFF
 from bot.core.i18n import _
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
+from bot.core.turn.conversation import ChatConversation
 from bot.replies import button
 from bot.replies.grade_lines import out_of, total_and_letter, why_no_total
 

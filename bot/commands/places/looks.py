@@ -9,10 +9,10 @@ from bot.client import Grade, NewReading
 from bot.commands.grading.grades import counting_grades
 from bot.commands.overview.source import ITEM_ARGS
 from bot.commands.places import router
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import unless_failed
+from bot.core.turn.conversation import ChatConversation
 
 
 @dataclass(frozen=True, slots=True)

@@ -21,11 +21,11 @@ from bot.commands.places.views import SectionChoice, past_term_reminder, section
 from bot.commands.routing import menu_button
 from bot.commands.students.students import headline
 from bot.core import phrases
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _, ngettext
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
+from bot.core.turn.conversation import ChatConversation
 from bot.replies import button, minimum_lines, student_rows
 from bot.replies.grade_lines import letter_text
 from bot.replies.student_exports import list_buttons

@@ -46,7 +46,6 @@ from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Blocks, Row
 from bot.core.chat_state import INVITED_REPLY
-from bot.core.conversation import ChatConversation, with_term
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.args import Choice
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
@@ -54,6 +53,7 @@ from bot.core.errors import LmsError, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, FileUnavailable, Reply, Role
 from bot.core.richtext import Text
+from bot.core.turn.conversation import ChatConversation, with_term
 from bot.replies import button
 from bot.replies.disabled_students import REPLY_NOT_READ
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX

@@ -17,10 +17,10 @@ from bot.chat import Chat
 from bot.client import ListSlice, Section
 from bot.commands.materials.outline import Outline
 from bot.core.blocks import Badge, Blocks, Listing
-from bot.core.conversation import ChatConversation, with_term
 from bot.core.i18n import _
 from bot.core.messages import Button, Document, Reply, Role
 from bot.core.richtext import Content, Text, lines
+from bot.core.turn.conversation import ChatConversation, with_term
 from bot.replies import PAGES_MAX, button
 
 PART_ROWS = 50

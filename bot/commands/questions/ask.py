@@ -46,7 +46,6 @@ from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
 from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.study.requests import StudyQuestion
-from bot.core import repeatable
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -56,8 +55,9 @@ from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
-from bot.core.passwords import may_get_unseen_password
 from bot.core.richtext import Content, Text, italic, lines, quote
+from bot.core.turn import repeatable
+from bot.core.turn.passwords import may_get_unseen_password
 from bot.replies import as_saved, button, card, in_rows, saved_card
 from bot.replies.code_check import Finding, check_code, is_python
 from bot.replies.mark_lines import about_mark

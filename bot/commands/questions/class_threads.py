@@ -46,7 +46,6 @@ from bot.commands.questions.threads import faq_entry, readers_of, reply_call, si
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously_for_staff
 from bot.content.files.unfiltered_files import hidden_in_attachments
-from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
@@ -57,6 +56,7 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content, bold
+from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
 from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.settings.course import FORUM

@@ -8,11 +8,11 @@ from dataclasses import replace
 from bot.chat import Chat
 from bot.client import LmsError, Query, Rating
 from bot.commands.questions.suggestions import before_handover
-from bot.core import repeatable
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
 from bot.core.messages import Button, ForScripts
 from bot.core.richtext import Text, plain, quote
+from bot.core.turn import repeatable
 from bot.replies import card
 
 ALONE, WITH_CONVERSATION = "alone", "with_conversation"

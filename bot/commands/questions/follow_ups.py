@@ -35,7 +35,7 @@ from bot.commands.questions.questions import (
 from bot.commands.questions.suggestions import before_handover
 from bot.commands.questions.thread_lists import as_choices, label_of
 from bot.content.files.photos import upload_anonymously_for_staff
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -47,6 +47,7 @@ from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import quote
+from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card
 from protos.limits import FILES_MAX, POST_CHARACTERS_MAX
 

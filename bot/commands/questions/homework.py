@@ -12,12 +12,13 @@ from bot.client import Assignment, ListSlice, Material, Query, Sheet
 from bot.commands.routing import menu_button
 from bot.content.study.items import has_tasks, is_about_course
 from bot.content.study.tasks import own_words
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
+from bot.core.turn import repeatable
 from bot.replies import button, card
 from protos.limits import QUESTION_CHARACTERS_MAX
 from protos.shared.typed_text import HANDS_IN

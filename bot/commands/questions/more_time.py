@@ -16,9 +16,10 @@ from bot.commands.assignments.assignments import find_assignment, require_not_wi
 from bot.commands.questions import router
 from bot.commands.questions.personal import TEXT
 from bot.commands.questions.personal_threads import message_lines, readers, thread_button, withdrawal_buttons
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import facts
+from bot.core.date_phrases import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import DateArg, ItemArg
 from bot.core.declarations.args import Choice
@@ -29,8 +30,8 @@ from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
-from bot.core.parsing.date_phrases import FOLDED_DAY_WORDS
 from bot.core.richtext import quote
+from bot.core.turn import repeatable
 from bot.replies import card, saved_card
 from protos.shared.words import split
 

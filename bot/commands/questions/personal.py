@@ -12,13 +12,14 @@ from bot.client import Assignment, NewThread, Recipient, Submission, ThreadAudie
 from bot.commands.questions import router
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.personal_threads import readers, thread_button
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import quote
+from bot.core.turn import repeatable
 from bot.replies import (
     button,
     card,

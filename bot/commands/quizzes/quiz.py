@@ -30,7 +30,7 @@ from bot.commands.quizzes.saving import (
     save_answer,
     was_masked,
 )
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Choice, Words
@@ -42,6 +42,7 @@ from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
+from bot.core.turn import repeatable
 from bot.replies import button, card
 from protos.limits import QUESTION_CHARACTERS_MAX
 

@@ -27,8 +27,8 @@ from bot.core.declarations.actions import ActionRefused, Nothing
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.memory.known_passwords import MASK
-from bot.core.passwords import without_passwords
 from bot.core.phrases import item_label
+from bot.core.turn.passwords import without_passwords
 from bot.replies import card
 
 LargeInt = Annotated[int, range(2**53)]

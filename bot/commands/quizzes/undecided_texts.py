@@ -24,17 +24,18 @@ from bot.commands.quizzes.text_answers import (
     other_meanings,
 )
 from bot.content.quiz_formats.display import excerpt
-from bot.core import phrases, repeatable
+from bot.core import phrases
 from bot.core.context import MADE_AT, using
 from bot.core.declarations.listeners import KEEPS_TEXT
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.dialogs.dialog import request_id_of
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN, PERSONAL
 from bot.core.dispatch.plain_messages import SURE, VERY_SURE, WORK_CHARACTERS_MIN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.parsing.vocabulary import begins_as_question, is_short
 from bot.core.richtext import lines
+from bot.core.turn import repeatable
+from bot.core.turn.dialog_steps import request_id_of
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 AWAY_SECONDS = 3600.0

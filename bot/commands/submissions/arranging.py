@@ -14,12 +14,12 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.declarations.confirmation import AMEND
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.dialogs.dialog import tag
 from bot.core.drafts.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _
 from bot.core.messages import ATTACHMENT_BYTES_MAX, Button, FileUnavailable, Frontend, OutgoingFile, Reply
 from bot.core.phrases import shorten
 from bot.core.richtext import bold, label, lines, plain
+from bot.core.turn.dialog_steps import tag
 from bot.replies.drafts import assignment_of
 from documents.large_files import whole
 

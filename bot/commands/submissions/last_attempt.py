@@ -11,11 +11,11 @@ from bot.client import File, Submission
 from bot.content.files.photos import JPEG, PDF_NAME
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, TextPart
-from bot.core.dialogs.dialog import new_request, source_messages
 from bot.core.drafts.drafts import with_files
 from bot.core.files.file_content import Spool, part_of
 from bot.core.i18n import _
 from bot.core.messages import ELSEWHERE, FileRef
+from bot.core.turn.dialog_steps import new_request, source_messages
 from bot.replies.drafts import assignment_of
 from documents import worker
 from documents.errors import ExtractionError

@@ -15,12 +15,12 @@ from bot.content.files.photos import is_picture, joined_photos
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.declarations.roles import STUDENTS
-from bot.core.dialogs.dialog import refused_request, tag
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import file_keys, with_files
 from bot.core.i18n import _
 from bot.core.messages import Button, FileRef
 from bot.core.richtext import Block, Text
+from bot.core.turn.dialog_steps import refused_request, tag
 from bot.replies.drafts import assignment_of
 from protos.limits import ANSWER_PLACES_MAX
 

@@ -42,7 +42,6 @@ from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.student_view import student_view
 from bot.content.course_folder.tree import is_tick, with_ticks
 from bot.content.files.sent_archives import divided, packed
-from bot.core import repeatable
 from bot.core.bad_values import BadFiles
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.confirmation import (
@@ -59,6 +58,7 @@ from bot.core.messages import FileRef, OutgoingFile, Reply
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.references import plain_titles
+from bot.core.turn import repeatable
 from bot.replies import card
 from bot.replies.several_messages import send_once
 

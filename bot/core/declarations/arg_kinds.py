@@ -5,14 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, TypedDict
+from typing import TypedDict
 
 from bot.core.dates import Calendar, continues_date
 from bot.core.declarations.args import Arg, Option, Words
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import N_, AnyText, LazyText
 from bot.core.messages import FileRef
 
@@ -135,7 +135,7 @@ class FilesArg(Arg):
     def kind(self) -> Kind:
         return Kind.FILES
 
-    async def question(self, chat: Conversation[Any], words: Words) -> AnyText:
+    async def question(self, chat: AnyChat, words: Words) -> AnyText:
         return (self.asked_for and self.asked_for(words)) or self.prompt
 
     def is_wanted(self, words: Words, *, has_substitute: bool) -> bool:

@@ -15,7 +15,7 @@ from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import AnyText, LazyText
 from bot.core.messages import Button
 
@@ -51,10 +51,10 @@ a TypedDict, and tests/bot/commands/test_argument_types.py compares that with th
 Words = Mapping[str, str]
 """The values that the user has given so far, as text and by the argument's name."""
 Parse = Callable[[str], Any]
-Choices = Callable[[Conversation[Any], Declared], Awaitable[list[Choice]]]
-Count = Callable[[Conversation[Any], Declared], Awaitable[int]]
-Parts = Callable[[Conversation[Any], Declared], Awaitable[PartQuestion | None]]
-Check = Callable[[Conversation[Any], Any], Awaitable[object]]
+Choices = Callable[[AnyChat, Declared], Awaitable[list[Choice]]]
+Count = Callable[[AnyChat, Declared], Awaitable[int]]
+Parts = Callable[[AnyChat, Declared], Awaitable[PartQuestion | None]]
+Check = Callable[[AnyChat, Any], Awaitable[object]]
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,7 +67,7 @@ class CountedChoices:
     list_button: Callable[[], Button] | None = None
     """Leads to their list, and is shown if there are too many."""
 
-    def __call__(self, chat: Conversation[Any], values: Declared) -> Awaitable[list[Choice]]:
+    def __call__(self, chat: AnyChat, values: Declared) -> Awaitable[list[Choice]]:
         return self.read(chat, values)
 
 
@@ -99,9 +99,9 @@ class Arg:
     choices: Choices | None = None
     """Returns the values to offer as buttons. Of more than eight, only some with a date get one. Raises
     BadValue if there is nothing to choose from, which ends the dialog."""
-    other_ways: Callable[[Conversation[Any], Declared], Sequence[Button]] | None = None
+    other_ways: Callable[[AnyChat, Declared], Sequence[Button]] | None = None
     """Returns further buttons for the question, for a user who has no such value."""
-    known: Callable[[Conversation[Any], Declared], Awaitable[str | None]] | None = None
+    known: Callable[[AnyChat, Declared], Awaitable[str | None]] | None = None
     """Returns the value if the bot need not ask for it, else None."""
     parts: Parts | None = None
     """Returns the question for the next part of the value, or None if nothing is missing."""
@@ -165,7 +165,7 @@ class Arg:
 
     # Asking
 
-    async def question(self, chat: Conversation[Any], words: Words) -> AnyText:
+    async def question(self, chat: AnyChat, words: Words) -> AnyText:
         return self.prompt
 
     @property
@@ -173,7 +173,7 @@ class Arg:
         """Whether `parts` may ask for this optional value, once all files and required values are there."""
         return self.parts is not None and not self.required
 
-    async def validate(self, chat: Conversation[Any], values: Callable[[], Declared]) -> None:
+    async def validate(self, chat: AnyChat, values: Callable[[], Declared]) -> None:
         """Is called as soon as the value is given. `values` parses all values so far. Raises BadValue."""
         if self.check is not None:
             await self.check(chat, values()[self.name])
@@ -190,11 +190,11 @@ class Arg:
         declared = self.declared_input.kind
         return Kind.CHOICE if self.choices and declared is Kind.LINE else declared
 
-    async def inherited(self, chat: Conversation[Any]) -> str:
+    async def inherited(self, chat: AnyChat) -> str:
         """Returns the value that a new item gets without this option. The field treats it as stored."""
         return ""
 
-    async def is_unused(self, chat: Conversation[Any], value: str) -> bool:
+    async def is_unused(self, chat: AnyChat, value: str) -> bool:
         """Whether the course has no use yet for the field. It is then under "More options"."""
         return False
 

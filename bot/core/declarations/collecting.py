@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any, Final
+from typing import Final
 
 from bot.core.chat_state import Dialog
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.messages import Reply
 
 SENT_AT: Final = "sent_at"
@@ -18,16 +18,16 @@ class DraftCollector:
     """The command collects files and texts in its card until the user confirms that. The questions, the card
     and the result are one message, which the bot edits. What is not confirmed stays as a draft."""
 
-    async def item_of(self, chat: Conversation[Any], caption: str, file_names: Sequence[str]) -> str:
+    async def item_of(self, chat: AnyChat, caption: str, file_names: Sequence[str]) -> str:
         """Is called for files that are sent without a command. Returns the value of the command's first
         argument if the caption or the names say it, else an empty text."""
         return ""
 
-    async def arrange(self, chat: Conversation[Any], draft: Dialog, line: str) -> Dialog | None:
+    async def arrange(self, chat: AnyChat, draft: Dialog, line: str) -> Dialog | None:
         """Returns the draft as a typed line or an `amendment_button` changes it, such as "remove 2". Returns
         None if the line means something else. Raises BadValue."""
         return None
 
-    async def with_controls(self, chat: Conversation[Any], draft: Dialog, reply: Reply) -> Reply:
+    async def with_controls(self, chat: AnyChat, draft: Dialog, reply: Reply) -> Reply:
         """Adds the buttons for `arrange` to the draft's card, and to the question for its first part."""
         return reply

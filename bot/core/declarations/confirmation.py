@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from dataclasses import KW_ONLY, dataclass
-from typing import Any, Final, TypedDict
+from typing import Final, TypedDict
 
 from bot.core.declarations.args import (
     Declared,
 )
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import N_, LazyText
 from bot.core.messages import (
     Button,
@@ -56,7 +56,7 @@ class Prepared(TypedDict, total=False):
     basis: str
 
 
-Confirm = Callable[[Conversation[Any], Declared], Awaitable[Reply | Card | NoCard | None]]
+Confirm = Callable[[AnyChat, Declared], Awaitable[Reply | Card | NoCard | None]]
 ALWAYS = N_("Asks for confirmation.")
 
 

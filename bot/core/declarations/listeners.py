@@ -5,11 +5,10 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import Any
 
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Words
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.declarations.understanding import Reading
 
 KEEPS_TEXT = ":ask=yes"
@@ -33,12 +32,12 @@ class Listener:
     """Decides whether a line of text is for its command. A *call* is a command with its first arguments, in
     the form of a button's data, such as "vote:L1". The line becomes its last argument."""
 
-    async def why_ended(self, chat: Conversation[Any], words: Words) -> str:
+    async def why_ended(self, chat: AnyChat, words: Words) -> str:
         """Is called before the command's prompt or draft gets a line. If its item has ended, returns a
         sentence that says so, and the line is handled as a new message. Otherwise returns an empty text."""
         return ""
 
-    async def claims_line(self, chat: Conversation[Any], line: str) -> str:
+    async def claims_line(self, chat: AnyChat, line: str) -> str:
         """Is called for a line without a meaning of its own, such as a number, that nothing waits for.
         Returns the call that gets it, or an empty text."""
         return ""
@@ -49,16 +48,16 @@ class AnswerListener(Listener, ABC):
     masks passwords in that text, and does not look for mistyped options in it."""
 
     @abstractmethod
-    async def awaits_text(self, chat: Conversation[Any], reading: Reading) -> str:
+    async def awaits_text(self, chat: AnyChat, reading: Reading) -> str:
         """Is called before the bot acts on a plain message. If that may answer a question which is open in
         another chat, returns the call that gets it. Otherwise returns an empty text."""
 
     @abstractmethod
-    async def note_held(self, chat: Conversation[Any], line: str) -> None:
+    async def note_held(self, chat: AnyChat, line: str) -> None:
         """Is called for a plain message that the core holds, for whatever reason. Must not store the line."""
 
     @abstractmethod
-    async def on_leave(self, chat: Conversation[Any], words: Words) -> None:
+    async def on_leave(self, chat: AnyChat, words: Words) -> None:
         """Is called when the user cancels the command's prompt."""
 
 
@@ -78,6 +77,6 @@ class Subject:
     args: tuple[str, ...]
     """The arguments that identify it, of which only the first is needed. Other named words of a
     Reply.next_message may change while it stays."""
-    name: Callable[[Conversation[Any], Words], Awaitable[str]]
+    name: Callable[[AnyChat, Words], Awaitable[str]]
     """Returns its name for a button from the words so far, or nothing if they do not name it yet."""
     is_graded: bool = False

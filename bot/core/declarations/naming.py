@@ -1,12 +1,12 @@
-"""How an argument says that it takes people, and the question about a name that is not clear."""
+"""How an argument says that it takes people, and the error for a name that is not clear."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from typing import Any, Literal
 
-from bot.core.i18n import _
+from bot.core.chat_state import NameQuestion
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,22 +27,6 @@ class People:
     """A wrong guess gives an account away, so only a username or a full name needs no question."""
     unless: Callable[[Any, str], Awaitable[bool]] | None = None
     """Gets the chat and the value. Returns whether that means something else, as "newcomers" does."""
-
-
-@dataclass(frozen=True, slots=True)
-class NameQuestion:
-    """The answer goes between `before` and `after`, which are the other parts of the argument's value."""
-
-    arg: str
-    text: str
-    labels: dict[str, str] = field(default_factory=dict)
-    """The labels of the buttons, by username or id."""
-    before: str = ""
-    after: str = ""
-
-    def as_refusal(self) -> str:
-        """For a command that cannot wait for the answer, which would reach another dialog."""
-        return "\n".join([_("That name is not clear. Enter the whole command again."), *self.labels.values()])
 
 
 class UnclearName(Exception):

@@ -6,12 +6,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.messages import Button, Reply
-
-if TYPE_CHECKING:
-    from bot.core.declarations.running_chat import Conversation
 
 TOPICS = ("materials", "work", "questions")
 """Each place of the page follows the changes of one of these."""
@@ -40,7 +38,7 @@ class Screen:
 class Overview(Protocol):
     """That of one session. It keeps what it has read, and reads a part again after that has changed."""
 
-    async def screen(self, chat: Conversation[Any], looked_at: Mapping[str, float]) -> Screen:
+    async def screen(self, chat: AnyChat, looked_at: Mapping[str, float]) -> Screen:
         """`looked_at` is ChatState.looked_at. Raises LmsError."""
         ...
 
@@ -54,7 +52,7 @@ class Overview(Protocol):
 
 
 class OverviewSource(Protocol):
-    def begin(self, chat: Conversation[Any]) -> Overview: ...
+    def begin(self, chat: AnyChat) -> Overview: ...
 
     def topics(self, event: Any) -> tuple[str, ...]:
         """Returns those of TOPICS that the event changes."""

@@ -8,12 +8,13 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Generic, Protocol, Self, TypeVar
+from typing import Any, Generic, Protocol, Self, TypeAlias, TypeVar
 
 from bot.core.chat_state import Account, ChatState, Dialog, Practice, Prompt, Session, Settings, set_locale
+from bot.core.dates import Calendar
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from bot.core.declarations.understanding import Reading, Recent
-from bot.core.drafts.draft_store import Attempts
+from bot.core.draft_store import Attempts
 from bot.core.errors import NotSignedIn
 from bot.core.files.converted_files import ConvertedFiles
 from bot.core.files.file_content import collected, part_of
@@ -34,10 +35,6 @@ from bot.core.messages import (
 from documents.large_files import Content
 from protos.limits import FILE_BYTES_MAX
 
-if TYPE_CHECKING:
-    from bot.core.dates import Calendar
-    from bot.core.declarations.registry import Registry
-
 
 class Client(Protocol):
     """All that the core knows of the classroom's client."""
@@ -48,6 +45,7 @@ class Client(Protocol):
 
 
 Client_co = TypeVar("Client_co", bound=Client, covariant=True)
+Registry_co = TypeVar("Registry_co", covariant=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,8 +78,11 @@ class Host:
     """Has the bot's copy of an upload deleted once no dialog needs it."""
 
 
-class Conversation(ABC, Generic[Client_co]):
-    """A chat while one message is handled. The engine's subclass sends the replies."""
+class RunningChat(ABC, Generic[Client_co, Registry_co]):
+    """A chat while one message is handled. The engine's subclass sends the replies.
+
+    The client and the registry of the commands depend on this module, so their types are parameters.
+    `bot.chat.Chat` has both."""
 
     def __init__(
         self, adapter: Adapter, incoming: Incoming, state: ChatState, host: Host | None = None
@@ -130,7 +131,7 @@ class Conversation(ABC, Generic[Client_co]):
 
     @property
     @abstractmethod
-    def registry(self) -> Registry:
+    def registry(self) -> Registry_co:
         """The commands."""
 
     @property
@@ -335,3 +336,7 @@ class Conversation(ABC, Generic[Client_co]):
     @abstractmethod
     async def send_in_place(self, reply: Reply | StreamedReply, replaced: str) -> tuple[str, ...]:
         """Shows the reply in the place of the bot's message `replaced`, or as a new one if that is empty."""
+
+
+AnyChat: TypeAlias = RunningChat[Any, Any]
+"""The chat in the signature of a hook, which may declare it as `Chat`."""

@@ -1,17 +1,10 @@
-"""What the core needs to know about a plain message. `bot.understanding` implements it."""
+"""What the core needs to know about a plain message. `bot.understanding` finds it out."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
-from typing import TYPE_CHECKING, Any, Protocol
-
-from bot.core.chat_state import Dialog
-from bot.core.messages import Reply
-
-if TYPE_CHECKING:
-    from bot.core.declarations.running_chat import Conversation
 
 PERIOD = "period:"
 """A reading's word for a date begins so if the rest is for `Dialog.periods`."""
@@ -157,38 +150,3 @@ class PracticeWish(Enum):
     STOP = "stop"
     GUESS = "guess"
     """A sentence that ends with the answer, such as "I think b"."""
-
-
-class Understanding(Protocol):
-    async def read(
-        self, conversation: Conversation[Any], line: str, dialog: Dialog | None = None
-    ) -> Reading | None:
-        """None if the line has no meaning for this user. A weak guess is never a command. Saves nothing."""
-        ...
-
-    async def card(self, conversation: Conversation[Any], dialog: Dialog) -> Reply | None:
-        """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
-        ...
-
-    async def with_dates(self, conversation: Conversation[Any], dialog: Dialog) -> Dialog:
-        """Replaces `Dialog.periods` with dates."""
-        ...
-
-    def wanted_arg(self, dialog: Dialog) -> str:
-        """An optional argument that the dialog's intent still needs; empty if there is none."""
-        ...
-
-    async def study_in(self, text: str) -> StudyReading:
-        """Needs neither the classroom nor the tutor."""
-        ...
-
-    async def practice_wish_in(self, text: str) -> PracticeWish | None:
-        """None in doubt. Needs neither the classroom nor the tutor."""
-        ...
-
-    async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
-        """None if the text shows no distress. Needs neither the classroom nor the tutor.
-
-        `after_distress`: the user's previous message did, so that a weaker sign is enough.
-        """
-        ...

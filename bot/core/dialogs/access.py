@@ -7,7 +7,6 @@ import difflib
 from bot.core.chat_state import ChatState
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import PasswordArg
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import ADMINISTRATORS, NOT_SIGNED_IN
 from bot.core.i18n import N_, _, duration
 from bot.core.messages import (
@@ -15,6 +14,7 @@ from bot.core.messages import (
     Incoming,
     Role,
 )
+from bot.core.registry import Registry
 
 _ROLES = {
     Role.STUDENT: N_("students"),

@@ -8,14 +8,12 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import AMEND, AMENDMENTS, AmendableConfirmation
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows, unknown_options
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts import draft_questions, draft_versions
@@ -35,6 +33,8 @@ from bot.core.parsing.vocabulary import (
 )
 from bot.core.phrases import shorten
 from bot.core.previews.effects import STAMP, digest_in
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 _FILE_WANTED = N_("Please send a file.")
 _NO_FEEDBACK = N_("That seems to be meant for me, so I did not use it as feedback. To go back, type /cancel.")

@@ -5,20 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.dialogs import dialog as steps
-from bot.core.dialogs.batches import row_line
 from bot.core.dialogs.cards import Cards
-from bot.core.dialogs.dialog_replies import with_unused
+from bot.core.dialogs.dialog_replies import Advance, DialogReplies, with_unused
 from bot.core.dialogs.questions import Questions, choice_values
+from bot.core.dialogs.row_names import row_line
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _, ngettext
@@ -26,18 +23,23 @@ from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
 from bot.core.references import reference
 from bot.core.richtext import lines, plain
-
-if TYPE_CHECKING:
-    from bot.core.dialogs.dialog_runner import DialogRunner
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 
 class Asking:
     def __init__(
-        self, conversation: ChatConversation, runner: DialogRunner, secrets: dict[str, str], now: float
+        self,
+        conversation: ChatConversation,
+        replies: DialogReplies,
+        advance: Advance,
+        secrets: dict[str, str],
+        now: float,
     ) -> None:
         self._registry = conversation.registry
         self._conversation = conversation
-        self._runner = runner
+        self._replies = replies
+        self._advance = advance
         self._secrets = secrets
         self._now = now
         self._questions = Questions(conversation, secrets)
@@ -86,18 +88,18 @@ class Asking:
             known = await arg.known(self._conversation, steps.values(command, dialog, self._secrets))
         if known is not None:
             self._unasked = "" if isinstance(arg, SkippableChoice) else known
-            await self._runner.advance(steps.fill(dialog, arg, known, self._secrets))
+            await self._advance(steps.fill(dialog, arg, known, self._secrets))
             return
         if isinstance(arg, ButtonOption) and not (isinstance(arg, DecidingArg) or arg.label):
-            await self._runner.refuse(f"{error}\n{arg.prompt}")
+            await self._replies.refuse(f"{error}\n{arg.prompt}")
             return
         if not self._conversation.incoming.private:
             # The next message can be from anybody.
             hint = _("Type everything in one message, for example: {example}", example=command.example)
-            await self._runner.refuse(f"{error}\n{hint}" if error else hint)
+            await self._replies.refuse(f"{error}\n{hint}" if error else hint)
             return
-        if command.aside and self._runner.suspended.dialog is not None and (error or unclear):
-            await self._runner.refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
+        if command.aside and self._replies.suspended.dialog is not None and (error or unclear):
+            await self._replies.refuse_input(command, dialog, unclear.as_refusal() if unclear else error)
             return
         invalid = (dialog.shown.refusals if dialog.asking == arg.name else 0) + 1 if error else 0
         has_feedback = command.grades and steps.has_text(command, dialog)
@@ -106,7 +108,7 @@ class Asking:
                 "Cancelled {command} after three invalid answers. Nothing was saved.",
                 command=f"/{command.name}",
             )
-            await self._runner.refuse(f"{error}\n{cancelled}")
+            await self._replies.refuse(f"{error}\n{cancelled}")
             return
         dialog = steps.without_card(dialog).with_shown(refusals=invalid)
         dialog = replace(dialog, asking=arg.name, effects=None)
@@ -124,7 +126,7 @@ class Asking:
                     question = lines(_("For {subject}", subject=name), question)
         if command.collects and not isinstance(arg, FilesArg):
             question = lines(question, *_collected(command, dialog))
-        await self._runner.suspended.drop()
+        await self._replies.suspended.drop()
         reply = Reply(question, buttons, awaits=_awaited(arg), refused=refused and bool(error))
         if choices and isinstance(arg, DecidingArg):
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
@@ -137,8 +139,8 @@ class Asking:
         reply = (
             await self._drafts.with_controls(command, dialog, reply) if isinstance(arg, FilesArg) else reply
         )
-        await self._runner.show_and_open(
-            dialog, await self._runner.forms.for_question(command, dialog, reply, prompt, error)
+        await self._replies.show_and_open(
+            dialog, await self._replies.forms.for_question(command, dialog, reply, prompt, error)
         )
 
     async def _with_card(
@@ -166,8 +168,8 @@ class Asking:
     async def ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
             question = replace(question, text=lines(error, question.text), refused=True)
-        await self._runner.suspended.drop()
-        await self._runner.show_and_open(replace(dialog, asking=""), question)
+        await self._replies.suspended.drop()
+        await self._replies.show_and_open(replace(dialog, asking=""), question)
 
     async def ask_for_files(
         self, command: Command, dialog: Dialog, error: AnyText, *, repeats_question: bool = True
@@ -175,11 +177,11 @@ class Asking:
         """After a file was rejected the user decides whether the others are enough."""
         files = steps.files_arg(command)
         if files is None:
-            await self._runner.refuse(error)
+            await self._replies.refuse(error)
         elif command.collects:
-            await self._runner.advance(dialog, error)
+            await self._advance(dialog, error)
         else:
-            self._runner.forms.reject(files, None, error)
+            self._replies.forms.reject(files, None, error)
             dialog = replace(dialog, files_done=False)
             await self.ask(command, dialog, files, error, repeats_question=repeats_question)
 

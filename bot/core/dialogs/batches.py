@@ -10,38 +10,40 @@ from __future__ import annotations
 from collections.abc import Awaitable, Sequence
 from dataclasses import replace
 from hashlib import sha256
-from typing import TYPE_CHECKING
 
-from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Batch, Dialog
 from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.cards import Cards, Drawn
+from bot.core.dialogs.dialog_replies import Advance, DialogReplies
+from bot.core.dialogs.failures import Failures
+from bot.core.dialogs.row_names import row_name
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _
 from bot.core.messages import FileUnavailable, Reply
-from bot.core.phrases import shorten
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
-from bot.core.references import plain_titles, reference
+from bot.core.references import plain_titles
 from bot.core.richtext import Content, Text, bold, join, lines
-
-if TYPE_CHECKING:
-    from bot.core.dialogs.dialog_runner import DialogRunner
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
 
 ROWS_MAX = 50
 
 
 class Batches:
-    def __init__(self, conversation: ChatConversation, runner: DialogRunner) -> None:
+    def __init__(
+        self, conversation: ChatConversation, replies: DialogReplies, advance: Advance, failures: Failures
+    ) -> None:
         self._chat = conversation
-        self._runner = runner
+        self._replies = replies
+        self._advance = advance
+        self._failures = failures
         self.is_checking = False
         self.at_card: Dialog | None = None
         """The runner sets it instead of showing the card of a row."""
@@ -65,7 +67,7 @@ class Batches:
             self.is_checking = False
         if batch.checked:
             last = steps.new_request(batch.checked[-1])
-            await self._runner.advance(replace(last, batch=batch, unused=row.unused))
+            await self._advance(replace(last, batch=batch, unused=row.unused))
 
     def _waits(self, row: Dialog) -> bool:
         """Whether the row waits for an answer, a sign-in or "Try again"."""
@@ -96,7 +98,7 @@ class Batches:
             except BadValue as bad:
                 row = replace(row, rejected={**row.rejected, arg.name: [words[arg.name], str(bad)]})
                 error, again = error or str(bad), again or arg
-        await self._runner.advance(row, error, again, [arg for arg in command.args if arg.name in row.words])
+        await self._advance(row, error, again, [arg for arg in command.args if arg.name in row.words])
 
     async def with_only_choice(self, command: Command, row: Dialog, arg: Arg, why: str) -> Dialog | None:
         """Moves a question such as "Overwrite it?" onto the common card. None if it has to be asked."""
@@ -121,16 +123,16 @@ class Batches:
             self._chat.running = replace(row, words=row.words | added, files=dialog.files)
             drawn = await Cards(self._chat, {}).draw(command, self._chat.running)
             rows.append(drawn.dialog)
-            text = drawn.card.text if drawn.card else _name(batch.target(row.words))
+            text = drawn.card.text if drawn.card else row_name(batch.target(row.words))
             texts.append(lines(text, row.remark) if row.remark else text)
             is_dangerous |= bool(drawn.card and drawn.card.is_dangerous)
         if batch.left_out:
-            texts.append(_("Left out: {names}", names="; ".join(map(_name, batch.left_out))))
+            texts.append(_("Left out: {names}", names="; ".join(map(row_name, batch.left_out))))
         if dialog.confirmed:
             error = _("Something has changed meanwhile, so nothing was saved.")
         dialog = self._chat.running = replace(_with_rows(dialog, batch, rows), confirmed=False)
         card = Reply(join(texts, "\n\n"), is_dangerous=is_dangerous)
-        await self._runner.show_card(command, card, Drawn(dialog, card), error)
+        await self._replies.show_card(command, card, Drawn(dialog, card), error)
 
     async def _run(self, command: Command, dialog: Dialog, batch: Batch) -> None:
         SHARED_READS.set(None)
@@ -147,9 +149,9 @@ class Batches:
                 if error.code in steps.MAY_BE_SAVED:
                     rest = batch.checked[index:]
                     await self._report(command, dialog, batch, done, failed)
-                    names = "; ".join(_name(batch.target(each.words)) for each in rest)
+                    names = "; ".join(row_name(batch.target(each.words)) for each in rest)
                     self._chat.line_below = _("This concerns: {names}", names=names)
-                    await self._runner.failures.report(command, _with_rows(dialog, batch, rest), error)
+                    await self._failures.report(command, _with_rows(dialog, batch, rest), error)
                     return
                 failed.append((row, lines(*error.violations.values() or [error.message])))
             else:
@@ -163,7 +165,7 @@ class Batches:
         self._chat.running = row
         with (
             using(FIRST_SENT, row.timing.first_sent),
-            using(MADE_AT, self._runner.with_send_times(row).timing.made_at),
+            using(MADE_AT, self._replies.with_send_times(row).timing.made_at),
             using(CONSENT, Consent(row.effects or 0)),
             collecting_scores() as changes,
         ):
@@ -187,28 +189,13 @@ class Batches:
         if not failed:
             return
         texts = [
-            lines(bold(_("Not saved: {work}", work=_name(batch.target(row.words)))), why)
+            lines(bold(_("Not saved: {work}", work=row_name(batch.target(row.words)))), why)
             for row, why in failed
         ]
         rows = tuple(steps.repeatable_words(command, row) for row, _why in failed)
         retry = replace(steps.next_row(dialog, Batch(rows, batch.differing)), words=rows[0])
         button = repeatable.button(self._chat, _("Try again"), retry)
         await self._chat.send(Reply(join(texts, "\n\n"), ((button,),), refused=True))
-
-
-def row_line(dialog: Dialog, arg: Arg) -> list[str]:
-    """Says which row a question is about, unless its answer is for all."""
-    batch = dialog.batch
-    target = (
-        batch.target(dialog.words)
-        if batch and (arg.name in batch.differing or isinstance(arg, DecidingArg))
-        else ""
-    )
-    return [_("For {subject}", subject=_name(target))] if target else []
-
-
-def _name(target: str) -> str:
-    return " ".join(map(reference, shorten(target).split()))
 
 
 def _with_rows(dialog: Dialog, batch: Batch, rows: Sequence[Dialog]) -> Dialog:

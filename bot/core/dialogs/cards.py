@@ -12,10 +12,8 @@ from bot.core.blocks import Table, rearranged
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.context import using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
-from bot.core.dialogs import dialog as steps
 from bot.core.errors import BadArgument, LmsError
 from bot.core.i18n import AnyText, LazyText, _, decimal
 from bot.core.messages import Button, FileUnavailable, Reply
@@ -33,6 +31,8 @@ from bot.core.previews.effects import (
 from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Text, bold, lines, plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 EFFECTS_SHOWN = 10
 _LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})

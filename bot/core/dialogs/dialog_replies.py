@@ -5,14 +5,14 @@ from __future__ import annotations
 import time
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
+from typing import Protocol
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
+from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import AMEND, AmendableConfirmation
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import asks_secret
-from bot.core.dialogs.cards import Drawn
+from bot.core.dialogs.cards import Drawn, Refusal
 from bot.core.dialogs.forms import Forms, has_form
 from bot.core.dialogs.suspended_dialog import SuspendedDialog
 from bot.core.dialogs.unused_words import unused_line
@@ -25,10 +25,26 @@ from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.phrases import shorten
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Text, lines, plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 _NOT_STORED = N_(
     "The course servers could not store all of your drafts yet. Keep your own copy until you have a receipt."
 )
+
+
+class Advance(Protocol):
+    """Takes a dialog to its next question, its card or its end. See DialogRunner.advance."""
+
+    async def __call__(
+        self,
+        dialog: Dialog,
+        error: AnyText = "",
+        arg: Arg | None = None,
+        given: Sequence[Arg] = (),
+        *,
+        refusal: Refusal | None = None,
+    ) -> None: ...
 
 
 class DialogReplies:
@@ -152,6 +168,14 @@ class DialogReplies:
             draft=" ".join([f"/{draft.command}", *item.values()]),
         )
         await self._conversation.send_in_place(Reply(plain(deleted)), "")
+
+    def with_send_times(self, dialog: Dialog) -> Dialog:
+        if dialog.timing.first_sent:
+            return dialog
+        pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
+        made_at = max(pressed_at - dialog.shown.waited, min(pressed_at, steps.sent_at(dialog)))
+        made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
+        return dialog.with_timing(first_sent=self._now, made_at=dialog.timing.made_at or made_at)
 
     def expect_secrets(self, seconds: float) -> None:
         """Sets how long a plain line may be a late answer to a question for a password."""

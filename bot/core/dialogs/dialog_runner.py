@@ -6,25 +6,21 @@ import logging
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.core import repeatable
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
-from bot.core.conversation import ChatConversation, with_term
 from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import unknown_options
 from bot.core.dialogs.access import signs_in, wrong_role
 from bot.core.dialogs.asking import Asking, got_text
 from bot.core.dialogs.batches import ROWS_MAX, Batches
 from bot.core.dialogs.cards import Cards, Drawn, Refusal
-from bot.core.dialogs.dialog_dates import in_chat_zone
 from bot.core.dialogs.dialog_replies import DialogReplies
 from bot.core.dialogs.failures import Failures, log_reference
 from bot.core.dialogs.questions import Questions, keep_part
@@ -41,6 +37,10 @@ from bot.core.previews.score_changes import (
     with_score_changes,
 )
 from bot.core.richtext import plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation, with_term
+from bot.core.turn.dialog_dates import in_chat_zone
 
 log = logging.getLogger(__name__)
 
@@ -55,10 +55,10 @@ class DialogRunner(DialogReplies):
         super().__init__(conversation, secrets, now)
         self._secrets = secrets
         self._questions = Questions(conversation, secrets)
-        self._batches = Batches(conversation, self)
-        self.asking = Asking(conversation, self, secrets, now)
+        self.asking = Asking(conversation, self, self.advance, secrets, now)
         self.checks = ValueChecks(conversation, self.forms, secrets)
-        self.failures = Failures(conversation, self, secrets, now)
+        self.failures = Failures(conversation, self, self.advance, self.asking, secrets, now)
+        self._batches = Batches(conversation, self, self.advance, self.failures)
         self.reports_bad_values = True
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
         self._without_card = ""
@@ -366,14 +366,6 @@ class DialogRunner(DialogReplies):
         dialog = steps.with_refusal(self._with_press(dialog), consent.refused_request)
         self._drafts.keep(self.with_send_times(dialog))
         return dialog
-
-    def with_send_times(self, dialog: Dialog) -> Dialog:
-        if dialog.timing.first_sent:
-            return dialog
-        pressed_at = min(self._now, self._conversation.incoming.sent_at or self._now)
-        made_at = max(pressed_at - dialog.shown.waited, min(pressed_at, steps.sent_at(dialog)))
-        made_at = min(made_at, steps.first_confirmed_at(dialog) or made_at)
-        return dialog.with_timing(first_sent=self._now, made_at=dialog.timing.made_at or made_at)
 
     async def _continue_waiting(self) -> None:
         """Continue the dialog that was open when the session ended, if the same user is back."""

@@ -5,28 +5,26 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-from bot.core import repeatable
 from bot.core.chat_state import Dialog, count_wrong_password
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, LinkCodeArg, SecretArg
 from bot.core.declarations.confirmation import PREPARED
-from bot.core.declarations.registry import Registry
-from bot.core.deletion import delete_text_of
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.access import sign_in_first, signs_in, wrong_role
+from bot.core.dialogs.asking import Asking
 from bot.core.dialogs.cards import Refusal
+from bot.core.dialogs.dialog_replies import Advance, DialogReplies
 from bot.core.dialogs.forms import rejected_fields
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
-from bot.core.memory.recent import Sight
 from bot.core.messages import Button, Role
-
-if TYPE_CHECKING:
-    from bot.core.dialogs.dialog_runner import DialogRunner
+from bot.core.registry import Registry
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_text_of
+from bot.core.turn.recent import Sight
 
 log = logging.getLogger(__name__)
 
@@ -45,11 +43,19 @@ _FOR_USERS = frozenset(
 
 class Failures:
     def __init__(
-        self, conversation: ChatConversation, runner: DialogRunner, secrets: dict[str, str], now: float
+        self,
+        conversation: ChatConversation,
+        replies: DialogReplies,
+        advance: Advance,
+        asking: Asking,
+        secrets: dict[str, str],
+        now: float,
     ) -> None:
         self._registry = conversation.registry
         self._conversation = conversation
-        self._runner = runner
+        self._replies = replies
+        self._advance = advance
+        self._asking = asking
         self._secrets = secrets
         self._now = now
         self._drafts = Drafts(conversation)
@@ -63,13 +69,13 @@ class Failures:
             case "UNAUTHENTICATED":
                 await self._report_unauthenticated(command, dialog, error)
             case _ if error.reason == "TEXT_IS_PASSWORD":
-                self._runner.offers = []
+                self._replies.offers = []
                 self._conversation.state = self._conversation.state.without_offers()
                 await delete_text_of(self._conversation, dialog)
-                await self._runner.refuse(error.message)
+                await self._replies.refuse(error.message)
                 self._conversation.outcome.sight = Sight()  # no follow-up may repeat the text
             case "PERMISSION_DENIED" if not self._conversation.roles & command.roles:
-                await self._runner.refuse(wrong_role(command, self._conversation.roles))
+                await self._replies.refuse(wrong_role(command, self._conversation.roles))
             case "INVALID_ARGUMENT" if error.violations:
                 await self._report_fields(command, dialog, error)
             case _:
@@ -79,32 +85,30 @@ class Failures:
         """The nodes could not say what a plain message is for. No guess may wait for them, and run later."""
         if error.code == "UNAUTHENTICATED":
             self._conversation.sign_out()
-            await self._runner.refuse(f"{SESSION_ENDED} " + _("Then send your message again."))
+            await self._replies.refuse(f"{SESSION_ENDED} " + _("Then send your message again."))
         else:
             why = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
-            await self._runner.refuse(why, self._conversation.hold(_("Try again")))
+            await self._replies.refuse(why, self._conversation.hold(_("Try again")))
 
     async def _report_by_code(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         match error.code:
             case "RESOURCE_EXHAUSTED":
-                await self._runner.refuse(_try_again(error))
+                await self._replies.refuse(_try_again(error))
             case "UNAVAILABLE":
                 message = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
-                await self._runner.refuse(message, self._repeat_button(_("Try again"), dialog))
+                await self._replies.refuse(message, self._repeat_button(_("Try again"), dialog))
             case "UNKNOWN" if error.reason == "OUTCOME_UNKNOWN":
                 message = _(
                     "I could not confirm that it was saved. Choose “Check now”: it is never saved twice."
                 )
-                await self._runner.refuse(message, self._repeat_button(_("Check now"), dialog))
+                await self._replies.refuse(message, self._repeat_button(_("Check now"), dialog))
             case "ABORTED" if PREPARED in dialog.words:
-                await self._runner.advance(
-                    steps.without_prepared(dialog), refusal=Refusal(None, error.message)
-                )
+                await self._advance(steps.without_prepared(dialog), refusal=Refusal(None, error.message))
             case "NOT_FOUND" if str(error.message):
                 lists = buttons_for(self._registry, command.lists, self._conversation.roles)
-                await self._runner.refuse_input(command, dialog, error.message, *lists)
+                await self._replies.refuse_input(command, dialog, error.message, *lists)
             case code if code in _FOR_USERS and str(error.message):
-                await self._runner.refuse_input(
+                await self._replies.refuse_input(
                     command, dialog, error.message, *self._retry_later(dialog, error)
                 )
             case _:
@@ -118,10 +122,10 @@ class Failures:
         return [self._repeat_button(_("Try again"), steps.new_request(dialog))]
 
     def _repeat_button(self, text: AnyText, dialog: Dialog) -> Button:
-        return repeatable.button(self._conversation, text, self._runner.with_send_times(dialog))
+        return repeatable.button(self._conversation, text, self._replies.with_send_times(dialog))
 
     async def report_bug(self, dialog: Dialog) -> None:
-        await self._runner.refuse(
+        await self._replies.refuse(
             _(
                 "Something went wrong on our side. If it happens again, tell an administrator: "
                 "ref {reference}.",
@@ -133,19 +137,19 @@ class Failures:
         conversation = self._conversation
         if conversation.role is Role.GROUP:
             conversation.state = replace(conversation.state, session=None)
-            await self._runner.refuse(NOT_LINKED)
+            await self._replies.refuse(NOT_LINKED)
             return
         with_code = command.has_given(LinkCodeArg, self._secrets)
         if isinstance(error, NotSignedIn):
-            await self._runner.refuse(sign_in_first(command))
+            await self._replies.refuse(sign_in_first(command))
         elif with_code:  # Codes are too long to be guessed, so wrong ones are not counted.
-            await self._runner.refuse(error.message)
+            await self._replies.refuse(error.message)
         elif any(steps.use_unformatted(arg, self._secrets) for arg in command.args if signs_in(command)):
-            await self._runner.advance(dialog)
+            await self._advance(dialog)
         elif signs_in(command):
             conversation.state = count_wrong_password(conversation.state, self._now)
             if self._now < conversation.state.locked_until:
-                await self._runner.refuse(_("Five wrong attempts. You can sign in again in ten minutes."))
+                await self._replies.refuse(_("Five wrong attempts. You can sign in again in ten minutes."))
             else:
                 # Ask at once: the user retypes the password, which must not be taken for an ordinary message.
                 secret = next(arg for arg in command.args if isinstance(arg, SecretArg))
@@ -156,13 +160,13 @@ class Failures:
                         "In this course, only administrators have passwords. Everybody else signs in with "
                         "their university account or a link."
                     )
-                await self._runner.advance(dialog, message, secret)
+                await self._advance(dialog, message, secret)
         else:
             conversation.sign_out()
             expires_at = self._now + steps.LIFETIME_SECONDS
-            waiting = replace(self._runner.with_send_times(dialog), expires_at=expires_at).out_of_sight()
+            waiting = replace(self._replies.with_send_times(dialog), expires_at=expires_at).out_of_sight()
             conversation.state = replace(conversation.state, waiting=waiting)
-            await self._runner.refuse(SESSION_ENDED)
+            await self._replies.refuse(SESSION_ENDED)
 
     async def _report_fields(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         """Ask again for the first invalid argument."""
@@ -172,18 +176,18 @@ class Failures:
         )
         invalid = rejected_fields(command, error.violations)
         for each, why in invalid:
-            self._runner.forms.reject(each, dialog.words.get(each.name), why)
+            self._replies.forms.reject(each, dialog.words.get(each.name), why)
         arg = invalid[0][0] if invalid else None
         if arg is None:
-            await self._runner.refuse_input(command, dialog, reason)
+            await self._replies.refuse_input(command, dialog, reason)
         elif isinstance(arg, FilesArg):
             dialog = steps.without_files(dialog)
-            await self._runner.asking.ask_for_files(command, dialog, reason, repeats_question=not sentences)
+            await self._asking.ask_for_files(command, dialog, reason, repeats_question=not sentences)
         elif steps.use_unformatted(arg, self._secrets):
-            await self._runner.advance(steps.new_request(dialog))
+            await self._advance(steps.new_request(dialog))
         else:
             self._secrets.pop(arg.name, None)
-            await self._runner.advance(steps.ask_again(dialog, arg), reason, arg)
+            await self._advance(steps.ask_again(dialog, arg), reason, arg)
 
 
 def buttons_for(registry: Registry, names: Iterable[str], roles: frozenset[Role]) -> list[Button]:

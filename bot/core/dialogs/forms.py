@@ -18,11 +18,9 @@ from enum import Enum
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command, Present
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, InPlaceOption, ItemArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs import form_rows
 from bot.core.dialogs.access import asks_secret
 from bot.core.dialogs.unused_words import unused_line
@@ -32,6 +30,8 @@ from bot.core.messages import Button, Reply
 from bot.core.phrases import capitalize, shorten
 from bot.core.references import reference
 from bot.core.richtext import Block, Text, lines
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 _AFTER_QUESTION = re.compile(r"\? (.+)")
 _FIRST_SENTENCE = re.compile(r"(?<=[?.]) |\n")

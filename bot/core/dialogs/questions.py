@@ -8,17 +8,17 @@ from contextlib import suppress
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices, PartQuestion
 from bot.core.declarations.naming import UnclearName
-from bot.core.dialogs import dialog as steps
 from bot.core.i18n import AnyText, _
 from bot.core.messages import BUTTON_BYTES_MAX, Button
 from bot.core.parsing.parser import split_answer
 from bot.core.parsing.vocabulary import confirms, is_short
 from bot.core.references import plain_titles
 from bot.core.richtext import label
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 from protos.shared.name_search import Fit, called
 
 CHOICES_MAX = 8

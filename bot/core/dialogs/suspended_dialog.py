@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.core import repeatable
 from bot.core.chat_state import Dialog
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.dialogs.dialog import awaited_text
-from bot.core.dispatch.recipients import name_of
+from bot.core.dialogs.recipient_names import name_of
 from bot.core.drafts.drafts import Drafts
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.richtext import plain
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.dialog_steps import awaited_text
 
 
 class SuspendedDialog:

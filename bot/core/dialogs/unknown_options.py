@@ -18,7 +18,6 @@ from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener
-from bot.core.dialogs import dialog as steps
 from bot.core.drafts.draft_versions import with_version
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
@@ -26,6 +25,7 @@ from bot.core.parsing import parser
 from bot.core.parsing.formulas import is_formula
 from bot.core.phrases import shorten
 from bot.core.richtext import lines
+from bot.core.turn import dialog_steps as steps
 from documents.formulas import FORMULA
 
 KEEP, LEAVE_OUT = "keep", "omit"

@@ -8,17 +8,17 @@ from contextlib import suppress
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg, Choices
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.forms import Forms
 from bot.core.dialogs.questions import Questions, keep_part
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText
 from bot.core.references import plain_titles
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 
 class ValueChecks:

@@ -8,13 +8,13 @@ from hashlib import sha256
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import using_locale
 from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SHARED_READS, using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.actions import Action, ActionRefused
 from bot.core.dialogs.cards import Cards
 from bot.core.errors import LmsError
 from bot.core.messages import Reply
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.core.richtext import Text, lines, plain
+from bot.core.turn.conversation import ChatConversation
 
 _UNDECIDED = frozenset({"UNAUTHENTICATED", "UNAVAILABLE", "UNKNOWN", "INTERNAL"})
 

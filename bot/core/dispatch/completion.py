@@ -18,14 +18,14 @@ from cachetools import TTLCache
 from bot.core.bad_values import BadValue
 from bot.core.command import Command
 from bot.core.context import SHARED_READS, using
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.registry import Registry
 from bot.core.errors import LmsError
 from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
 from bot.core.references import plain_titles
+from bot.core.registry import Registry
+from bot.core.turn.conversation import ChatConversation
 from protos.shared.name_search import Fit, fit
 
 log = logging.getLogger(__name__)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.dialogs import dialog as steps
+from bot.core.turn import dialog_steps as steps
 
 CHANGES = frozenset({Sense.ANSWER, Sense.WRONG_ITEM})
 Rows = Sequence[Mapping[str, str]]

@@ -8,14 +8,10 @@ from dataclasses import replace
 
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import LinkCodeArg
 from bot.core.declarations.listeners import KEEPS_TEXT
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.understanding import Sense
-from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dialogs.failures import SESSION_ENDED
@@ -31,6 +27,10 @@ from bot.core.memory.known_passwords import MASK
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Role
 from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
+from bot.core.registry import Registry
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_incoming
 
 _CANCEL = "cancel"
 _LOGIN = "login"

@@ -12,17 +12,18 @@ from contextlib import suppress
 from dataclasses import replace
 
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.listeners import KEEPS_ESSAY
-from bot.core.declarations.understanding import Reading, Sense, Signs, StudyKind, Understanding
-from bot.core.dialogs import dialog as steps
+from bot.core.declarations.understanding import Reading, Sense, Signs, StudyKind
 from bot.core.i18n import ENGLISH, _, current_language, using_language
 from bot.core.memory.last_message import DISTRESS_INTENT, GO_ON, Distress, LastMessage
 from bot.core.messages import Button, Role
 from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
 from bot.core.parsing.vocabulary import is_short
+from bot.core.registry import Understanding
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 WRITE = "confide"
 """The kind of the button that writes to the instructors."""

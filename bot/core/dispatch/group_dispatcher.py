@@ -9,17 +9,13 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import takewhile
 
-from bot.core import repeatable
 from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import InPlaceOption
 from bot.core.declarations.naming import UnclearName
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dialogs.failures import NOT_LINKED
@@ -38,6 +34,10 @@ from bot.core.parsing import parser
 from bot.core.parsing.parser import BadLine, Call
 from bot.core.references import reference
 from bot.core.richtext import plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_incoming
 
 _INTRODUCTIONS = frozenset({"help", "start"})
 

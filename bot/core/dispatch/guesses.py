@@ -5,16 +5,12 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.core import repeatable
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, LaterRequest
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
-from bot.core.deletion import delete_incoming
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import with_sent_files
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dialogs.failures import buttons_for
@@ -25,9 +21,13 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.memory.known_passwords import MASK
 from bot.core.messages import PERMISSIONS, Button, Reply
 from bot.core.parsing.vocabulary import SHORT_WORDS_MAX, begins_as_question
-from bot.core.passwords import without_passwords
 from bot.core.phrases import shorten
 from bot.core.richtext import plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_incoming
+from bot.core.turn.passwords import without_passwords
 
 NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
 LOOKS_LIKE_PASSWORD = N_(

@@ -9,17 +9,18 @@ from collections.abc import Callable
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog, Prompt
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.listeners import KEEPS_TEXT
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.dialog_runner import DialogRunner
-from bot.core.dispatch import prompts, recipients
+from bot.core.dialogs.recipient_names import name_of, subject_of
+from bot.core.dispatch import prompts
 from bot.core.drafts.drafts import Drafts
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import RecentValues
 from bot.core.messages import Button, Incoming
-from bot.core.passwords import without_passwords
 from bot.core.phrases import shorten
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.passwords import without_passwords
 
 USE_LINE = "useline"
 """The kind of the buttons. The tag of the line and the key of a prompt follow."""
@@ -114,6 +115,6 @@ async def _label(conversation: ChatConversation, prompt: Prompt) -> str:
         command, words = called, prompts.words_of_call(called, prompt.call)
     else:
         return _("Use it as a new message")
-    if subject := await recipients.subject_of(conversation, command, words):
+    if subject := await subject_of(conversation, command, words):
         return _("For {subject}", subject=subject)
-    return await recipients.name_of(conversation, command, words)
+    return await name_of(conversation, command, words)

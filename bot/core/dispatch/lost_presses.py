@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState, Dialog
-from bot.core.conversation import ChatConversation
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts import drafts
 from bot.core.i18n import _
 from bot.core.messages import Absence
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 DRAFT_SECONDS = 24 * 3600.0
 """A draft that got nothing for so long before the absence is not shown again."""

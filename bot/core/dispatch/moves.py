@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState
-from bot.core.conversation import ChatConversation
-from bot.core.dialogs import dialog as steps
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import GO_ON, Held
 from bot.core.messages import Button, Incoming, Reply
 from bot.core.richtext import plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 NOTICE_SECONDS = 3600.0
 """A later message is not about anything that was open."""

@@ -14,7 +14,6 @@ from dataclasses import dataclass, replace
 
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener, MayBeAnswer
@@ -22,7 +21,6 @@ from bot.core.declarations.meanings import Sort
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import UNREADABLE, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dispatch.corrections import CHANGES, Rows, corrected_rows, only_changes
@@ -34,11 +32,13 @@ from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import AwaitedFiles
-from bot.core.memory.recent import needs_whole_list, with_whole_list
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
 from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short
-from bot.core.passwords import hide_passwords
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.passwords import hide_passwords
+from bot.core.turn.recent import needs_whole_list, with_whole_list
 from protos.shared.scripts import word_count
 from protos.shared.typed_text import has_traceback
 

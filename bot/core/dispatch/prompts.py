@@ -26,15 +26,15 @@ from hashlib import sha256
 
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Dialog, Prompt, Shown
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.confirmation import AMENDMENTS
-from bot.core.declarations.registry import Registry
-from bot.core.dialogs import dialog as steps
 from bot.core.drafts.drafts import item_of
 from bot.core.messages import Incoming, Moment, View
 from bot.core.parsing import parser
 from bot.core.parsing.grader_words import is_for_bot
 from bot.core.parsing.vocabulary import confirms, is_button_word
+from bot.core.registry import Registry
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
 
 PROMPTS_MAX = 8
 SHOWN = "shown"

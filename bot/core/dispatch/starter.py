@@ -9,13 +9,10 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
 from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener
 from bot.core.declarations.understanding import Reading
-from bot.core.deletion import delete_incoming
 from bot.core.dialogs import access
-from bot.core.dialogs import dialog as steps
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts.draft_versions import version_of
@@ -24,7 +21,10 @@ from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, Call
-from bot.core.passwords import hide_passwords
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_incoming
+from bot.core.turn.passwords import hide_passwords
 
 
 class CommandStarter:
@@ -122,7 +122,7 @@ class CommandStarter:
 
     async def repeat(self, request_id: str, replaced: str = "", choice: str = "") -> None:
         """Runs a repeatable dialog. The one with the tag `replaced` ends; its input stays as a draft.
-        `choice` is the key of a button of Conversation.choices, which names its dialog by the tag."""
+        `choice` is the key of a button of repeatable.choices, which names its dialog by the tag."""
         state = self._conversation.state
         choice, _colon, otherwise = choice.partition(":")
         found = (

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.core import repeatable
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
-from bot.core.dialogs import dialog as steps
 from bot.core.drafts.draft_versions import is_outdated, with_version
 from bot.core.drafts.drafts import Drafts, item_of, text_of
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
 from bot.core.phrases import excerpt, file_line, item_label
 from bot.core.richtext import Text, bold, lines, quote
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn import repeatable
+from bot.core.turn.conversation import ChatConversation
 
 JOIN, DELETE = "join", "delete"
 SHOWN_CHARACTERS = 300

@@ -13,14 +13,14 @@ from hashlib import sha256
 
 from bot.core.chat_state import OUT_OF_SIGHT, ChatState, Dialog, TextPart
 from bot.core.command import Command
-from bot.core.conversation import ChatConversation
-from bot.core.deletion import delete_message
-from bot.core.dialogs import dialog as steps
 from bot.core.i18n import _
 from bot.core.messages import ELSEWHERE, Button, FileRef, Incoming, Reply
 from bot.core.parsing import parser
 from bot.core.phrases import shorten
 from bot.core.richtext import label, units
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_message
 
 LIFETIME_SECONDS = 3600.0
 """For so long new files and texts are added without a command."""

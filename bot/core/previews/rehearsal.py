@@ -29,7 +29,7 @@ class EndOfRehearsal(BaseException):
 
 
 class ReadOnlyChat:
-    """The Conversation of a rehearsal."""
+    """The chat of a rehearsal."""
 
     _chat: Any
 

@@ -11,9 +11,9 @@ from dataclasses import replace
 from itertools import pairwise
 
 from bot.core.command import Command
+from bot.core.date_phrases import weekday_of
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
-from bot.core.parsing.date_phrases import weekday_of
 from bot.understanding.tags import EXCEPT, UNUSED, Span
 from bot.understanding.values.comparisons import with_comparison
 from bot.understanding.values.loose_dates import LooseDate, read_stretch

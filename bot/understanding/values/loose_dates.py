@@ -12,8 +12,7 @@ from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 
 from bot.core.bad_values import BadValue
-from bot.core.dates import ZONE_NAME
-from bot.core.parsing.date_phrases import (
+from bot.core.date_phrases import (
     DAY_WORDS,
     END_OF_DAY,
     PARTS_OF_DAY,
@@ -22,6 +21,7 @@ from bot.core.parsing.date_phrases import (
     is_date,
     read_date,
 )
+from bot.core.dates import ZONE_NAME
 from bot.understanding.values.number_words import read_period
 from protos.shared.words import folded, number
 

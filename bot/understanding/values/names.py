@@ -8,7 +8,7 @@ from os.path import commonprefix
 from typing import TypeVar
 
 from bot.arguments.sections import sections_called
-from bot.core.parsing.date_phrases import weekday_of
+from bot.core.date_phrases import weekday_of
 from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments

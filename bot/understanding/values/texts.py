@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from bot.core.date_phrases import WEEKDAY_WORDS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.parsing.date_phrases import WEEKDAY_WORDS
 from bot.understanding.tags import NEW, OLD, ORDER
 from bot.understanding.values.catalog import entries
 from bot.understanding.values.items import DESCRIPTIONS, read_items

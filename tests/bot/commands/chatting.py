@@ -1,4 +1,4 @@
-"""A Conversation for tests: one person, signed in or not, saying one thing after another."""
+"""A RunningChat for tests: one person, signed in or not, saying one thing after another."""
 
 from __future__ import annotations
 
@@ -14,17 +14,17 @@ from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.command import Command
 from bot.core.context import PAST_TERM
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
-from bot.core.declarations.registry import Registry
-from bot.core.declarations.running_chat import Conversation, Services
+from bot.core.declarations.running_chat import RunningChat, Services
 from bot.core.declarations.understanding import Recent
 from bot.core.errors import LmsError
 from bot.core.messages import FileRef, Incoming, Reply, Role, StreamedReply
+from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.bot.place import Place
 from tests.world import PEOPLE
 
 
-class Chat(Conversation[LmsClient]):
+class Chat(RunningChat[LmsClient, Registry]):
     """Runs commands without the engine, and keeps what they send."""
 
     began_plainly = False

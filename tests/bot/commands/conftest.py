@@ -13,8 +13,8 @@ import pytest_asyncio
 from bot.client import LmsClient
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.memory.shown_answers import ShownAnswers
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.solo.classroom import SoloClassroom, seated
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.core.chat_state import Session
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Role
+from bot.core.registry import Registry
 from bot.tools.generate import commands_page
 from tests.bot.commands.chatting import Chat
 

@@ -22,7 +22,7 @@ def test_no_command_asks_whether_the_sender_is_a_program(sources: dict[str, str]
     uses = {name: count for name, text in sources.items() if (count := text.count("may_be_program"))}
     assert uses == {
         "adapters/console/adapter.py": 2,
-        "core/declarations/registry.py": 1,
+        "core/registry.py": 1,
         "core/dialogs/cards.py": 1,
         "core/dispatch/plain_messages.py": 1,
         "core/messages.py": 1,

@@ -8,9 +8,9 @@ import pytest
 
 from bot.client import Rating, Recipient
 from bot.core.bad_values import BadValue
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Reply
 from bot.core.parsing import parser
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.questions.test_questions import tutor
 from tests.solo.classroom import SoloClassroom

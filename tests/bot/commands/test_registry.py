@@ -14,13 +14,13 @@ from bot.commands.routing import labels, notifications
 from bot.commands.topics import TOPICS
 from bot.core import phrases
 from bot.core.chat_state import ChatState, Session
-from bot.core.conversation import ChatConversation
 from bot.core.declarations.arg_kinds import FilesArg, PasswordArg
-from bot.core.declarations.registry import Registry
 from bot.core.dispatch.completion import Completer
 from bot.core.i18n import LANGUAGES, using_language
 from bot.core.messages import PERMISSIONS, Incoming, Reply, Role
 from bot.core.parsing import parser
+from bot.core.registry import Registry
+from bot.core.turn.conversation import ChatConversation
 from bot.tools import generate
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT

@@ -10,11 +10,11 @@ import pytest_asyncio
 
 from bot.client import Announcement, Assignment, LmsClient
 from bot.core.chat_state import Dialog
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import INSTRUCTORS, STUDENTS
 from bot.core.dialogs import unknown_options
 from bot.core.engine import Engine
 from bot.core.parsing import parser
+from bot.core.registry import Registry
 from tests.bot.place import Chatting
 from tests.world import PEOPLE, sign_in
 

@@ -17,10 +17,10 @@ from bot.commands.routing import Router
 from bot.commands.topics import TOPICS
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing, SignedInt
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import INSTRUCTORS, SIGNED_IN
 from bot.core.messages import Weight
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX
+from bot.core.registry import Registry
 
 router = Router(TOPICS[0])
 

@@ -6,10 +6,10 @@ import pytest
 
 from bot.core.command import FIELDS_MIN
 from bot.core.declarations.arg_kinds import InPlaceOption, SecretArg
-from bot.core.dialogs import dialog
 from bot.core.dialogs.forms import asks_secret
 from bot.core.messages import Incoming
 from bot.core.parsing.parser import quote
+from bot.core.turn import dialog_steps as dialog
 from bot.settings.catalog import CATALOG
 from bot.tools.generate import full_registry
 from tests.bot.web.client import Json, Page, buttons_of, text_of

@@ -11,9 +11,9 @@ import pytest
 from PIL import Image
 
 from bot.core.context import using
-from bot.core.dialogs.dialog import with_refusal
 from bot.core.drafts.draft_versions import version_of
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.turn.dialog_steps import with_refusal
 from bot.state.store import _dialog
 from documents.photo_pages import PAGE_BYTES_MAX
 from protos.lms_pb2 import SavedDrafts

@@ -6,7 +6,7 @@ import pytest
 
 from bot.adapters.web import limits
 from bot.client import LmsError, NewPassword, connection
-from bot.core.dialogs.dialog import tag
+from bot.core.turn.dialog_steps import tag
 from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.room import Room, announce, set_assignment
 from tests.bot.web.serving import PUBLIC

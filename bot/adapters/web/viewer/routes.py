@@ -34,9 +34,9 @@ from bot.content.commented_pdf import commented_pdf
 from bot.content.files.covered_names import covered_paper
 from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
 from bot.core.bad_values import BadValue
-from bot.core.conversation import ChatConversation
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, StoredFile
+from bot.core.turn.conversation import ChatConversation
 from bot.replies import PAGES_MAX
 from documents.errors import ExtractionError
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming
+from bot.core.registry import Registry
 from bot.state.store import BotStore
 from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom

@@ -8,8 +8,8 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from bot.core.bad_values import BadValue
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Incoming, Role
+from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
 
 Chats = Callable[[str], Awaitable[Chat]]

@@ -10,9 +10,9 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, LmsError, NewTeaching
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
+from bot.core.registry import Registry
 from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels

@@ -11,10 +11,10 @@ import pytest_asyncio
 
 from bot.client import LmsClient, team_change
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Incoming
 from bot.core.previews.score_changes import ScoreChanges, describe_score_changes
 from bot.core.references import plain_titles
+from bot.core.registry import Registry
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.assignments.test_assignment_rules import Chats as DirectChats

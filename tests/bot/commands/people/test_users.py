@@ -10,8 +10,8 @@ import pytest
 from bot.client import LmsClient, LmsError, NewDisabling, NewLinkCodes, NewUser, RosterRow, User
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
-from bot.core.declarations.registry import Registry
 from bot.core.messages import Reply, Role
+from bot.core.registry import Registry
 from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 

@@ -14,9 +14,9 @@ from bot.arguments import spelling
 from bot.client import LmsClient, NewMaterial, Spelling
 from bot.commands.questions import ask
 from bot.core.chat_state import ChatState
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply
+from bot.core.registry import Registry
 from bot.core.richtext import Style
 from bot.state.store import BotStore
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries

@@ -11,7 +11,7 @@ import pytest_asyncio
 from bot.client import Grade, LmsClient, LmsError, Quiz, Submission, User
 from bot.core.dispatch.moves import after_move
 from bot.core.messages import Moment, View
-from bot.core.repeatable import REPEATABLE_MAX
+from bot.core.turn.repeatable import REPEATABLE_MAX
 from lms_cluster.node.replication import Proposer
 from tests.bot.client.intercepting import intercept
 from tests.cards.course import FILES, mid_term

@@ -14,9 +14,9 @@ import pytest_asyncio
 from bot.client import LmsClient
 from bot.commands.assignments.submission_drafts import remind_at
 from bot.core.dates import Calendar
-from bot.core.declarations.registry import Registry
 from bot.core.engine import Engine
 from bot.core.messages import FileRef, Incoming
+from bot.core.registry import Registry
 from bot.notifications.draft_reminders import DraftReminders
 from bot.state.store import BotStore
 from tests.bot.commands.conftest import Clock

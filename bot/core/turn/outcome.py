@@ -11,12 +11,12 @@ from bot.core.chat_state import (
     ONLY_ALLOWED,
     Dialog,
 )
-from bot.core.dialogs import dialog as steps
-from bot.core.memory.recent import Sight
 from bot.core.messages import (
     LineBelow,
     Reply,
 )
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.recent import Sight
 
 
 @dataclass(slots=True)

@@ -7,19 +7,18 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Any
 
 from bot.core.chat_state import (
     Dialog,
 )
 from bot.core.context import MADE_AT
-from bot.core.declarations.running_chat import Conversation
-from bot.core.dialogs import dialog as steps
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import AnyText
 from bot.core.messages import (
     Button,
     FileRef,
 )
+from bot.core.turn import dialog_steps as steps
 
 _KEPT_FOR = "kept_for"
 """The only word of an offer that holds files for `keep_files`. Its value is the item id."""
@@ -27,7 +26,7 @@ REPEATABLE_MAX = 12
 """Each answer to "What is this file for?" takes one."""
 
 
-def again(chat: Conversation[Any], label: AnyText, prepared: str) -> Button:
+def again(chat: AnyChat, label: AnyText, prepared: str) -> Button:
     """Runs this command again with the same arguments and other `prepared` input, as a new request. If that
     is empty, it shows the command's card again."""
     dialog = steps.with_prepared(_running(chat), prepared)
@@ -36,7 +35,7 @@ def again(chat: Conversation[Any], label: AnyText, prepared: str) -> Button:
     return button(chat, label, dialog)
 
 
-def choices(chat: Conversation[Any], labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
+def choices(chat: AnyChat, labels: Mapping[str, str], words: Mapping[str, str]) -> list[Button]:
     """Buttons of which one can be pressed. It runs this command again with these `words`, and the key of its
     label as `prepared` input. The request keeps the time of this message. A call that is appended to a
     button's data runs instead when the words are no longer kept."""
@@ -45,13 +44,13 @@ def choices(chat: Conversation[Any], labels: Mapping[str, str], words: Mapping[s
     return [Button(label, f"repeat:{steps.tag(offer)}:{key}") for key, label in labels.items()]
 
 
-def begin(chat: Conversation[Any], label: AnyText, command: str, text: str) -> Button:
+def begin(chat: AnyChat, label: AnyText, command: str, text: str) -> Button:
     """Begins a command with a `collector`, with this text."""
     return button(chat, label, steps.draft_after(_running(chat), command, text))
 
 
 def instead(
-    chat: Conversation[Any],
+    chat: AnyChat,
     label: AnyText,
     command: str,
     words: Mapping[str, str],
@@ -65,49 +64,49 @@ def instead(
     return replacing_button(chat, label, _running(chat), dialog)
 
 
-def replacing_button(chat: Conversation[Any], label: AnyText, replaced: Dialog, dialog: Dialog) -> Button:
+def replacing_button(chat: AnyChat, label: AnyText, replaced: Dialog, dialog: Dialog) -> Button:
     """A button that runs `dialog`, and ends the dialog `replaced` if that is still open."""
     _keep(chat, dialog)
     return Button(str(label), f"{steps.INSTEAD}:{steps.tag(replaced)}:{dialog.request_id}")
 
 
-def button(chat: Conversation[Any], label: AnyText, dialog: Dialog) -> Button:
+def button(chat: AnyChat, label: AnyText, dialog: Dialog) -> Button:
     """A button that runs the dialog's command with the same request id."""
     _keep(chat, dialog)
     return Button(str(label), f"repeat:{dialog.request_id}")
 
 
-def save(chat: Conversation[Any], dialog: Dialog) -> None:
+def save(chat: AnyChat, dialog: Dialog) -> None:
     """Store the dialog now, so that it is found if this message is delivered again."""
     chat.host.save(replace(chat.before, repeatable=_with_repeatable(chat.before.repeatable, dialog)))
 
 
-def keep_files(chat: Conversation[Any], item_id: str) -> None:
+def keep_files(chat: AnyChat, item_id: str) -> None:
     """Remembers the files of this command, which the cluster has not stored, for about a day."""
     if chat.running is not None and chat.running.files:
         _keep(chat, steps.instead_of(chat.running, chat.running.command, {_KEPT_FOR: item_id}))
 
 
-def kept_files(chat: Conversation[Any]) -> Mapping[str, Sequence[FileRef]]:
+def kept_files(chat: AnyChat) -> Mapping[str, Sequence[FileRef]]:
     """The files of the user's latest calls of `keep_files`, by item id."""
     own = (each for each in chat.state.repeatable if chat.signed_in and each.username == chat.username)
     return {each.words[_KEPT_FOR]: each.files for each in own if _KEPT_FOR in each.words}
 
 
-def forget_kept_file(chat: Conversation[Any], file: FileRef | None) -> None:
+def forget_kept_file(chat: AnyChat, file: FileRef | None) -> None:
     kept = (
         steps.without_file(each, file) if _KEPT_FOR in each.words else each for each in chat.state.repeatable
     )
     chat.state = replace(chat.state, repeatable=tuple(kept))
 
 
-def _running(chat: Conversation[Any]) -> Dialog:
+def _running(chat: AnyChat) -> Dialog:
     if chat.running is None:
         raise ValueError("no command is running")
     return chat.running
 
 
-def _keep(chat: Conversation[Any], dialog: Dialog) -> None:
+def _keep(chat: AnyChat, dialog: Dialog) -> None:
     others = [other for other in chat.state.repeatable if other.request_id != dialog.request_id]
     chat.state = replace(chat.state, repeatable=_with_repeatable(others, dialog))
 

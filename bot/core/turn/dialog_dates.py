@@ -11,8 +11,8 @@ from bot.core.chat_state import ChatState, Dialog
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
-from bot.core.declarations.registry import Registry
 from bot.core.i18n import using_time_zone
+from bot.core.registry import Registry
 
 _CANONICAL = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
 

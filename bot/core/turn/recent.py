@@ -19,18 +19,18 @@ from typing import Any
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.declarations.registry import Registry
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import RunningChat
 from bot.core.declarations.understanding import Reading, Recent, Sense
-from bot.core.dialogs import dialog as steps
 from bot.core.errors import LmsError
 from bot.core.memory.last_message import DISTRESS_INTENT, RecentValues
 from bot.core.memory.listed_people import LISTED, Listed, ReadAll, people_of
 from bot.core.messages import Button, Reply
 from bot.core.parsing import parser
 from bot.core.references import referenced_ids
+from bot.core.registry import Registry
 from bot.core.richtext import rewritten, strings_in
+from bot.core.turn import dialog_steps as steps
 
 ATTENTION_SECONDS = 120.0
 """For so long, what the user has asked for counts before a notification."""
@@ -109,7 +109,7 @@ class Memories:
 
     def note_place(
         self,
-        conversation: Conversation[Any],
+        conversation: RunningChat[Any, Registry],
         name: str,
         request: object,
         result: object,
@@ -152,7 +152,9 @@ def sight_of(reply: Reply) -> Sight:
     return Sight(calls, (*referenced_ids(reply), *([reply.document.item] if reply.document else [])))
 
 
-def after_reply(chat: Conversation[Any], running: Dialog, reply: Reply, shown: Sight | None) -> Sight:
+def after_reply(
+    chat: RunningChat[Any, Registry], running: Dialog, reply: Reply, shown: Sight | None
+) -> Sight:
     """Adds a reply to what the same command has shown for this message."""
     command, new = chat.registry.commands[running.command], sight_of(reply)
     request = None if reply.next_message else _request_of(command, running)
@@ -206,7 +208,7 @@ def _of_place(registry: Registry, name: str, request: object, result: object) ->
     return Sight(tuple(calls), ids, () if is_part else None, request=reading)
 
 
-def recent_of(chat: Conversation[Any], memory: Memory) -> Recent:
+def recent_of(chat: RunningChat[Any, Registry], memory: Memory) -> Recent:
     """Each kind of thing comes from the first sight that has any."""
     dialog = chat.before.dialog
     sights = [memory.asked, memory.unasked]
@@ -230,11 +232,11 @@ def recent_of(chat: Conversation[Any], memory: Memory) -> Recent:
     return Recent(seen, tuple(items), request, last.is_saved, last.calls)
 
 
-def _sees_class(chat: Conversation[Any]) -> bool:
+def _sees_class(chat: RunningChat[Any, Registry]) -> bool:
     return bool(chat.roles & (STAFF | ADMINISTRATORS))
 
 
-def _things_in(chat: Conversation[Any], sight: Sight) -> Things:
+def _things_in(chat: RunningChat[Any, Registry], sight: Sight) -> Things:
     """What a request names is its subject. Other things of that kind only stand beside it."""
     registry, shown = chat.registry, list(filter(_ID.fullmatch, sight.ids))
     for call in dict.fromkeys(sight.calls):
@@ -266,7 +268,7 @@ def _words_of(registry: Registry, data: str) -> dict[str, str]:
     return {}
 
 
-def _named(chat: Conversation[Any], command: Command, words: Mapping[str, str]) -> Iterator[str]:
+def _named(chat: RunningChat[Any, Registry], command: Command, words: Mapping[str, str]) -> Iterator[str]:
     """Yields the ids and usernames among a command's words."""
     for arg in command.args:
         word = words.get(arg.name, "")

@@ -3,30 +3,29 @@
 from __future__ import annotations
 
 import logging
-from typing import Any
 
 from bot.core.chat_state import (
     Dialog,
 )
-from bot.core.conversation import log_gone
-from bot.core.declarations.running_chat import Conversation
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.messages import (
     ChatGone,
     Refused,
 )
 from bot.core.retries import send_with_retry
+from bot.core.turn.conversation import log_gone
 
 log = logging.getLogger(__name__)
 
 
-async def delete_incoming(chat: Conversation[Any]) -> bool:
+async def delete_incoming(chat: AnyChat) -> bool:
     """Delete the user's message. Returns False if the chat service does not allow it."""
     if not (chat.adapter.capabilities.deletes and chat.incoming.message):
         return True
     return await delete_message(chat, chat.incoming.message)
 
 
-async def delete_text_of(chat: Conversation[Any], dialog: Dialog) -> None:
+async def delete_text_of(chat: AnyChat, dialog: Dialog) -> None:
     """Delete the user's messages with the dialog's text, which can be older than the incoming one."""
     if chat.adapter.capabilities.deletes:
         messages = [part.message for part in dialog.texts if part.message] or [chat.incoming.message]
@@ -34,7 +33,7 @@ async def delete_text_of(chat: Conversation[Any], dialog: Dialog) -> None:
             await delete_message(chat, message)
 
 
-async def delete_message(chat: Conversation[Any], message: str) -> bool:
+async def delete_message(chat: AnyChat, message: str) -> bool:
     """Delete a message of the user or of the bot. Returns False if the chat service does not allow it."""
 
     async def delete() -> bool:

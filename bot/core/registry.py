@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.actions import Action
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.overview import OverviewSource
-from bot.core.declarations.running_chat import Conversation, Services
-from bot.core.declarations.understanding import Understanding
+from bot.core.declarations.running_chat import AnyChat, Services
+from bot.core.declarations.understanding import PracticeWish, Reading, Signs, StudyReading
 from bot.core.messages import (
     PERMISSIONS,
     Button,
@@ -20,37 +20,33 @@ from bot.core.messages import (
     Reply,
     Role,
 )
+from bot.core.parsing.parser import Arguments
 from bot.core.references import resolved
 
-if TYPE_CHECKING:
-    from bot.core.parsing.parser import Arguments
-
-RevokeSecret = Callable[[Conversation[Any], str], Awaitable[Reply]]
+RevokeSecret = Callable[[AnyChat, str], Awaitable[Reply]]
 """Invalidates the password or code in a message. Returns the reply for the group."""
 
 
 class Titles(Protocol):
     """People read and type titles and names where the classroom has ids and usernames."""
 
-    async def shown(self, chat: Conversation[Any], reply: Reply) -> Reply:
+    async def shown(self, chat: AnyChat, reply: Reply) -> Reply:
         """The reply with titles in the place of its references."""
         ...
 
-    async def arguments(self, chat: Conversation[Any], command: Command, body: str) -> Arguments:
+    async def arguments(self, chat: AnyChat, command: Command, body: str) -> Arguments:
         """The words of a call, with ids for clear titles, and each name in one piece. Raises BadLine."""
         ...
 
-    async def value(self, chat: Conversation[Any], command: Command, arg: Arg, words: str) -> str:
+    async def value(self, chat: AnyChat, command: Command, arg: Arg, words: str) -> str:
         """The value of one argument, with ids and usernames. Raises UnclearName and BadValue."""
         ...
 
-    async def choices(
-        self, chat: Conversation[Any], command: Command, arg: Arg, given: str
-    ) -> list[Choice] | None:
+    async def choices(self, chat: AnyChat, command: Command, arg: Arg, given: str) -> list[Choice] | None:
         """The people or items that can follow `given` in the value; None if it takes no names."""
         ...
 
-    def usernames(self, chat: Conversation[Any], words: str) -> list[str]:
+    def usernames(self, chat: AnyChat, words: str) -> list[str]:
         """Those in the value of an argument, which may be the key of a list. Raises BadValue."""
         ...
 
@@ -59,12 +55,47 @@ class Titles(Protocol):
         ...
 
 
+class Understanding(Protocol):
+    """Reads plain messages. `bot.understanding` implements it."""
+
+    async def read(self, conversation: AnyChat, line: str, dialog: Dialog | None = None) -> Reading | None:
+        """None if the line has no meaning for this user. A weak guess is never a command. Saves nothing."""
+        ...
+
+    async def card(self, conversation: AnyChat, dialog: Dialog) -> Reply | None:
+        """The card for a dialog with an intent, if its command shows none. None if it saves nothing."""
+        ...
+
+    async def with_dates(self, conversation: AnyChat, dialog: Dialog) -> Dialog:
+        """Replaces `Dialog.periods` with dates."""
+        ...
+
+    def wanted_arg(self, dialog: Dialog) -> str:
+        """An optional argument that the dialog's intent still needs; empty if there is none."""
+        ...
+
+    async def study_in(self, text: str) -> StudyReading:
+        """Needs neither the classroom nor the tutor."""
+        ...
+
+    async def practice_wish_in(self, text: str) -> PracticeWish | None:
+        """None in doubt. Needs neither the classroom nor the tutor."""
+        ...
+
+    async def distress_in(self, text: str, *, after_distress: bool) -> Signs | None:
+        """None if the text shows no distress. Needs neither the classroom nor the tutor.
+
+        `after_distress`: the user's previous message did, so that a weaker sign is enough.
+        """
+        ...
+
+
 class DistressTexts(Protocol):
-    async def reply(self, chat: Conversation[Any], is_held: bool) -> Reply:
+    async def reply(self, chat: AnyChat, is_held: bool) -> Reply:
         """The reply to a message of distress."""
         ...
 
-    async def line(self, chat: Conversation[Any]) -> str:
+    async def line(self, chat: AnyChat) -> str:
         """The offer of help below the answer to a message with weak signs."""
         ...
 
@@ -96,7 +127,7 @@ class Registry:
     """The same commands as scripts of earlier releases expect them."""
     replacements: Mapping[object, Callable[..., Any]] = field(default_factory=dict)
     """In the registry for scripts: the function to call in the place of each `Replaceable`."""
-    reply_changes: Sequence[Callable[[Conversation[Any], Dialog, Reply], Awaitable[Reply]]] = ()
+    reply_changes: Sequence[Callable[[AnyChat, Dialog, Reply], Awaitable[Reply]]] = ()
     """In the registry for scripts: each reply of a dialog passes these functions before it is sent."""
 
     def for_sender(self, incoming: Incoming) -> Registry:
@@ -130,7 +161,7 @@ class Registry:
         command = self.command_of(data)
         return [arg.name for arg in command.args] if command else []
 
-    async def with_titles(self, chat: Conversation[Any], reply: Reply) -> Reply:
+    async def with_titles(self, chat: AnyChat, reply: Reply) -> Reply:
         return await self.titles.shown(chat, reply) if self.titles else resolved(reply)
 
     def without_forbidden(self, reply: Reply, roles: frozenset[Role]) -> Reply:

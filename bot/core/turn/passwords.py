@@ -2,25 +2,23 @@
 
 from __future__ import annotations
 
-from typing import Any
-
-from bot.core.conversation import ChatConversation
-from bot.core.declarations.running_chat import Conversation
-from bot.core.deletion import delete_incoming
+from bot.core.declarations.running_chat import AnyChat
 from bot.core.memory.last_message import Distress
 from bot.core.messages import (
     Reply,
 )
 from bot.core.parsing.stated_passwords import without_stated_passwords
 from bot.core.richtext import plain
+from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.deletion import delete_incoming
 
 
-def may_get_unseen_password(chat: Conversation[Any]) -> bool:
+def may_get_unseen_password(chat: AnyChat) -> bool:
     """Whether a sign-in was begun shortly before, and the core has no password to compare with."""
     return bool(chat.state.sign_in_until) and not chat.host.passwords.has_any(chat.incoming.chat)
 
 
-def without_passwords(chat: Conversation[Any], line: str) -> str:
+def without_passwords(chat: AnyChat, line: str) -> str:
     return without_stated_passwords(chat.host.passwords.masked(chat.incoming.chat, line), chat.state.username)
 
 

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.core.bad_values import BadValue
-from bot.core.chat_state import Batch, Dialog, TextPart
+from bot.core.chat_state import Batch, Dialog, NameQuestion, TextPart
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import (
     CHANGE,
@@ -26,7 +26,6 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import SENT_AT
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
 from bot.core.declarations.inputs import Kind
-from bot.core.declarations.naming import NameQuestion
 from bot.core.declarations.understanding import PERIOD, Reading
 from bot.core.i18n import ngettext
 from bot.core.messages import FileRef, Incoming

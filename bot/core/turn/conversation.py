@@ -16,15 +16,11 @@ from bot.core.chat_state import (
 )
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
-from bot.core.declarations.registry import Registry
-from bot.core.declarations.running_chat import Conversation, Host, Services
+from bot.core.declarations.running_chat import Host, RunningChat, Services
 from bot.core.declarations.understanding import Recent
-from bot.core.dialogs import dialog as steps
-from bot.core.dialogs.dialog_dates import in_chat_zone
 from bot.core.files.file_links import with_links_for_large_files
 from bot.core.i18n import AnyText, _
 from bot.core.memory.last_message import DISTRESS_INTENT, GO_ON, AwaitedFiles, Distress, Held, LastMessage
-from bot.core.memory.recent import Memory, after_reply, recent_of
 from bot.core.messages import (
     MB,
     NOTIFICATION_MARK,
@@ -35,17 +31,21 @@ from bot.core.messages import (
     Reply,
     StreamedReply,
 )
-from bot.core.outcome import Outcome
 from bot.core.parsing.parser import Arguments, parse_arguments
 from bot.core.previews.effects import digest_in
 from bot.core.references import given_titles
+from bot.core.registry import Registry
 from bot.core.retries import send_with_retry
 from bot.core.richtext import Text, lines, plain
+from bot.core.turn import dialog_steps as steps
+from bot.core.turn.dialog_dates import in_chat_zone
+from bot.core.turn.outcome import Outcome
+from bot.core.turn.recent import Memory, after_reply, recent_of
 
 log = logging.getLogger(__name__)
 
 
-class ChatConversation(Conversation[Any]):
+class ChatConversation(RunningChat[Any, Registry]):
     """Adds the engine's own state to what commands see."""
 
     def __init__(
