@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 
 from babel.dates import format_date
 
+from bot.core.date_reader import read_day, read_range
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
@@ -46,19 +47,19 @@ def read_days(calendar: Calendar, typed: str) -> Days:
     """Reads the names above, a date, "by fri" and "mon - fri". A week ends on Sunday. Raises BadValue."""
     words = " ".join(typed.lower().split())
     words = _GERMAN.get(words, words)
-    today, day = day_of(calendar.now(), calendar), timedelta(days=1)
-    sunday = today + (6 - today.weekday()) * day
-    next_month = (today.replace(day=28) + 4 * day).replace(day=1)
-    named = {
-        TODAY: (today, today, _("today")),
-        TOMORROW: (today + day, today + day, _("tomorrow")),
-        WEEKEND: (sunday - day, sunday, _("this weekend")),
-        THIS_WEEK: (sunday - 6 * day, sunday, _("this week")),
-        NEXT_WEEK: (sunday + day, sunday + 7 * day, _("next week")),
-        THIS_MONTH: (today.replace(day=1), next_month - day, _("this month")),
+    today = day_of(calendar.now(), calendar)
+    names = {
+        TODAY: _("today"),
+        TOMORROW: _("tomorrow"),
+        WEEKEND: _("this weekend"),
+        THIS_WEEK: _("this week"),
+        NEXT_WEEK: _("next week"),
+        THIS_MONTH: _("this month"),
     }
-    if words in named:
-        return Days(*named[words], words)
+    if words in names and (days := read_range(words, today)):
+        return Days(*days, names[words], words)
+    if words in names and (day := read_day(words, today)):
+        return Days(day, day, names[words], words)
     start, _dash, end = words.rpartition(" - ")
     last = day_of(calendar.parse_any(end), calendar)
     shown = format_date(last, _("EEE d MMM"), current_language())

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 from bot.client import Assignment, Material
 from bot.client.weeks import week_id
 from bot.core.bad_values import BadValue
-from bot.core.date_phrases import END_OF_DAY, read_date
+from bot.core.date_reader import END_OF_DAY, read_date
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import WEEKS_MAX

@@ -1,4 +1,4 @@
-"""Dates and times: parsing what people type, and formatting in the reader's time zone and language."""
+"""The chat's calendar, which reads and formats dates in the user's time zone and language."""
 
 from __future__ import annotations
 
@@ -6,33 +6,19 @@ import re
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from datetime import UTC, datetime, time, timedelta, tzinfo
+from datetime import UTC, datetime, time, timedelta
 from zoneinfo import ZoneInfo
 
 from babel.dates import get_day_names, get_month_names
 
 from bot.core.bad_values import BadValue
 from bot.core.blocks import When
-from bot.core.date_phrases import (
-    BEGINNING_OF_DAY,
-    END_OF_DAY,
-    corrected,
-    is_date,
-    read_date,
-    read_span,
-)
+from bot.core.date_reader import BEGINNING_OF_DAY, END_OF_DAY, read_moment, zone_name
 from bot.core.i18n import _, current_language, knows_browser_zone, ngettext, time_zone
-from bot.core.phrases import shorten
 
-ZONE_NAME = r"(?:UTC|GMT)(?: ?[+-]\d[\d:]*)?|[ECMP][SD]?T|[CE]ES?T|MES?Z|[BJ]ST|AE[SD]T|A[Oo]E|(?-i:IST)"
-"""A pattern for the common abbreviations of time zones. "Ist" is also a German word."""
 _HALF_A_YEAR = timedelta(days=183)
 _NEAR = timedelta(days=150)
-_ZONE = re.compile(r"[A-Z]{3,5}")
 _WRITTEN = re.compile(r"(\d{4}-\d\d-\d\d \d\d:\d\d) UTC")
-_IN_UTC = re.compile(r" ?(?:UTC|GMT)$|(?<=\d)Z$")
-_HAS_TIME = re.compile(r"\d(?::\d\d| ?[ap]m| ?uhr)$", re.IGNORECASE)
-_ENDS_WITH_TIME = re.compile(r"\d{4},? \d\d:\d\d")
 
 
 def elapsed(start: datetime, end: datetime) -> timedelta:
@@ -57,7 +43,7 @@ class Calendar:
         return elapsed(date, self.now()) > timedelta()
 
     def parse(self, words: str) -> datetime:
-        """Reads a date and time in the forms of date_phrases.py. The default time is 23:59.
+        """Reads a date and time in the forms of `date_reader/`. The default time is 23:59.
 
         Returns UTC. Raises BadValue for an invalid or past date.
         """
@@ -96,7 +82,7 @@ class Calendar:
         """A text that the parsers read as this minute, whenever they run. An hour is repeated when summer
         time ends, and its second run names the zone."""
         local = self._local(moment)
-        return self.on_clock(moment) + (f" {_zone_name(local, self.zone)}" if local.fold else "")
+        return self.on_clock(moment) + (f" {zone_name(local, self.zone)}" if local.fold else "")
 
     def on_clock(self, moment: datetime) -> str:
         """ "2026-11-06 18:00", in the chat's time zone."""
@@ -116,7 +102,7 @@ class Calendar:
             month=get_month_names("abbreviated", locale=language)[local.month],
             year=local.year,
             time=f"{local:%H:%M}",
-            zone=_zone_name(local, self.zone),
+            zone=zone_name(local, self.zone),
         )
 
     def day(self, moment: datetime, word: str = "") -> When:
@@ -139,7 +125,7 @@ class Calendar:
         local = self._local(moment)
         words = f"{word} {self.weekday_and_day(moment)} {local:%H:%M}".strip()
         offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
-        return When(words, _zone_name(local, self.zone), self.zone.key, offset)
+        return When(words, zone_name(local, self.zone), self.zone.key, offset)
 
     def when_due(self, moment: datetime, word: str = "") -> When:
         """Like `when`, with the course's time."""
@@ -187,39 +173,7 @@ class Calendar:
         return _WRITTEN.sub(local, words)
 
     def _parse(self, words: str, default_time: time, examples: str, *, back: bool) -> datetime:
-        try:
-            return self._read(words, default_time, back=back)
-        except BadValue:
-            raise
-        except OverflowError:
-            raise BadValue(
-                _("“{words}” is too far from today. {examples}", words=shorten(words), examples=examples)
-            ) from None
-        except ValueError:
-            raise BadValue(_no_date(words, examples)) from None
-
-    def _read(self, words: str, default_time: time, *, back: bool) -> datetime:
-        """`words` may end with the abbreviation of the chat's time zone. Raises ValueError, OverflowError."""
-        span = read_span(words)
-        if span is not None:
-            # Rounded up, because dialogs store only minutes.
-            moment = self.now().astimezone(UTC) + span + timedelta(seconds=59)
-            return moment.replace(second=0, microsecond=0)
-        now = self.now().astimezone(self.zone).replace(tzinfo=None)
-        typed = words.strip()
-        for month in (1, 7):  # with and without summer time
-            zone = _zone_name(datetime(now.year, month, 1, tzinfo=self.zone), self.zone)
-            words = words.strip().removesuffix(zone)
-        zone_typed: tzinfo = self.zone
-        if in_utc := _IN_UTC.search(words):
-            words, zone_typed = words[: in_utc.start()], UTC
-            now = self.now().astimezone(UTC).replace(tzinfo=None)
-        first = read_date(words, now, default_time, back=back).replace(tzinfo=zone_typed)
-        second = first.replace(fold=1)  # differs in the hour in which the clocks change
-        moment = (second if typed.endswith(_zone_name(second, self.zone)) else first).astimezone(UTC)
-        # Some time zones cannot represent the first and the last day.
-        _ = moment - timedelta(days=1), moment + timedelta(days=1)
-        return moment
+        return read_moment(words, self.now(), self.zone, default_time, examples, back=back)
 
     def _local(self, moment: datetime, zone: ZoneInfo | None = None) -> datetime:
         try:
@@ -231,29 +185,6 @@ class Calendar:
 
 def _with_remarks(text: str, *remarks: str) -> str:
     return f"{text} ({'; '.join(filter(None, remarks))})" if any(remarks) else text
-
-
-def _no_date(words: str, examples: str) -> str:
-    if meant := corrected(words):
-        return _("“{words}” is not a date. Did you mean {meant}?", words=shorten(words), meant=shorten(meant))
-    return _("“{words}” is not a date. {examples}", words=shorten(words), examples=examples)
-
-
-def continues_date(so_far: str, words: str) -> bool:
-    """Whether `words` continue a date: "18:00", "dec 2026", or the time zone of its time."""
-    if re.fullmatch(ZONE_NAME, words) and _HAS_TIME.search(so_far):
-        return True
-    if so_far.lower().endswith("uhr") and re.fullmatch(r"[0-5]\d[,;]?", words):
-        return True  # The 20 of "13 Uhr 20" can be minutes or begin a text, so the date is asked for again.
-    if _ZONE.fullmatch(words):
-        return bool(_ENDS_WITH_TIME.search(so_far[-11:]))
-    return is_date(f"{so_far} {words}", back=True)
-
-
-def _zone_name(local: datetime, zone: ZoneInfo) -> str:
-    """ "CET". Zones without an abbreviation are shown with their full name."""
-    name = local.tzname() or ""
-    return f"{zone.key} ({name})" if name[:1] in {"+", "-"} else name
 
 
 def _ago(minutes: int) -> str:

@@ -9,7 +9,8 @@ from typing import Any, TypeVar
 from bot import arguments
 from bot.arguments.weeks import Weeks
 from bot.core.blocks import FactPair
-from bot.core.dates import Calendar, continues_date
+from bot.core.date_reader import continues_date
+from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Kind

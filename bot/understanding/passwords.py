@@ -7,7 +7,7 @@ import re
 from bot.arguments import spelling
 from bot.client import LmsError, Material
 from bot.core.chat_state import Dialog
-from bot.core.date_phrases import is_date
+from bot.core.date_reader import is_date
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.parsing.formulas import is_formula

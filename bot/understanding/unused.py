@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
 
-from bot.core.date_phrases import FOLDED_DAY_WORDS
+from bot.core.date_reader import FOLDED_DAY_WORDS
 from bot.core.parsing.grader_words import DEDUCTION
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.intents import Intent

@@ -39,7 +39,7 @@ from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
-from bot.core.date_phrases import END_OF_DAY
+from bot.core.date_reader import END_OF_DAY
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, NameArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice

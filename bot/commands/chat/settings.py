@@ -20,6 +20,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Facts, Listing, Row, facts, rearranged
 from bot.core.chat_state import Settings
 from bot.core.command import Present
+from bot.core.date_reader import read_clock_time
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
@@ -82,7 +83,6 @@ _AUTO_WORDS = words_in_all_languages(N_("auto"))
 _LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_all_languages(N_("german"))}
 """The names of each language in all languages, by tag."""
 
-_TIME = re.compile(r"([01]?\d|2[0-3])(?:[:.]?([0-5]\d))?")
 TOPIC_OF = {word: topic for topic, name in TOPIC_NAMES.items() for word in words_in_all_languages(name)}
 _LANGUAGE_OF = {word: tag for tag, words in _LANGUAGE_WORDS.items() for word in words}
 
@@ -429,8 +429,8 @@ def _other_language() -> str:
 
 def _time_of_day(word: str) -> str:
     """Returns the time as "HH:MM", or an empty text if it is invalid."""
-    match = _TIME.fullmatch(word.strip())
-    return f"{int(match[1]):02}:{match[2] or '00'}" if match else ""
+    at = read_clock_time(word)
+    return "" if at is None else f"{at:%H:%M}"
 
 
 @cache

@@ -19,7 +19,7 @@ from bot.commands.questions.personal_threads import message_lines, readers, thre
 from bot.core import phrases
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.blocks import facts
-from bot.core.date_phrases import FOLDED_DAY_WORDS
+from bot.core.date_reader import FOLDED_DAY_WORDS
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import DateArg, ItemArg
 from bot.core.declarations.args import Choice

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from contextlib import suppress
-from datetime import date
 from enum import StrEnum
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
 from bot import arguments
 from bot.core.bad_values import BadValue
+from bot.core.date_reader import read_iso_day
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import POINTS_MAX
@@ -97,7 +96,10 @@ def with_answer(earlier: Iterable[Answer], line: str, targets: Sequence[Target])
         raise BadValue(_("Type one of these words and the number of a line: {words}", words=", ".join(Verb)))
     verb = Verb(word.lower())
     if verb is Verb.START:
-        return [*(answer for answer in earlier if answer.verb != verb), Answer(verb, _day(rest.strip()))]
+        return [
+            *(answer for answer in earlier if answer.verb != verb),
+            Answer(verb, read_iso_day(rest.strip(), _YEARS).isoformat()),
+        ]
     if verb is Verb.ASSIGN:
         task = _assignment(rest.strip(), targets)
         return [*(answer for answer in earlier if answer[:2] != task[:2]), task]
@@ -133,16 +135,8 @@ def _assignment(words: str, targets: Sequence[Target]) -> Answer:
     if len({key for each in named_by(found["file"], targets) for key in each.members or [each.key]}) > 1:
         raise BadValue(_("Name one file for each assignment."))
     points = arguments.whole_number(0, POINTS_MAX)(found["points"])
-    settings = f"{points} {_day(found['day'])} {found['time'] or '23:59'}"
+    settings = f"{points} {read_iso_day(found['day'], _YEARS)} {found['time'] or '23:59'}"
     return Answer(Verb.ASSIGN, file_named(found["file"], targets), settings)
-
-
-def _day(words: str) -> str:
-    """Raises BadValue."""
-    with suppress(ValueError):
-        if (day := date.fromisoformat(words)).year in _YEARS:
-            return day.isoformat()
-    raise BadValue(_("“{words}” is not a day such as 2027-02-01.", words=shorten(words)))
 
 
 def named_by(words: str, targets: Sequence[Target]) -> list[Target]:

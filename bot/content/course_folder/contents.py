@@ -27,10 +27,10 @@ from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.suggested_course_file import SuggestedCourseFile
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.code_pages import about_several, is_text_format, names_remark
-from bot.core.bad_values import BadFiles, BadValue
+from bot.core.bad_values import BadFiles
+from bot.core.date_reader import read_iso_day
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from bot.core.phrases import shorten
 from documents.text_files import guessed_code_page
 from protos.limits import FILE_BYTES_MAX, TEXT_CHARACTERS_MAX
 
@@ -186,10 +186,7 @@ def _weeks(top: Table, calendar: Calendar) -> Weeks:
     def day(words: str) -> date:
         if words == "today":
             return calendar.now().astimezone(calendar.course_zone).date()
-        try:
-            return date.fromisoformat(words)
-        except ValueError:
-            raise BadValue(_("“{words}” is not a day such as 2027-02-01.", words=shorten(words))) from None
+        return read_iso_day(words)
 
     start, breaks = top.get("start", day), tuple(top.all("breaks", day))
     weeks = Weeks(calendar.course_zone, start, breaks, top.get("opens", str) or "")

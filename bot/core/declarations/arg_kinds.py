@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TypedDict
 
-from bot.core.dates import Calendar, continues_date
+from bot.core.date_reader import continues_date
+from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg, Option, Words
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort

@@ -1,1 +1,1 @@
-"""Reads typed text by its syntax: command lines, dates, and words that replace a button."""
+"""Reads typed text by its syntax: command lines, and words that replace a button."""

@@ -13,11 +13,12 @@ from bot import arguments
 from bot.arguments.days import BY, day_of
 from bot.client import Assignment, Presence, Register, Scheduled, Thread
 from bot.core.bad_values import BadValue
+from bot.core.date_reader import read_month, week_around
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.understanding import PERIOD
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.understanding.tags import UNUSED, Span
-from bot.understanding.values.loose_dates import LooseDate, read_month, read_shift, read_stretch, read_time
+from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import in_figures, read_period, says_more
 from bot.understanding.values.slot import Slot
@@ -238,7 +239,8 @@ async def _coming(slot: Slot, said: LooseDate, *, is_earlier: bool) -> str:
     start = max(now, stored or anchor or now)
     if said.keeps_time and said.day in {"next week", "nächste woche"}:
         weekday = day_of(on_card or stored or now, calendar).weekday()
-        said = replace(said, day=str(today + (7 - today.weekday() + weekday) * _DAY))
+        next_monday, _sunday = week_around(today + 7 * _DAY)
+        said = replace(said, day=str(next_monday + weekday * _DAY))
     kept = on_card or ((stored or anchor) if said.keeps_time else None)
     is_only_day = not (said.time or said.part_of_day or "end" in said.day)  # "the end of May" is at night
     if not kept and slot.job.command.present and is_only_day and said.day not in {"today", "heute"}:

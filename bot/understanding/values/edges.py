@@ -11,7 +11,7 @@ from dataclasses import replace
 from itertools import pairwise
 
 from bot.core.command import Command
-from bot.core.date_phrases import weekday_of
+from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import EXCEPT, UNUSED, Span
@@ -122,7 +122,7 @@ def _with_whole_dates(probe: Probe, spans: list[Span]) -> list[Span]:
             continue
         rest = _REST_OF_DATE.match(probe.source.text, span.end) if probe.sort(span) is Sort.DATE else None
         if rest and rest["day"]:
-            is_counted = read_period(probe.source.typed(span)) and weekday_of(rest["day"].lower()) is not None
+            is_counted = read_period(probe.source.typed(span)) and rest["day"].lower() in WEEKDAYS
             rest = rest if is_counted else None
         found.append(replace(span, end=rest.end()) if rest else span)
     return found
@@ -263,7 +263,7 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
             )
         if _SEPARATOR.fullmatch(f" {found[1].lower()} ") and sort is Sort.DATE:
             return False  # the parser would take "and noon" for the next noon
-        return len(found[1]) > 2 or weekday_of(found[1].lower()) is None
+        return len(found[1]) > 2 or found[1].lower() not in WEEKDAYS
 
     for _word in range(1 if sort in NAMES else WORDS_ADDED_MAX):
         if (found := after.match(free, ends[-1])) and may_add(found):

@@ -1,4 +1,4 @@
-"""Rewrites the dates of sentences, such as "5pm on the 20th", into the forms of `core/parsing/date_phrases`.
+"""Rewrites the dates of sentences, such as "5pm on the 20th", into the forms of `core/date_reader`.
 
 A typed command does not take these forms, because they would change where its date ends and its text begins.
 Unknown words stay, so that the parser refuses them.
@@ -7,28 +7,29 @@ Unknown words stay, so that the parser refuses them.
 from __future__ import annotations
 
 import re
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 
-from bot.core.bad_values import BadValue
-from bot.core.date_phrases import (
-    DAY_WORDS,
+from bot.core.date_reader import (
+    ANY_PART_OF_DAY,
+    ANY_WEEKDAY,
     END_OF_DAY,
+    LAST,
+    NEXT,
     PARTS_OF_DAY,
-    WEEKDAY_WORDS,
+    ZONE_NAME,
     days_like,
     is_date,
     read_date,
+    read_day,
+    read_month,
+    read_range,
 )
-from bot.core.dates import ZONE_NAME
 from bot.understanding.values.number_words import read_period
 from protos.shared.words import folded, number
 
 _DAY = timedelta(days=1)
-_WEEKDAY = "|".join(WEEKDAY_WORDS)
 _NO_MARKS = str.maketrans(",()", "   ")
-_PARTS = "|".join(PARTS_OF_DAY)
 _SAME_TIME = re.compile(r"\b(?:at |zur )?(?:the )?(?:same|usual|gleichen?|selben?) (?:time|uhrzeit|zeit)\b")
 _SPELLINGS = {
     r"([ap])\.m\b\.?": r"\1m",
@@ -40,7 +41,7 @@ _SPELLINGS = {
     r"\b(\d\d?)(?:h| uhr )([0-5]\d)$": r"\1:\2 uhr",
     r"\b(?!20[2-9]\d)([01]\d|2[0-3])([0-5]\d)(?: ?h| ?hrs)?$": r"\1:\2",
     r"(?<=\d) ?h$": " uhr",
-    rf"\b({_WEEKDAY}) (\d\d?)\.(00|15|30|45|59)$": r"\1 \2:\3",
+    rf"\b({ANY_WEEKDAY}) (\d\d?)\.(00|15|30|45|59)$": r"\1 \2:\3",
     r"\bhalf past (\d\d?)": r"\1:30",
     r"\b(?:12 ?noon|lunch ?time)\b": "noon",
     r"\b(?:cob|(?:close|end) of (?:business|play))\b": "17:00",
@@ -50,8 +51,8 @@ _SPELLINGS = {
     r"\bafter the weekend\b": "monday",
     r"\bthe (\d\d?)$": r"\1th",
     r"\bof (?=next week$)(?<!end of )": "",
-    rf"\b({_WEEKDAY}) (?:of )?(?:this week|dieser? woche)": r"this \1",
-    rf"(?:this week|diese woche) ({_WEEKDAY})\b": r"this \1",
+    rf"\b({ANY_WEEKDAY}) (?:of )?(?:this week|dieser? woche)": r"this \1",
+    rf"(?:this week|diese woche) ({ANY_WEEKDAY})\b": r"this \1",
     r"\b(?:tmrw?|tmw|tomo|tomoz)\b": "tomorrow",
     r"['’]s\b|\bcoming ": "",
     r"\b(?:eod|end of (?:the )?day)\b": "23:59",
@@ -61,9 +62,9 @@ _SPELLINGS = {
     r"^(?:within|innerhalb von)\b": "in",
     r"^(\D*)\btonight\b(?!.*\d)": r"\1today night",
     r"\btonight\b": "today evening",
-    rf"\bthis (?={_PARTS})": "today ",
+    rf"\bthis (?={ANY_PART_OF_DAY})": "today ",
     r"(?:(?<=tag)|(?<=woch)|(?<=heute)|(?<=gestern)) ?morgen\b": " früh",
-    rf"(?:(?<=tag)|(?<=woch))(?={_PARTS}|mittag)": " ",
+    rf"(?:(?<=tag)|(?<=woch))(?={ANY_PART_OF_DAY}|mittag)": " ",
 }
 _LEADING = re.compile(
     r"^(?:(?:on|by|until|'?till?|through|thru|to|for|from|since|before|the|of|due|is"
@@ -92,16 +93,8 @@ _TIME = re.compile(
 _HOUR_IN_WORDS = re.compile(
     r"(?:(?<=\bat |\bum )|(?<=half past ))[^\W\d]+|\b[^\W\d]+(?= (?:[ap]m|uhr|o'?clock)\b)"
 )
-_PART = re.compile(rf"\b(?:in the |at |am )?({_PARTS})\b")
+_PART = re.compile(rf"\b(?:in the |at |am )?({ANY_PART_OF_DAY})\b")
 _DAYS_AGO = {"yesterday": 1, "gestern": 1, "vorgestern": 2, "day before yesterday": 2}
-_THIS, _NEXT, _LAST = (
-    r"this|the|all|current|diese\w?|der|des",
-    r"next|n(?:ä|ae)chste\w?|kommende\w?",
-    r"last|past|previous|letzte\w?|vorige\w?",
-)
-_STRETCH = re.compile(
-    rf"(?:(?:{_THIS}) |({_NEXT}) |({_LAST}) )?(?:(weekend|wochenende)|(week|woche)|month|monats?)"
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,15 +131,17 @@ class LooseDate:
 
     @property
     def is_weekday(self) -> bool:
-        return re.fullmatch(rf"(?:(?:{_NEXT}) )?(?:{_WEEKDAY})\.?", self.day) is not None
+        return re.fullmatch(rf"(?:(?:{NEXT}) )?(?:{ANY_WEEKDAY})\.?", self.day) is not None
 
     def plain_day(self, today: date, *, back: bool, start: date | None = None) -> str:
         """ "The 20th" is the first one from `start` on, or with `back` the last one."""
         if self.day in _DAYS_AGO:
             return str(today - _DAYS_AGO[self.day] * _DAY)
-        if last := re.fullmatch(rf"(?:{_LAST}) ({_WEEKDAY})", self.day):
-            return str(read_date(last[1], datetime.combine(today, time()), END_OF_DAY, back=True).date())
-        if nth := re.fullmatch(rf"((?:{_WEEKDAY}) )?(?:the |den )?(\d\d?)(?:st|nd|rd|th|\.|ten)", self.day):
+        if last := re.fullmatch(rf"(?:{LAST}) ({ANY_WEEKDAY})", self.day):
+            return str(read_day(last[1], today, back=True))
+        if nth := re.fullmatch(
+            rf"((?:{ANY_WEEKDAY}) )?(?:the |den )?(\d\d?)(?:st|nd|rd|th|\.|ten)", self.day
+        ):
             days = ((start or today) + (-count if back else count) * _DAY for count in range(63))
             return next((f"{nth[1] or ''}{day}" for day in days if day.day == int(nth[2])), self.day)
         day = (
@@ -187,21 +182,15 @@ class LooseDate:
         return f"{self.part_of_day} at {self.time}{':00' * is_clear_hour}".strip()
 
 
-def _next_day(words: str, today: date) -> date | None:
-    with suppress(BadValue, ValueError, OverflowError):
-        return read_date(words, datetime.combine(today, time()), END_OF_DAY).date()
-    return None
-
-
 def _counted_from_day(words: str, today: date) -> date | None:
     """Reads "a week from Friday" and "Freitag in zwei Wochen"."""
-    day = rf"(?P<day>{_WEEKDAY}|today|tomorrow|heute|morgen)"
+    day = rf"(?P<day>{ANY_WEEKDAY}|today|tomorrow|heute|morgen)"
     found = re.fullmatch(rf"(?P<period>.+?) (?:from |on )?{day}", words) or re.fullmatch(
         rf"{day} (?:in |(?=week$))(?P<period>.+)", words
     )
     if found is None:
         return None
-    start, period = _next_day(found["day"], today), read_period(found["period"])
+    start, period = read_day(found["day"], today), read_period(found["period"])
     return start + period if start and period and not period % (7 * _DAY) else None
 
 
@@ -211,7 +200,7 @@ def _near_day(words: str, today: date, *, back: bool) -> date | None:
     if found is None:
         return None
     first = today - (_NEAR if back else 7 * _DAY)
-    days = {_next_day(found.expand(form), first) for form in (r"\1.\2.", r"\2.\1.")}
+    days = {read_day(found.expand(form), first) for form in (r"\1.\2.", r"\2.\1.")}
     near = [day for day in days if day and day <= first + _NEAR]
     return near[0] if len(near) == 1 else None
 
@@ -228,12 +217,6 @@ def _end_of_month(words: str, today: date) -> date | None:
     found = re.fullmatch(r"(?:end of|ende) (\w+)", words)
     month = read_month(found[1], today) if found else None
     return month[1] if month else None
-
-
-def read_month(name: str, today: date) -> tuple[date, date] | None:
-    """Returns the first and the last day of this month or a coming one."""
-    first = _next_day(f"1 {name}", today.replace(day=1)) if name in DAY_WORDS else None
-    return (first, (first + 31 * _DAY).replace(day=1) - _DAY) if first else None
 
 
 def _without(found: re.Match[str] | None, text: str) -> str:
@@ -257,14 +240,9 @@ def read_shift(words: str) -> timedelta | None:
 def read_stretch(words: str, today: date) -> tuple[date, date] | None:
     """Returns the first and the last day of "last week", "this month" or "the next 3 days"."""
     text = _LEADING.sub("", words.lower())
-    if found := _STRETCH.fullmatch(text):
-        step = bool(found[1]) - bool(found[2])
-        if found[3] or found[4]:
-            sunday = today + (6 - today.weekday() + 7 * step) * _DAY
-            return sunday - (1 if found[3] else 6) * _DAY, sunday
-        first = (today.replace(day=15) + 30 * step * _DAY).replace(day=1)
-        return first, (first + 31 * _DAY).replace(day=1) - _DAY
-    found = re.fullmatch(rf"(?:({_NEXT})|{_LAST}) (.+)", text)
+    if days := read_range(text, today):
+        return days
+    found = re.fullmatch(rf"(?:({NEXT})|{LAST}) (.+)", text)
     if found is None or (period := read_period(found[2])) is None:
         return None
     return (today, today + period) if found[1] else (today - period, today)

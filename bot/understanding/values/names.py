@@ -8,7 +8,7 @@ from os.path import commonprefix
 from typing import TypeVar
 
 from bot.arguments.sections import sections_called
-from bot.core.date_phrases import weekday_of
+from bot.core.date_reader import WEEKDAYS
 from bot.understanding.wording import frequent_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
@@ -50,8 +50,8 @@ def _resembles(typed: str, word: str) -> bool:
         return True
     if not typed.isalpha() or len(typed) < 3:
         return False
-    if weekday_of(word) is not None and (day := weekday_of(typed.removesuffix("s"))) is not None:
-        return day == weekday_of(word)
+    if word in WEEKDAYS and (day := typed.removesuffix("s")) in WEEKDAYS:
+        return WEEKDAYS[day] == WEEKDAYS[word]
     is_compound = typed.startswith(word) and typed[len(word) :].removeprefix("s") in KINDS
     shared = len(commonprefix((typed, word)))  # noqa: RUF071  (they are no paths)
     is_other_form = shared >= max(_COMMON_BEGINNING_MIN, len(typed) - 3)

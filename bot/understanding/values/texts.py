@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
-from bot.core.date_phrases import WEEKDAY_WORDS
+from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.understanding.tags import NEW, OLD, ORDER
@@ -22,7 +22,7 @@ from protos.shared.words import NEGATIONS, split
 _QUOTED = re.compile(r"""["“„]([^"“„”]+)["“”]|'([^']+)'""")
 _SHAPES = (
     r"\d\d?(?::\d\d)? ?(?:[ap]m|uhr)|\d\d?:\d\d|noon|midnight",
-    "|".join(("today", "tomorrow", "heute", "morgen", *(day for day in WEEKDAY_WORDS if len(day) > 3))),
+    "|".join(("today", "tomorrow", "heute", "morgen", *(day for day in WEEKDAYS if len(day) > 3))),
 )
 
 

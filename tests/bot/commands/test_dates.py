@@ -7,7 +7,8 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.core.bad_values import BadValue
-from bot.core.dates import Calendar, continues_date
+from bot.core.date_reader import continues_date
+from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.i18n import LANGUAGES, N_, using_language

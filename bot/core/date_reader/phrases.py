@@ -5,36 +5,28 @@ from __future__ import annotations
 import re
 from calendar import isleap, monthrange
 from collections.abc import Callable, Iterable
+from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 
 from babel.dates import get_day_names, get_month_names
 
 from bot.core.bad_values import BadValue
-from bot.core.i18n import LANGUAGES, _, current_language
-from protos.shared.words import folded, is_typo
+from bot.core.date_reader.words import (
+    AFTERNOON,
+    ANY_PART_OF_DAY,
+    ANY_WEEKDAY,
+    EVENING,
+    MONTHS,
+    NAMED_DAYS,
+    NIGHT,
+    WEEKDAYS,
+    any_of,
+    days_like,
+)
+from bot.core.i18n import _, current_language
 
 BEGINNING_OF_DAY, END_OF_DAY = time(0, 0), time(23, 59)
 
-_WEEKDAYS = {
-    name.lower().rstrip("."): day
-    for names in (
-        get_day_names("abbreviated", locale="en"),
-        get_day_names("wide", locale="en"),
-        get_day_names("short", locale="de"),
-        get_day_names("wide", locale="de"),
-    )
-    for day, name in names.items()
-} | {"tues": 1, "weds": 2, "thur": 3, "thurs": 3, "sonnabend": 5}
-_MONTHS = {
-    name.lower().rstrip("."): month
-    for language in LANGUAGES
-    for width in ("abbreviated", "wide")
-    for month, name in get_month_names(width, locale=language).items()
-} | {"sept": 9, "jänner": 1, "mär": 3, "mrz": 3, "maerz": 3}
-_NAMED_DAYS = {"today": 0, "tonight": 0, "tomorrow": 1, "heute": 0, "morgen": 1, "übermorgen": 2}
-WEEKDAY_WORDS = tuple(_WEEKDAYS)
-DAY_WORDS = (*_WEEKDAYS, *_MONTHS, *_NAMED_DAYS)
-FOLDED_DAY_WORDS = {folded(word): word for word in DAY_WORDS}
 _DAY_AFTER_TOMORROW = re.compile(r"\b(?:day after tomorrow|uebermorgen)\b")
 _NUMBERS = {
     **dict.fromkeys(("a", "an", "one", "ein", "eine", "einem", "einer"), 1),
@@ -51,21 +43,11 @@ _NAMED_TIMES = {
     **dict.fromkeys(("noon", "midday", "mittag", "mittags"), time(12)),
     **dict.fromkeys(("midnight", "mitternacht"), END_OF_DAY),
 }
-_AFTERNOON = ("afternoon", "nachmittag", "nachmittags")
-_EVENING = ("evening", "abend", "abends")
-_NIGHT = ("night", "nacht", "nachts")
-PARTS_OF_DAY = ("morning", "früh", "morgens", "vormittag", "vormittags", *_AFTERNOON, *_EVENING, *_NIGHT)
-
-
-def _any_of(words: Iterable[str]) -> str:
-    return "|".join(sorted(words, key=len, reverse=True))
-
-
 _TIME = re.compile(
     r"(?:(?<=\d)t|(?:^| )(?:at |um |bis )?)"
     r"(?:(?P<hour>\d{1,2})(?:(?P<mark>[:.])(?P<minute>\d\d)(?::00)?)?"
     r"(?: ?(?P<half>[ap])\.?m\.?| ?(?P<uhr>uhr|h)| ?(?P<oclock>o'?clock))?"
-    rf"|(?P<named>{_any_of(_NAMED_TIMES)}))$"
+    rf"|(?P<named>{any_of(_NAMED_TIMES)}))$"
 )
 _PREPOSITION = re.compile(
     r"^(?:(?:on|by|until|this|next|coming|am|bis|(?:diese|nächste|naechste|kommende)[nrm]?|zum) )+",
@@ -74,15 +56,15 @@ _PREPOSITION = re.compile(
 _ARTICLE = re.compile(r"\b(?:of|the|den|dem) ")
 _PART_OF_DAY = re.compile(
     r"(?:(?<=tag)|(?<=woch)| (?:in |at |am )?)"
-    rf"(?P<word>{_any_of(PARTS_OF_DAY)}|(?:(?<=tag)|(?<=woch|tag )|(?<=woch ))morgen)(?= |$)"
+    rf"(?P<word>{ANY_PART_OF_DAY}|(?:(?<=tag)|(?<=woch|tag )|(?<=woch ))morgen)(?= |$)"
 )
 """ "tomorrow evening", "freitagabend", "at 6 in the evening". "morgen" is one only after a weekday."""
 _NEXT_WEEK = re.compile(r"\b(?:next week|n(?:ä|ae)chste[rn]? woche) ?")
 _THIS = re.compile(r"\b(?:this|diese[nrm]?) ")
 _NEXT = re.compile(r"\b(?:next|coming|(?:nächste|naechste|kommende)[nrm]?) ")
-_WEEKDAY = re.compile(rf"({_any_of(_WEEKDAYS)})(?:\. ?| |$)")
-_LAST_WEEKDAY = re.compile(rf"(?:last|letzte[nrm]?) ({_any_of(_WEEKDAYS)})\.?")
-_MONTH = rf"(?P<month_name>{_any_of(_MONTHS)})\.?"
+_WEEKDAY = re.compile(rf"({ANY_WEEKDAY})(?:\. ?| |$)")
+_LAST_WEEKDAY = re.compile(rf"(?:last|letzte[nrm]?) ({ANY_WEEKDAY})\.?")
+_MONTH = rf"(?P<month_name>{any_of(MONTHS)})\.?"
 _DATES = [
     re.compile(form)
     for form in (
@@ -98,11 +80,11 @@ _FRACTION = re.compile(r"\d{1,2}\.(?!59)\d[1-46-9]")
 """18.30 is a time, 3.14 is not."""
 _SOME_TIME = datetime(2000, 1, 1)
 _PERIOD = re.compile(
-    rf"(?P<sign>[+-]|in )?(?P<count>\d{{1,3}}|{_any_of(_NUMBERS)}) ?"
+    rf"(?P<sign>[+-]|in )?(?P<count>\d{{1,3}}|{any_of(_NUMBERS)}) ?"
     r"(?P<unit>d|w|days?|weeks?|months?|tag(?:en?)?|wochen?|monat(?:en?)?)(?: from now)?"
 )
 _SPAN = re.compile(
-    rf"(?P<sign>[+-]|in )(?P<count>\d{{1,3}}|{_any_of(_NUMBERS)}) ?"
+    rf"(?P<sign>[+-]|in )(?P<count>\d{{1,3}}|{any_of(_NUMBERS)}) ?"
     r"(?P<unit>h|hours?|stunden?|min|minutes?|minuten?)"
 )
 
@@ -138,14 +120,14 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
 
     if back and (days_ago := _days_ago(day_words, now.date())):
         day = now.date() - timedelta(days=days_ago)
-    elif back and day_words in _WEEKDAYS and _THIS.search(words):
-        day = now.date() + timedelta(days=_WEEKDAYS[day_words] - now.weekday())
+    elif back and day_words in WEEKDAYS and _THIS.search(words):
+        day = now.date() + timedelta(days=WEEKDAYS[day_words] - now.weekday())
     elif not is_next_week:
         day = _day(day_words, now.date(), nearest)
-        if day == now.date() and day_words.rstrip(".") in _WEEKDAYS and _NEXT.search(words):
+        if day == now.date() and day_words.rstrip(".") in WEEKDAYS and _NEXT.search(words):
             day += timedelta(days=7)
-    elif day_words in _WEEKDAYS:
-        day = now.date() + timedelta(days=7 - now.weekday() + _WEEKDAYS[day_words])
+    elif day_words in WEEKDAYS:
+        day = now.date() + timedelta(days=7 - now.weekday() + WEEKDAYS[day_words])
     else:
         raise ValueError(words)
     if lacks_time:
@@ -153,32 +135,18 @@ def read_date(words: str, now: datetime, alone: time, *, back: bool = False) -> 
     return datetime.combine(day, at)
 
 
-def weekday_of(word: str) -> int | None:
-    return _WEEKDAYS.get(word)
+def read_day(words: str, today: date, *, back: bool = False) -> date | None:
+    """The day that `read_date` finds at the beginning of `today`, or None if it refuses the words."""
+    with suppress(BadValue, ValueError, OverflowError):
+        return read_date(words, datetime.combine(today, time()), END_OF_DAY, back=back).date()
+    return None
 
 
 def _days_ago(words: str, today: date) -> int:
     """Reads "yesterday" and "last monday", which is never today. Returns 0 for other words."""
     if last := _LAST_WEEKDAY.fullmatch(words):
-        return (today.weekday() - _WEEKDAYS[last[1]]) % 7 or 7
+        return (today.weekday() - WEEKDAYS[last[1]]) % 7 or 7
     return 1 if words in {"yesterday", "gestern"} else 0
-
-
-def days_like(typed: str) -> list[str]:
-    """Returns the DAY_WORDS that a word may mean, despite a typo or wrongly doubled letters. Of several words
-    for one month, it returns the first."""
-    if typed in DAY_WORDS:
-        return [typed]
-    word = folded(typed)
-    by_meaning: dict[int | str, str] = {}
-    for plain, day in FOLDED_DAY_WORDS.items():
-        if word[:1] == plain[0] and (is_typo(word, plain) or _undoubled(word) == _undoubled(plain)):
-            by_meaning.setdefault(_MONTHS.get(day, day), day)
-    return list(by_meaning.values())
-
-
-def _undoubled(word: str) -> str:
-    return re.sub(r"(.)\1", r"\1", word)
 
 
 def corrected(words: str) -> str:
@@ -236,18 +204,18 @@ def _time(found: re.Match[str], part: re.Match[str] | None) -> time:
         if not 1 <= hour <= 12:
             raise ValueError(found[0])
         hour = hour % 12 + (12 if found["half"] == "p" else 0)
-    elif part and hour == 12 and part["word"] in _EVENING + _NIGHT:
+    elif part and hour == 12 and part["word"] in EVENING + NIGHT:
         hour = 24  # 12:30 is refused below, because it is on the next day
     elif part and hour < 12:
-        if part["word"] in _NIGHT or (hour == 0 and part["word"] in _EVENING):
+        if part["word"] in NIGHT or (hour == 0 and part["word"] in EVENING):
             raise ValueError(found[0])  # it could be on this day or the next
-        hour += 12 if part["word"] in _AFTERNOON + _EVENING else 0
+        hour += 12 if part["word"] in AFTERNOON + EVENING else 0
     return END_OF_DAY if (hour, minute) == (24, 0) else time(hour, minute)
 
 
 def _day(words: str, today: date, nearest: Callable[[Iterable[date]], date]) -> date:
-    if words in _NAMED_DAYS:
-        return today + timedelta(days=_NAMED_DAYS[words])
+    if words in NAMED_DAYS:
+        return today + timedelta(days=NAMED_DAYS[words])
     if period := _PERIOD.fullmatch(words):
         count = _NUMBERS.get(period["count"]) or int(period["count"])
         if period["unit"].startswith("mon"):
@@ -258,7 +226,7 @@ def _day(words: str, today: date, nearest: Callable[[Iterable[date]], date]) -> 
     rest = words[weekday.end() :] if weekday else words
     if weekday and not rest:
         days_around = (today + timedelta(days=days) for days in range(-7, 8))
-        return nearest(day for day in days_around if day.weekday() == _WEEKDAYS[weekday[1]])
+        return nearest(day for day in days_around if day.weekday() == WEEKDAYS[weekday[1]])
     found = next((found for form in _DATES if (found := form.fullmatch(rest))), None)
     if found is None:
         raise ValueError(words)
@@ -266,14 +234,14 @@ def _day(words: str, today: date, nearest: Callable[[Iterable[date]], date]) -> 
     if parts.get("first"):
         month, day = _month_and_day(int(parts["first"]), int(parts["second"]), rest)
     else:
-        month, day = _MONTHS.get(parts.get("month_name", "")) or int(parts["month"]), int(parts["day"])
+        month, day = MONTHS.get(parts.get("month_name", "")) or int(parts["month"]), int(parts["day"])
     if parts["year"]:
         chosen = date(int(parts["year"]) + (2000 if len(parts["year"]) == 2 else 0), month, day)
     else:
         date(2000, month, day)  # raises ValueError for 31 April
         years = range(today.year - 8, today.year + 9)
         chosen = nearest(date(year, month, day) for year in years if (month, day) != (2, 29) or isleap(year))
-    if weekday and chosen.weekday() != _WEEKDAYS[weekday[1]]:
+    if weekday and chosen.weekday() != WEEKDAYS[weekday[1]]:
         raise BadValue(_("{date} is a {weekday}.", date=_in_words(chosen), weekday=_weekday_name(chosen)))
     return chosen
 
