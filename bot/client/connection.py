@@ -468,7 +468,8 @@ class Calls:
 
     @property
     def previewing(self) -> Self:
-        """The client whose writes return what they would do, and change nothing."""
+        """The client whose writes return what they would do, and change nothing. It replaces their request
+        ids, so a preview and its write can be given the same one."""
         client = copy.copy(self)
         client._previews = True
         return client

@@ -69,7 +69,7 @@ class GradingQueueCalls(Calls):
     ) -> GraderPosition:
         """Returns where the user continues after a break. It claims nothing."""
         new = lms_pb2.NewClaim(assignment_id=assignment_id, others=others, sections=sections)
-        response = await self.previewing._post(post_request(f"{request_id}-at", new))
+        response = await self.previewing._post(post_request(request_id, new))
         return from_message(GraderPosition, response.resume)
 
     async def claim(

@@ -70,6 +70,8 @@ _RULES = [each for each in _MESSAGES["NewAssignment"].fields if each.name not in
 """The fields of AssignmentRules."""
 _LEFT_OUT = {"Assignment": {"due", *(each.name for each in _RULES)}}
 """Fields that the class in derived.py has in another form."""
+_SET_BY_CLIENT = "dry_run"
+"""No request has this field, because `LmsClient.previewing` sets it."""
 
 
 def value_modules() -> dict[str, str]:
@@ -86,7 +88,8 @@ def value_modules() -> dict[str, str]:
         classes = domains.setdefault(domain_of[name], {})
         if name in _MESSAGES:
             declare = _field if name in answered else _request_field
-            fields = [declare(one) for one in each.fields if one.name not in _LEFT_OUT.get(name, ())]
+            left_out = {_SET_BY_CLIENT, *_LEFT_OUT.get(name, ())}
+            fields = [declare(one) for one in each.fields if one.name not in left_out]
             base = f"{name}Fields" if name in derived else name
             classes[base] = _dataclass(base, ['id: str = ""'] * (name in with_id) + fields)
         else:

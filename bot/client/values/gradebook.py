@@ -304,7 +304,6 @@ class NewFinalGrade(Post["FinalGrade"]):
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewGradeWeights:
     groups: Sequence[GradeGroup] = ()
-    dry_run: bool = False
     rules: TotalRules | None = None
 
 

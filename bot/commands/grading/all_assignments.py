@@ -18,12 +18,17 @@ from bot.commands.grading.grading import missing_test_runs, release_buttons
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
-from bot.core.context import using
 from bot.core.declarations.confirmation import Card
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews, report
+from bot.core.previews.effects import (
+    EffectsChanged,
+    Preview,
+    agreed_to,
+    collecting_previews,
+    report,
+)
 from bot.core.richtext import plain
 from bot.replies import button, card, saved_card
 from bot.replies.early_reading import work_after_solution
@@ -152,7 +157,7 @@ async def release(chat: Chat, prepared: str) -> Reply:
 async def _release_as_shown(chat: Chat, assignment_id: str, digest: int) -> Receipt[int]:
     """Raises BadValue if the nodes refuse it."""
     try:
-        with using(CONSENT, Consent(digest)):
+        with agreed_to(digest):
             return await chat.lms.release(f"{chat.request_id}-{assignment_id}", assignment_id)
     except EffectsChanged as changed:
         raise BadValue(_("Its grades or submissions have changed meanwhile.")) from changed

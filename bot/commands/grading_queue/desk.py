@@ -30,9 +30,7 @@ from bot.content.autograder import runs
 from bot.content.files.covered_names import paper_of
 from bot.content.quiz_formats.pictures import for_page
 from bot.core.bad_values import BadValue
-from bot.core.context import using
 from bot.core.declarations.roles import MAY_RELEASE
-from bot.core.previews.effects import CONSENT
 from bot.core.richtext import lines, quote, with_formulas
 from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.mark_lines import amounts, comment_line, price, signed
@@ -193,7 +191,7 @@ async def _regrade(chat: Chat, piece: Piece, work: Work) -> DeskRegrade | None:
     may_release, outcome = bool(chat.roles & MAY_RELEASE), ""
     if may_release:
         # The desk must also show a piece that cannot be saved as it is.
-        with using(CONSENT, None), suppress(LmsError):
+        with suppress(LmsError):
             outcome = await released_scores(chat, piece, work)
     if regrade.student_disabled:
         outcome = f"{outcome} {REPLY_NOT_READ}".lstrip()

@@ -14,10 +14,14 @@ from bot.commands.grading_queue.requests import Decision, DeleteComment, RewordC
 from bot.commands.grading_queue.work import Work, current_piece
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.context import using
 from bot.core.dialogs.cards import EFFECTS_SHOWN
 from bot.core.i18n import _, ngettext
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
+from bot.core.previews.effects import (
+    EffectsChanged,
+    Preview,
+    agreed_to,
+    collecting_previews,
+)
 from bot.replies.mark_lines import amounts, price
 
 
@@ -110,7 +114,7 @@ async def _reprice(chat: Chat, work: Work, new: WriteComment, saved: Comment) ->
     effects = [str(each.shown(chat.hides_names)) for each in preview.effects if each.listed]
     if int(new.shown) == preview.digest or not (count or effects):
         try:
-            with using(CONSENT, Consent(preview.digest)):
+            with agreed_to(preview.digest):
                 await chat.lms.change_comment_everywhere(f"{chat.request_id}-all", change)
         except EffectsChanged:
             raise BadValue(_("Something has changed meanwhile, so nothing was saved.")) from None

@@ -14,7 +14,7 @@ _RELEASES = frozenset({"RELEASES_GRADE", "RELEASES_PASS", "RELEASES_FAIL", "RELE
 async def preview_of(chat: Chat, work: Work, earned: int, answer: RegradeAnswer | None) -> Preview:
     """It is empty if the piece has changed."""
     with collecting_previews() as previews, ignoring("ABORTED"):
-        await chat.lms.previewing.grade_piece(f"{chat.request_id}-preview", work.key, earned, answer)
+        await chat.lms.previewing.grade_piece(chat.request_id, work.key, earned, answer)
     return Preview.sum_of(previews)
 
 

@@ -26,13 +26,12 @@ from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.context import using
 from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.effects import EffectsChanged, agreed_to
 from bot.core.richtext import lines, quote
 from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card
@@ -95,7 +94,7 @@ async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> Show
         has_read = request.messages_read == len((await chat.lms.get(Regrade, piece.regrade_id)).messages)
         # With 0 the nodes refuse the write, unless it is the repetition of one that they have saved.
         digest = preview.digest if preview and has_read and piece.effects_digest in preview.digests else 0
-        with using(CONSENT, Consent(digest)), suppress(EffectsChanged), ignoring("ABORTED"):
+        with agreed_to(digest), suppress(EffectsChanged), ignoring("ABORTED"):
             if may_release:
                 saved = await chat.lms.grade_piece(chat.request_id, work.key, earned, answer)
             else:

@@ -9,11 +9,10 @@ from bot.arguments.pass_or_fail import score_or_result
 from bot.arguments.piece_scope import Scope, part_name, part_number
 from bot.chat import Chat
 from bot.client import Assignment, Mark, Piece, PieceKey, PiecePart, Submission
-from bot.core.context import using
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import AnyText
 from bot.core.messages import Button
-from bot.core.previews.effects import CONSENT
+from bot.core.previews.effects import unconfirmed
 from bot.replies import button
 from bot.replies.grade_lines import out_of
 
@@ -88,7 +87,7 @@ def marks_of(piece: Piece) -> tuple[Mark, ...]:
 
 async def current_piece(chat: Chat, work: Work, suffix: str = "again") -> Piece:
     """Claims the piece to read it. That does not use up what the user has agreed to."""
-    with using(CONSENT, None):
+    with unconfirmed():
         return await chat.lms.claim(f"{chat.request_id}-{suffix}", work.key)
 
 

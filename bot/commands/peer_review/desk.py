@@ -12,11 +12,10 @@ from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import editable_review, who_reads
 from bot.commands.peer_review.scores import criteria_of
 from bot.core.bad_values import BadValue
-from bot.core.context import using
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.phrases import plain_points
-from bot.core.previews.effects import CONSENT
+from bot.core.previews.effects import unconfirmed
 
 _review_id = arguments.item_id("B")
 
@@ -79,6 +78,6 @@ async def send_review(chat: Chat, request: TypedReview) -> ReviewKey:
     current = [(each.criterion, each.maximum // 100) for each in criteria_of(assignment)]
     if current != [(field.criterion, field.maximum) for field in request.fields]:
         raise BadValue(_("The rubric or the maximum has changed. Reload the page, and check your points."))
-    with using(CONSENT, None):  # The fields have shown the review's only effects.
+    with unconfirmed():  # The fields have shown the review's only effects.
         await chat.lms.write_review(chat.request_id, review.id, scores, request.feedback)
     return ReviewKey(request.id)

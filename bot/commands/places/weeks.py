@@ -20,11 +20,10 @@ from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline, set_week_title, store_guessed_weeks
 from bot.commands.places import router
 from bot.core.bad_values import BadValue
-from bot.core.context import using
 from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import _
-from bot.core.previews.effects import CONSENT
+from bot.core.previews.effects import unconfirmed
 from bot.settings.materials import content_of
 from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
 
@@ -96,7 +95,7 @@ async def rename_item(chat: Chat, request: ItemTitle) -> Nothing:
     rename = {"M": _rename_material, "P": _rename_scheduled, "A": _rename_assignment}[request.item[0]]
     weeks = (await read_outline(chat)).weeks
     own_week = [week for week in weeks if any(item.id == request.item for item in week.items)]
-    with using(CONSENT, None):
+    with unconfirmed():
         await store_guessed_weeks(chat, own_week)
         await rename(chat, request.item, _title(request.title))
     return Nothing()

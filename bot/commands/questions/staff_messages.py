@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from secrets import token_hex
 from typing import TypedDict
 
 from bot import arguments
@@ -54,7 +53,7 @@ async def _check_recipients(chat: Chat, students: list[str]) -> None:
     if chat.roles & MAY_ANNOUNCE:
         return
     try:
-        await chat.lms.previewing.post(token_hex(16), NewStaffMessage(usernames=students, text="…"))
+        await chat.lms.previewing.post(chat.request_id, NewStaffMessage(usernames=students, text="…"))
     except LmsError as error:
         if error.reason != "NOT_OWN_SECTIONS":
             raise

@@ -44,7 +44,7 @@ from bot.core.context import SHARED_READS, using
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Role
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview
+from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, unconfirmed
 from bot.core.previews.rehearsal import rehearse
 from protos.effects import SHOWS_SOLUTION
 
@@ -125,7 +125,7 @@ async def carry_out(
     """Stores the answers, and runs these steps of the plan. Returns why steps were refused; the others are
     done. `as_shown` refuses a step with effects that the plan lacks. Raises LmsError without the nodes."""
     with long_work() as work:
-        with using(CONSENT, None):
+        with unconfirmed():
             await plan.lms.record_sync(plan.new_origins, plan.records())
         refusals = []
         for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):

@@ -25,7 +25,7 @@ from bot.core.dialogs.row_names import row_name
 from bot.core.errors import LmsError
 from bot.core.i18n import AnyText, _
 from bot.core.messages import FileUnavailable, Reply
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.effects import EffectsChanged, agreed_to
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
 from bot.core.references import plain_titles
 from bot.core.richtext import Content, Text, bold, join, lines
@@ -166,7 +166,7 @@ class Batches:
         with (
             using(FIRST_SENT, row.timing.first_sent),
             using(MADE_AT, self._replies.with_send_times(row).timing.made_at),
-            using(CONSENT, Consent(row.effects or 0)),
+            agreed_to(row.effects or 0),
             collecting_scores() as changes,
         ):
             reply = await command.run(self._chat, steps.values(command, row, {}))

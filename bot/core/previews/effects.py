@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import datetime
@@ -42,7 +42,7 @@ class Effect:
 
 @dataclass(frozen=True, slots=True)
 class Preview:
-    """Of one write, or the sum of several."""
+    """The effects of one write, or those of several writes together."""
 
     effects: tuple[Effect, ...] = ()
     """Only the first ones of a very large write."""
@@ -84,9 +84,11 @@ class Consent:
     digest: int | None = None
     """None for a command that was typed and has no card."""
     keeps_scores: bool = False
-    """Without a digest, the write must not change a score."""
+    """Without a digest, the write must not change a score, release a grade despite held work, or publish the
+    solution of open work."""
     effects: frozenset[int] | None = None
-    """Replaces both for a card with several writes. Each may have any of the effects with these digests."""
+    """For a card with several writes, instead of `digest`: each may have any of the effects with these
+    digests."""
     refused_request: str = ""
     """The id under which the same input was refused with EffectsChanged."""
     only_time: bool = False
@@ -98,8 +100,21 @@ PREVIEWS: ContextVar[list[Preview] | None] = ContextVar("previews", default=None
 _shown = LRUCache[int, frozenset[int]](SHOWN_MAX)
 
 
+def agreed_to(digest: int) -> AbstractContextManager[None]:
+    """For a write whose effects the command has shown itself. Unless they still have this digest, the write
+    raises EffectsChanged."""
+    return using(CONSENT, Consent(digest))
+
+
+def unconfirmed() -> AbstractContextManager[None]:
+    """For writes that need no confirmation. They leave the user's consent to the command's main write."""
+    return using(CONSENT, None)
+
+
 @contextmanager
 def collecting_previews() -> Iterator[list[Preview]]:
+    """The list gets the previews that are made inside. They reach the card only if they are passed to
+    `report` afterwards."""
     found: list[Preview] = []
     with using(PREVIEWS, found):
         yield found
