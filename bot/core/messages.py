@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from bot.core.i18n import _, megabytes
 from bot.core.richtext import Text, lines, rewritten
-from protos.shared.typed_text import ends_with_question_mark
+from protos.shared.typed_text import ends_with_question_mark, has_traceback
 
 if TYPE_CHECKING:  # the wheel's build imports this module, and has no gRPC
     from documents.large_files import Content
@@ -285,6 +285,10 @@ class Incoming:
     def first_sent_at(self) -> float:
         """When the user sent it, also if it has then waited in a page; 0 if unknown."""
         return self.delay.typed_at or self.sent_at
+
+    @property
+    def has_traceback(self) -> bool:
+        return has_traceback(self.text)
 
     @property
     def ends_with_question_mark(self) -> bool:

@@ -40,7 +40,6 @@ from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.passwords import hide_passwords
 from bot.core.turn.recent import needs_whole_list, with_whole_list
 from protos.shared.scripts import word_count
-from protos.shared.typed_text import has_traceback
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 
@@ -165,7 +164,7 @@ class PlainMessages:
             await self.conversation.send(
                 draft_questions.whether_work(self.conversation, line, self.now, *others)
             )
-        elif collector and is_work and is_too_long and not (is_code or has_traceback(self._incoming.text)):
+        elif collector and is_work and is_too_long and not (is_code or self._incoming.has_traceback):
             await self.guesses.offer_long_text(collector, line, reading)
         elif collector and (is_code or is_work):
             await self.guesses.ask_whether_work(collector, line, reading)
