@@ -9,8 +9,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import logging
-import sys
 import tempfile
 import time
 from collections.abc import Sequence
@@ -18,7 +16,6 @@ from pathlib import Path
 from random import Random
 
 import grpc
-import structlog
 
 from bench.cluster import percentile
 from protos.raft_pb2_grpc import add_RaftServiceServicer_to_server
@@ -131,10 +128,6 @@ def main() -> None:
     parser.add_argument("--clients", type=int, default=64)
     parser.add_argument("--bytes", type=int, default=200)
     arguments = parser.parse_args()
-    structlog.configure(
-        wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING),
-        logger_factory=structlog.PrintLoggerFactory(sys.stderr),
-    )
     with tempfile.TemporaryDirectory() as folder:
         print(
             json.dumps(

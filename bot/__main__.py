@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import io
-import logging
 import os
 import signal
 import sys
@@ -15,8 +14,6 @@ from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
-
-import structlog
 
 from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.adapters.transcript import TranscriptError
@@ -34,6 +31,7 @@ from bot.config import (
     telegram_settings,
 )
 from bot.state.store import StoreUnreadable
+from protos.shared.logs import log_to_stderr
 
 EXIT_FAILED = 1
 EXIT_MISUSED = 2
@@ -41,7 +39,6 @@ EXIT_MISUSED = 2
 PASSWORD_VARIABLE = "HOMEROOM_PASSWORD"  # noqa: S105 -- its name
 
 # They log URLs and headers, which contain tokens.
-_QUIET_LOGGERS = ("telegram", "grpc", "asyncio")
 
 
 def main(words: Sequence[str] | None = None) -> None:
@@ -54,7 +51,7 @@ def main(words: Sequence[str] | None = None) -> None:
 def _run(arguments: argparse.Namespace) -> int:
     """Returns the exit status: 1 after an error, 2 if the command line or the configuration is wrong."""
     at_prompt = arguments.command == "console" and sys.stdin.isatty() and sys.stderr.isatty()
-    _configure_logging(warnings_only=at_prompt or arguments.command in {"script", "sync"})
+    log_to_stderr(warnings_only=at_prompt or arguments.command in {"script", "sync"})
     try:
         config = from_addresses(arguments.nodes) if arguments.nodes else from_file(arguments.config)
         config = replace(config, web_url=web_settings.url_from(os.environ) or config.web_url)
@@ -143,30 +140,6 @@ async def _until_signal(work: Coroutine[Any, Any, int]) -> int:
         return await task
     except asyncio.CancelledError:
         return 0
-
-
-def _configure_logging(warnings_only: bool) -> None:
-    """One JSON object for each line, on stderr. Messages of users are never logged."""
-    handler = logging.StreamHandler(sys.stderr)
-    handler.setFormatter(
-        structlog.stdlib.ProcessorFormatter(
-            foreign_pre_chain=[
-                structlog.stdlib.add_log_level,
-                structlog.stdlib.add_logger_name,
-                structlog.processors.TimeStamper(fmt="iso", utc=True),
-            ],
-            processors=[
-                structlog.stdlib.ProcessorFormatter.remove_processors_meta,
-                structlog.processors.format_exc_info,
-                structlog.processors.JSONRenderer(ensure_ascii=False),
-            ],
-        )
-    )
-    root = logging.getLogger()
-    root.handlers = [handler]
-    root.setLevel(logging.WARNING if warnings_only else logging.INFO)
-    for name in _QUIET_LOGGERS:
-        logging.getLogger(name).setLevel(logging.WARNING)
 
 
 def _parser() -> argparse.ArgumentParser:

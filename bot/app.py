@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import gc
-import logging
 import shutil
 import sys
 import time
@@ -54,9 +53,10 @@ from bot.state.standby.restoring import SealedChats, recover_drafts
 from bot.state.standby.seals import Seal
 from bot.state.state_lock import only_one
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_after_erasures
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 STORE_FILE = "bot.db"
 INBOX_FILE = "inbox.db"
@@ -80,7 +80,7 @@ class Classroom:
 @asynccontextmanager
 async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
     client = LmsClient(config.nodes, config.certificate)
-    watching = asyncio.create_task(config.certificate.watch(log)) if config.certificate else None
+    watching = asyncio.create_task(config.certificate.watch()) if config.certificate else None
     try:
         calendar = Calendar(lambda: datetime.now(UTC), config.time_zone)
         shown_answers = ShownAnswers()
@@ -353,11 +353,9 @@ def _report_name(lease: Lease, configured: str, name: str) -> None:
     lease.report_name(name)
     if configured and configured.lower() != name.lower():
         # It goes on, because a course can have a second bot.
-        logging.getLogger(__name__).error(
-            "This bot is @%s, but telegram_bot in cluster.toml is @%s. Unless you also run that bot, "
-            "“Link Telegram” does not work: correct the name, and restart the web chat.",
-            name,
-            configured,
+        log.error(
+            f"This bot is @{name}, but telegram_bot in cluster.toml is @{configured}. Unless you also run "
+            "that bot, “Link Telegram” does not work: correct the name, and restart the web chat."
         )
 
 

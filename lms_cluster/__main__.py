@@ -12,23 +12,22 @@ gc.set_threshold(max(GARBAGE_OBJECTS, gc.get_threshold()[0]))
 # ruff: noqa: E402
 import argparse
 import asyncio
-import logging
 import os
 import signal
 import sys
-from collections.abc import Coroutine, Sequence
+from collections.abc import Coroutine
 from pathlib import Path
 from threading import Timer
 from typing import Any
 
-import structlog
-from structlog.types import Processor
+from structlog.tracebacks import ExceptionDictTransformer  # noqa: TID251
 
 from lms_cluster.config import ClusterConfig, ConfigError, load_config
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.node.membership import RemovedFromCluster
 from lms_cluster.node.node import Node
 from lms_cluster.node.recovery import is_recoverable, quarantine_data, recovery_advice, wait_for_stable_leader
+from protos.shared.logs import Logger, log_to_stderr
 from raft import RaftError
 
 STOP_SECONDS_MAX = 8.0
@@ -37,41 +36,13 @@ RECOVERIES_MAX = 1
 """A disk that damages data twice gets no third copy."""
 SWITCH_SECONDS = 0.0005
 """How long the event loop waits for a thread that holds the GIL. One call has dozens of such waits."""
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 def log_structured_lines(node_id: str) -> None:
     """Logs one JSON object a line to standard error, with the node's id."""
-
-    def add_node(_: object, __: str, event: structlog.typing.EventDict) -> structlog.typing.EventDict:
-        event.setdefault("node", node_id)
-        return event
-
-    shared: Sequence[Processor] = (
-        structlog.stdlib.add_log_level,
-        structlog.processors.TimeStamper(fmt="iso", utc=True),
-        add_node,
-        # Without local variables, which may contain tokens and passwords.
-        structlog.processors.ExceptionRenderer(
-            structlog.tracebacks.ExceptionDictTransformer(show_locals=False)
-        ),
-    )
-    structlog.configure(
-        processors=[*shared, structlog.stdlib.ProcessorFormatter.wrap_for_formatter],
-        logger_factory=structlog.stdlib.LoggerFactory(),
-        wrapper_class=structlog.make_filtering_bound_logger(logging.INFO),
-        cache_logger_on_first_use=True,
-    )
-    handler = logging.StreamHandler(sys.stderr)
-    formatter = structlog.stdlib.ProcessorFormatter(
-        foreign_pre_chain=shared,
-        processors=[
-            structlog.stdlib.ProcessorFormatter.remove_processors_meta,
-            structlog.processors.JSONRenderer(default=str),
-        ],
-    )
-    handler.setFormatter(formatter)
-    logging.basicConfig(level=logging.INFO, handlers=[handler], force=True)
+    # Without local variables, which may contain tokens and passwords.
+    log_to_stderr(describe_exception=ExceptionDictTransformer(show_locals=False), node=node_id)
 
 
 async def run(config: ClusterConfig, node_id: str, *, join: bool = False) -> int:

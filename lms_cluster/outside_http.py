@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import logging
 import ssl
 from email.utils import parsedate_to_datetime
 from typing import Any, Final, NamedTuple
@@ -13,12 +12,13 @@ from urllib.parse import urlsplit
 
 import httpx
 
+from protos.shared.logs import keep_only_warnings_of
 from protos.shared.web_addresses import is_loopback
 
 RESPONSE_BYTES_MAX: Final = 256 * 1024
 
 # It would log each address, and that of a push subscription is a secret.
-logging.getLogger("httpx").setLevel(logging.WARNING)
+keep_only_warnings_of("httpx")
 
 
 class NoResponse(Exception):

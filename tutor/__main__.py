@@ -5,7 +5,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import ctypes
-import logging
 import os
 import sys
 from collections.abc import Callable, Sequence
@@ -13,8 +12,7 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import structlog
-
+from protos.shared.logs import log_to_stderr
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS, PROMPT_TOKENS_MIN
 from protos.shared.tls import TUTOR, Certificate
 from tutor.backends.base import INSTALL_TORCH
@@ -242,18 +240,6 @@ def _positive(text: str) -> int:
     return number
 
 
-def _log_to_stderr() -> None:
-    structlog.configure(
-        processors=[
-            structlog.processors.add_log_level,
-            structlog.processors.TimeStamper(fmt="iso", utc=True),
-            structlog.processors.JSONRenderer(),
-        ],
-        wrapper_class=structlog.make_filtering_bound_logger(logging.INFO),
-        logger_factory=lambda *_: structlog.PrintLogger(sys.stderr),
-    )
-
-
 def _invalid_combination(options: argparse.Namespace) -> str:
     """The problem with the options of `serve` taken together, if any."""
     if options.accept_plaintext and not options.tls:
@@ -277,7 +263,7 @@ def _lengths(options: argparse.Namespace) -> tuple[int, int]:
 
 
 def _serve(options: argparse.Namespace) -> None:
-    _log_to_stderr()
+    log_to_stderr()
     _save_memory()
     _avoid_busy_waiting()
     from tutor.service.server import serve
@@ -442,7 +428,7 @@ def _drafts(options: argparse.Namespace) -> None:
 
 
 def _evaluate(options: argparse.Namespace) -> None:
-    _log_to_stderr()
+    log_to_stderr()
     _avoid_busy_waiting()
     from tutor.evaluation.conversations import evaluate_conversations
     from tutor.evaluation.run import evaluate, load_tutor

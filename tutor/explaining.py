@@ -9,10 +9,9 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-import structlog
-
 from documents.model import DOUBTFUL
 from protos.shared import fences
+from protos.shared.logs import Logger
 from tutor.answer import cut_quote
 from tutor.backends.base import ChatModel
 from tutor.backends.chat_completion import NOT_COVERED, first_and_last
@@ -74,7 +73,7 @@ _CODE_OR_QUOTATION = re.compile(
     rf"{fences.TYPED_BLOCK}|{_CODE_IN_LINE}|(?<!\w)(?P<quotation>{_DOUBLE_QUOTED}|{_SINGLE_QUOTED})"
 )
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 class ExplainingPipeline(GenerativePipeline):

@@ -9,9 +9,8 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-import structlog
-
 from documents.model import DOUBTFUL
+from protos.shared.logs import Logger
 from tutor.answer import cut_quote, passage_reference
 from tutor.backends.base import Generator
 from tutor.backends.chat_completion import NOT_COVERED, after_turns
@@ -36,7 +35,7 @@ _PASSAGE_NUMBER = re.compile(r"^\[\d{1,2}\]|\s?\[\d{1,2}\](?=[.!?]?$)")
 """Models often add it to a sentence."""
 _LIST_MARKER = re.compile(r"\s*(?:[-*+•]|\d{1,3}[.)])\s*")
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 class FreePipeline(Pipeline):

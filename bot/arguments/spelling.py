@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import logging
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Generic, TypeVar
@@ -17,8 +16,9 @@ from bot.core.messages import Button
 from bot.core.richtext import Text, bold, join
 from bot.core.turn import repeatable
 from protos.limits import QUESTION_CHARACTERS_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 _READ_AS = N_("Corrected spelling:")
 
@@ -36,7 +36,7 @@ async def corrected(lms: LmsClient, text: str) -> Spelling:
         async with asyncio.timeout(SECONDS_MAX):
             return await lms.correct_spelling(text)
     except LmsError as error:
-        log.info("taken as typed: %s %s", error.code, error.reason)
+        log.info("taken as typed", code=error.code, reason=error.reason)
     except TimeoutError:
         log.info("taken as typed: no answer in time")
     return Spelling(text)

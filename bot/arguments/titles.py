@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 from collections.abc import Iterable, Sequence
 from pathlib import PurePath
@@ -19,9 +18,10 @@ from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.logs import Logger
 from protos.shared.name_search import Fit, called
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SECONDS_MAX = 5.0
 READS_MAX = 20
@@ -65,7 +65,7 @@ async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:
                 tried.update(ids)
                 reply = references.with_titles(reply, await _read_titles(lms, ids, role))
     except (LmsError, TimeoutError) as error:
-        log.info("a reply is sent without some titles: %s", type(error).__name__)
+        log.info("a reply is sent without some titles", error=type(error).__name__)
     return references.resolved(reply)
 
 
@@ -96,7 +96,7 @@ async def _read_title(lms: LmsClient, item_id: str, role: Role) -> str:
                 assignment = phrases.item_label((await lms.get(Regrade, item_id)).assignment_id)
                 title = _("Regrade request for {assignment}", assignment=assignment)
     except LmsError as error:
-        log.info("no title for %s: %s %s", item_id, error.code, error.reason)
+        log.info("an item has no title", item=item_id, code=error.code, reason=error.reason)
     return title
 
 
@@ -161,7 +161,7 @@ async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
             else await chat.lms.get_all(Material)
         )
     except LmsError as error:
-        log.info("a command is read without titles: %s %s", error.code, error.reason)
+        log.info("a command is read without titles", code=error.code, reason=error.reason)
         return ()
 
 

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Mapping
 
 from bot.core.errors import LmsError
 from bot.core.i18n import N_
 from protos.lms_pb2 import Problem
 from protos.problems import in_english, too_old_for_bot
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 RELEASE_MIN = "0.9.0"
 RULES_VERSION_MIN = 15
@@ -45,20 +45,20 @@ class NodeVersions:
     def note(self, node_id: str, rules_version: int) -> None:
         if rules_version >= RULES_VERSION_MIN:
             if node_id in self.too_old:
-                log.info("%s is upgraded", node_id)
+                log.info("a node is upgraded", node=node_id)
             self.too_old.discard(node_id)
             self.supported.add(node_id)
         elif node_id not in self.too_old:
             self.supported.discard(node_id)
             self.too_old.add(node_id)
             advice = too_old_for_bot(node_id, RELEASE_MIN).text.english
-            log.warning("%s at %s %s", node_id, self._addresses[node_id], advice)
+            log.warning(f"{node_id} at {self._addresses[node_id]} {advice}")
 
     def note_refusal(self, node_id: str, error: NodesOutdated) -> None:
         """Logs it once, because work in the background repeats its requests."""
         if self._last_refusals.get(node_id) != str(error):
             self._last_refusals[node_id] = str(error)
-            log.warning("%s has refused a request: %s", node_id, error)
+            log.warning("a node has refused a request", node=node_id, why=str(error))
 
     @property
     def are_all_too_old(self) -> bool:

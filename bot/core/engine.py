@@ -8,7 +8,6 @@ id, so the classroom returns the first result. If the bot stops later, the messa
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
@@ -52,8 +51,9 @@ from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.turn.dialog_steps import input_id, is_on_card
 from bot.core.turn.recent import Memories, sight_of
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 QUEUE_MAX = 32
 GROUP_PRESSES_MAX = 500
@@ -190,7 +190,7 @@ class Engine:
         before = self._chats.load(chat)
         request_ids = incoming.parts or (incoming.request_id,)
         if all(request_id in before.handled for request_id in request_ids):
-            log.info("request %s in chat %s is a duplicate", incoming.request_id, chat)
+            log.info("a request is a duplicate", request=incoming.request_id, chat=chat)
             return
         if incoming.edited and not (
             self._chats.is_saved(chat, incoming.message)
@@ -357,7 +357,7 @@ class Engine:
                 await conversation.send_line_below()
         except Exception:
             # A bug outside of the commands. The results so far are kept.
-            log.exception("could not answer request %s in chat %s", incoming.request_id, chat)
+            log.exception("could not answer a request", request=incoming.request_id, chat=chat)
         finally:
             del self._answering[chat]
             if conversation.state.dialog is None:
@@ -454,7 +454,7 @@ class Engine:
                 del self._queues[chat]
 
     async def _reject(self, incoming: Incoming) -> None:
-        log.warning("more than %d messages wait in chat %s", QUEUE_MAX, incoming.chat)
+        log.warning("too many messages wait in a chat", limit=QUEUE_MAX, chat=incoming.chat)
         try:
             with using_locale(self._chats.load(incoming.chat)):
                 text = _(
@@ -463,4 +463,4 @@ class Engine:
                 )
                 await self.send(incoming.chat, Reply(plain(text), refused=True))
         except ChatGone:
-            log.info("chat %s no longer receives messages", incoming.chat)
+            log.info("a chat no longer receives messages", chat=incoming.chat)

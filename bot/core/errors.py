@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import re
 from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
@@ -11,8 +10,9 @@ from typing import TypeVar
 from bot.core.i18n import AnyText
 from bot.core.phrases import capitalize
 from bot.core.references import plain_titles
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 T = TypeVar("T")
 
@@ -51,7 +51,10 @@ async def unless_failed(call: Awaitable[T]) -> T | None:
         return await call
     except LmsError as error:
         log.info(
-            "going on without %s: %s %s", getattr(call, "__qualname__", "a call"), error.code, error.reason
+            "going on without a call",
+            call=getattr(call, "__qualname__", "a call"),
+            code=error.code,
+            reason=error.reason,
         )
         return None
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import time
 from collections.abc import Awaitable, Callable
 from itertools import count
@@ -13,8 +12,9 @@ from bot.core.messages import (
     ChatGone,
     Refused,
 )
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 T = TypeVar("T")
 
@@ -42,10 +42,10 @@ async def send_with_retry(*ways: Callable[[], Awaitable[T]]) -> T | None:
             except ChatGone:
                 raise
             except Refused as refusal:
-                log.warning("the chat service rejects a message: %s", refusal)
+                log.warning("the chat service rejects a message", why=str(refusal))
                 possible.remove(way)
             except Exception as failure:
-                log.warning("cannot send a message (%s)", type(failure).__name__, exc_info=attempt == 2)
+                log.warning("cannot send a message", error=type(failure).__name__, exc_info=attempt == 2)
                 if time.monotonic() - started < FALLBACK_SECONDS:
                     break
         if not possible or time.monotonic() - started >= RETRY_SECONDS:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Awaitable, Callable
 from typing import NoReturn
 
@@ -11,8 +10,9 @@ from bot.core.dispatch.lost_presses import may_have_lost_press, was_open
 from bot.core.engine import Engine
 from bot.core.messages import Absence, Incoming, Role
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 Absences = Callable[[Callable[[Absence], Awaitable[None]]], Awaitable[NoReturn]]
 """Calls its argument after each absence."""
@@ -32,4 +32,4 @@ async def after_absence(
             ):
                 await engine.handle(Incoming(adapter, chat, f"absence {absence.since}", absence=absence))
         except Exception:
-            log.exception("chat %s was not asked again", chat)
+            log.exception("a chat was not asked again", chat=chat)

@@ -7,7 +7,6 @@ told, and sends the difference.
 from __future__ import annotations
 
 import asyncio
-import logging
 import time
 from collections.abc import Callable, Container, Sequence
 from dataclasses import dataclass
@@ -26,9 +25,10 @@ from bot.state.store import BotStore
 from protos import problems
 from protos.lms_pb2 import Problem
 from protos.problems import Survey, kind_of, sentences
+from protos.shared.logs import Logger
 from protos.shared.tls import CLIENT, TUTOR
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 CHECK_SECONDS = 5.0
 ENDED_SECONDS = 20.0
@@ -103,7 +103,7 @@ class Alerts:
                 if (begun or ended) and await self._administers(session, survey):
                     await self._notify(chat, session, begun, ended, survey)
             except Exception:  # the next check tries again, and the other chats must not wait
-                log.exception("an alert for chat %s failed", chat)
+                log.exception("an alert for a chat failed", chat=chat)
 
     def _is_notified(self, chat: str, session: Session) -> bool:
         is_wanted = self.chats is None or chat in self.chats
@@ -127,7 +127,7 @@ class Alerts:
             try:
                 await self.notifications.send(chat, alert(begun, ended, survey).for_reader(session.username))
             except ChatGone:
-                log.info("chat %s no longer receives messages", chat)
+                log.info("a chat no longer receives messages", chat=chat)
         changed = {_key(each) for each in (*begun, *ended)}
         kept = [each for each in self.store.alerts(chat) if _key(each) not in changed]
         self.store.save_alerts(chat, [*kept, *begun])

@@ -7,7 +7,6 @@ state of its chat until the message is sent, so a restart loses nothing.
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Container
 from dataclasses import replace
 
@@ -22,8 +21,9 @@ from bot.core.messages import ChatGone, Reply
 from bot.core.retries import send_with_retry
 from bot.notifications.event_messages import as_message
 from bot.state.store import BotStore, StoreFailed
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 POLL_SECONDS = 1.0
 
@@ -65,7 +65,7 @@ class Approvals:
                 return []
             statuses = await self._client.join_statuses([token for _chat, token, _signed_in in waiting])
         except (LmsError, StoreFailed) as error:
-            log.warning("cannot check the requests to join: %s", error)
+            log.warning("cannot check the requests to join", why=str(error))
             return []
         return [
             (chat, token, status)
@@ -80,9 +80,9 @@ class Approvals:
                 if self._store.load(chat).join_token == token:
                     await self._end_waiting(chat, token, status)
         except LmsError as error:
-            log.warning("the request to join of chat %s has to wait: %s", chat, error)
+            log.warning("a request to join has to wait", chat=chat, why=str(error))
         except Exception:
-            log.exception("the request to join of chat %s", chat)
+            log.exception("a request to join failed", chat=chat)
         finally:
             self._concluding.discard(chat)
 
@@ -117,4 +117,4 @@ class Approvals:
         try:
             await send_with_retry(lambda: self._engine.send(chat, message))
         except ChatGone:
-            log.info("chat %s no longer receives messages", chat)
+            log.info("a chat no longer receives messages", chat=chat)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from dataclasses import replace
 from datetime import UTC, datetime
 from typing import NoReturn
@@ -23,8 +22,9 @@ from bot.core.engine import Engine
 from bot.core.messages import ChatGone
 from bot.replies.drafts import assignment_of
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 INTERVAL_SECONDS = 300.0
 
@@ -47,11 +47,11 @@ class DraftReminders:
                 try:
                     await self._remind(chat, session, draft)
                 except ChatGone:
-                    log.info("chat %s no longer receives messages", chat)
+                    log.info("a chat no longer receives messages", chat=chat)
                 except LmsError as error:
-                    log.info("no reminder in chat %s yet: %s %s", chat, error.code, error.reason)
+                    log.info("no reminder in a chat yet", chat=chat, code=error.code, reason=error.reason)
                 except Exception:
-                    log.exception("a reminder in chat %s failed", chat)
+                    log.exception("a reminder in a chat failed", chat=chat)
 
     async def _remind(self, chat: str, session: Session, draft: Dialog) -> None:
         assignment = await self._client.as_user(session.token).get(Assignment, assignment_of(draft))

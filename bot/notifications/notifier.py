@@ -9,7 +9,6 @@ is stored next to the cursor.
 from __future__ import annotations
 
 import asyncio
-import logging
 import math
 import time
 from collections import deque
@@ -61,8 +60,9 @@ from bot.notifications.group_notices import group_notice
 from bot.notifications.short_answers import add_short_answers, finished
 from bot.state.store import BotStore, Notified, StoreFailed
 from protos import lms_pb2
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 BACKOFF_SECONDS_MIN = 0.5
 BACKOFF_SECONDS_MAX = 30.0
@@ -211,11 +211,11 @@ class ChatStream:
             try:
                 await self._follow(self._lms.watch(before.cursor))
             except ChatGone:
-                log.info("chat %s no longer receives messages", self._chat)
+                log.info("a chat no longer receives messages", chat=self._chat)
                 return
             except LmsError as error:
                 if error.code == "UNAUTHENTICATED":
-                    log.info("the session of chat %s has ended", self._chat)
+                    log.info("the session of a chat has ended", chat=self._chat)
                     if self._session.role is Role.GROUP:
                         await self._report_unlinked()
                     else:
@@ -224,11 +224,16 @@ class ChatStream:
                 if error.code == "INVALID_ARGUMENT":
                     # The cursor is from another cluster. Start with new events.
                     self._store.save_notified(self._chat, self._session.username, Notified())
-                log.warning("the events of chat %s: %s %s", self._chat, error.code, error.reason)
+                log.warning(
+                    "the events of a chat were not read",
+                    chat=self._chat,
+                    code=error.code,
+                    reason=error.reason,
+                )
             except StoreFailed as failure:
-                log.error("the events of chat %s: %s", self._chat, failure)
+                log.error("the events of a chat failed", chat=self._chat, why=str(failure))
             except Exception:
-                log.exception("the events of chat %s", self._chat)
+                log.exception("the events of a chat failed", chat=self._chat)
             if self._notified != before:
                 pause = BACKOFF_SECONDS_MIN
             await asyncio.sleep(pause * uniform(0.5, 1.0))  # noqa: S311 -- jitter, no secret
@@ -453,7 +458,7 @@ class ChatStream:
             try:
                 return await self._engine.send(self._chat, reply)
             except Refused as refusal:
-                log.warning("chat %s rejects a notification: %s", self._chat, refusal)
+                log.warning("a chat rejects a notification", chat=self._chat, why=str(refusal))
         return ()
 
     async def _current_question(self, query: Query) -> Query | None:
@@ -516,5 +521,5 @@ async def _finish(sending: Coroutine[Any, Any, None]) -> None:
             task.cancel()
             await asyncio.wait({task})
         elif not task.cancelled() and (failure := task.exception()):
-            log.info("a notification is sent later: %s", failure)
+            log.info("a notification is sent later", why=str(failure))
         raise

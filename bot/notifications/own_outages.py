@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from secrets import token_hex
 from time import time
 
@@ -11,8 +10,9 @@ from bot.client import LmsClient, LmsError
 from bot.core.engine import Engine
 from bot.state.store import BotStore
 from protos.limits import OUTAGE_MIN_MS
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 MARK_SECONDS = 5.0
 ADDED_SECONDS = 3600.0

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from dataclasses import replace
 
 from bot.client import Query
@@ -16,8 +15,9 @@ from bot.core.messages import Adapter, Delivery, Notifications, Refused, Reply
 from bot.core.references import resolved
 from bot.core.richtext import lines
 from bot.notifications.event_messages import as_message
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 def finished(reply: Reply, query: Query, calendar: Calendar) -> Reply:
@@ -58,5 +58,5 @@ async def add_short_answers(
                 for message in await notifications.send(chat, Reply(reply.brief)):
                     store.keep_on_reply(chat, message, ASKS_ON)
         except Refused as refusal:
-            log.info("chat %s gets no short answer: %s", chat, refusal)
+            log.info("a chat gets no short answer", chat=chat, why=str(refusal))
         store.forget_unfinished(chat, messages)

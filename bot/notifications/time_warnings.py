@@ -6,7 +6,6 @@ Nothing is stored. The nodes are asked before each warning, since the attempt ma
 from __future__ import annotations
 
 import asyncio
-import logging
 import math
 from contextvars import Context
 
@@ -18,8 +17,9 @@ from bot.core.engine import Engine
 from bot.core.messages import ChatGone, Role
 from bot.notifications.event_messages import as_message
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 WARNINGS_MS = (300_000, 60_000, 0)
 CHECK_SECONDS = 60.0
@@ -70,7 +70,7 @@ class TimeWarnings:
                     return
                 waits = [RETRY_SECONDS]
             except Exception:
-                log.exception("a warning in chat %s failed", chat)
+                log.exception("a warning in a chat failed", chat=chat)
                 return
             await asyncio.sleep(min([CHECK_SECONDS, *waits]))
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Sequence
 from datetime import datetime, time, timedelta
 from typing import NoReturn
@@ -21,8 +20,9 @@ from bot.core.phrases import and_more
 from bot.core.references import resolved
 from bot.core.richtext import bold, join, lines
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SENT_AT = time(8)
 """The time on Monday, in the chat's time zone. Quiet hours delay the overview."""
@@ -49,9 +49,11 @@ class WeeklyOverview:
                     await self.send_if_due(chat, session)
                 except LmsError as error:
                     # The next check tries again.
-                    log.info("no weekly overview for chat %s yet: %s %s", chat, error.code, error.reason)
+                    log.info(
+                        "no weekly overview for a chat yet", chat=chat, code=error.code, reason=error.reason
+                    )
                 except Exception:
-                    log.exception("the weekly overview of chat %s", chat)
+                    log.exception("the weekly overview of a chat failed", chat=chat)
             await asyncio.sleep(CHECK_SECONDS)
 
     async def send_if_due(self, chat: str, session: Session) -> None:
@@ -69,7 +71,7 @@ class WeeklyOverview:
         try:
             await self._notifications.send(chat, reply.for_reader(session.username))
         except ChatGone:
-            log.info("chat %s no longer receives messages", chat)
+            log.info("a chat no longer receives messages", chat=chat)
         self._store.keep_overview_sent(chat, week)
 
 

@@ -8,7 +8,6 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import io
-import logging
 import textwrap
 import warnings
 from collections.abc import Callable, Sequence
@@ -19,11 +18,12 @@ from typing import TYPE_CHECKING, Any
 
 from bot.core.messages import OutgoingFile
 from bot.core.phrases import shorten
+from protos.shared.logs import Logger
 
 if TYPE_CHECKING:
     from matplotlib.figure import Figure
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SECONDS_MAX = 20.0
 """The first chart can take long: matplotlib is loaded, and may scan the fonts."""
@@ -72,9 +72,9 @@ async def picture(
         async with asyncio.timeout(SECONDS_MAX):
             return (OutgoingFile(name, "image/png", await drawing, picture=True),)
     except TimeoutError:
-        log.warning("%s was not drawn within %s s", name, SECONDS_MAX)
+        log.warning("a chart was not drawn in time", chart=name, seconds=SECONDS_MAX)
     except Exception:
-        log.exception("%s cannot be drawn", name)
+        log.exception("a chart cannot be drawn", chart=name)
     return ()
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
@@ -17,8 +16,9 @@ from bot.replies.python_check.causes import cause_of
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR, Fault
 from bot.replies.python_check.pasted import find_python
 from bot.replies.python_check.process import BYTES_MAX, check
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SECONDS_MAX = 8.0
 CHECKS_MAX = 4
@@ -69,7 +69,7 @@ async def check_code(chat: Chat, message: str, files: Sequence[FileRef]) -> list
         return [_finding(name, fault) for (name, _code), faults in by_source for fault in faults]
     except Exception as error:
         # Not even a bug here may prevent a hand-in. The error's text could quote the code.
-        log.warning("cannot check code: %s", type(error).__name__)
+        log.warning("cannot check code", error=type(error).__name__)
         return []
 
 

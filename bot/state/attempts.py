@@ -13,7 +13,6 @@ receipt.
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Callable, Container, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -40,8 +39,9 @@ from bot.state.standby.keeper import RETRY_SECONDS
 from bot.state.store import BotStore
 from protos import lms_pb2 as lms
 from protos.limits import DRAFT_FILE_BYTES_MAX, FILE_BYTES_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 WAIT_SECONDS = 3.0
 """Without an answer of the nodes, the chat goes on with the drafts that it has."""
@@ -90,7 +90,7 @@ class NodeAttempts:
                     async with self.engine.turn(chat):
                         await self.refresh(chat)
                 except Exception:
-                    log.exception("the drafts of chat %s are not stored", chat)
+                    log.exception("the drafts of a chat are not stored", chat=chat)
 
         await asyncio.gather(*(work() for _each in range(CHATS_AT_ONCE)))
 

@@ -8,7 +8,6 @@ everybody who is not signed in, unless it has a proof of their account.
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 import sqlite3
 from collections.abc import Callable, Iterable, Mapping, Set
@@ -25,8 +24,9 @@ from bot.core.errors import ignoring
 from bot.core.messages import Adapter, Handler, Incoming, Role
 from bot.core.waiting import wait_at_most
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 POLL_SECONDS = 10.0
 CHECK_SECONDS_MAX = 5.0
@@ -111,7 +111,7 @@ class ErasedPeople:
                     self._store.finish_erasure(erased_ms)
                     self._known_ms = erased_ms
         except (LmsError, OSError, sqlite3.OperationalError) as error:
-            log.warning("erased people are not forgotten yet: %s", error)
+            log.warning("erased people are not forgotten yet", why=str(error))
 
     async def _forget(self, erased_ms: int) -> None:
         chats = self._chats()

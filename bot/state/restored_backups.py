@@ -7,7 +7,6 @@ nothing in the store can be trusted, and the bot continues as after the loss of 
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from dataclasses import replace
@@ -22,8 +21,9 @@ from bot.core.messages import ChatGone, Reply, Role
 from bot.core.retries import send_with_retry
 from bot.core.richtext import plain
 from bot.state.store import BotStore
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 POLL_SECONDS = 3.0
 START_SECONDS_MAX = 3.0
@@ -43,7 +43,9 @@ async def across_restores(
             aside = store.set_aside(signed_in.items())
             signed_in.clear()
             store.keep_cluster_numbers(numbers)
-            log.warning("the cluster was restored; earlier chats are in %s until the next erasure", aside)
+            log.warning(
+                "the cluster was restored; earlier chats are kept until the next erasure", kept_in=str(aside)
+            )
         serving = asyncio.create_task(serve())
         watching = asyncio.create_task(_until_restore(client, store, signed_in))
         try:
@@ -81,9 +83,9 @@ async def report_sign_outs(store: BotStore, engine: Engine) -> None:
                     store.save(chat, replace(store.load(chat), has_lost_draft=False))
                 store.save(chat, replace(store.load(chat), lost_role=""))
         except ChatGone:
-            log.info("chat %s no longer receives messages", chat)
+            log.info("a chat no longer receives messages", chat=chat)
         except Exception:
-            log.exception("chat %s was not told of the restore", chat)
+            log.exception("a chat was not told of the restore", chat=chat)
 
 
 def _signed_out(state: ChatState) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Sequence
 from dataclasses import dataclass
 
@@ -12,9 +11,10 @@ from bot.client import Assignment, LmsError, Material, Section, User
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.course_words import CourseWords, NameKind
+from protos.shared.logs import Logger
 from protos.shared.text_caches import text_cache
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SECONDS_MAX = 5.0
 
@@ -69,7 +69,7 @@ async def read_course(chat: Chat) -> Course:
                 _names_for_staff(chat),
             )
     except (LmsError, TimeoutError) as error:
-        log.info("a message is read without the names of the course: %s", type(error).__name__)
+        log.info("a message is read without the names of the course", error=type(error).__name__)
         return Course()
     return Course(
         [each for each in assignments if not each.withdrawn],

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import os
 import shutil
 import stat
@@ -17,8 +16,9 @@ from documents.errors import CRASHED, TOO_SLOW, ExtractionError
 from documents.libreoffice import confined
 from documents.worker import ROOT
 from documents.worker.limits import Limits
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 VARIABLE = "HOMEROOM_LIBREOFFICE"
 """It has the path of `soffice`, or "off"."""
@@ -52,7 +52,7 @@ def _library_of(program: str) -> Path | None:
         reason = f"the sandbox for LibreOffice needs {NEEDS}"
     else:
         return found
-    log.info("office files are shown without their pages: %s", reason)
+    log.info("office files are shown without their pages", reason=reason)
     return None
 
 

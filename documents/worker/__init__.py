@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import asyncio
 import io
-import logging
 import os
 import pickle
 import signal
@@ -33,8 +32,9 @@ from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
 from documents.large_files import PART_BYTES_MAX, LargeFile, Output
 from documents.worker.limits import OUT_OF_MEMORY, USUAL_LIMITS, Limits
 from protos.limits import FILE_BYTES_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 T = TypeVar("T")
 
@@ -152,7 +152,7 @@ def _take() -> _Worker:
 @cache
 def _log_once_if_unconfined() -> None:
     if not can_confine():
-        log.info("files are decoded without a sandbox (the sandbox needs %s)", NEEDS)
+        log.info("files are decoded without a sandbox", sandbox_needs=NEEDS)
 
 
 def _end_if_idle(process: _Worker) -> None:

@@ -14,7 +14,6 @@ from hashlib import sha256
 from typing import TypeVar
 from unicodedata import normalize
 
-import structlog
 from argon2 import PasswordHasher
 from argon2.exceptions import InvalidHashError, VerificationError
 
@@ -37,6 +36,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, CreateSession, EndSession
 from protos.limits import PASSWORD_CHARACTERS_MAX, PASSWORD_CHARACTERS_MIN
+from protos.shared.logs import Logger
 from storage.state.events import Cursor
 
 TOKEN_BYTES = 32
@@ -53,7 +53,7 @@ CHAT_HEADER = "homeroom-chat"
 COMPARE_HEADER = "homeroom-compare-password"
 
 T = TypeVar("T")
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 def new_token() -> str:

@@ -12,14 +12,13 @@ from functools import partial
 from pathlib import Path
 from threading import Event
 
-import structlog
-
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.errors import lms_error
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import RESERVE_BYTES, RESUME_BYTES
 from protos import lms_pb2 as lms
+from protos.shared.logs import Logger
 from raft import Snapshot, SnapshotDamaged
 from storage.backups.chunk_rows import external_chunks
 from storage.backups.single_file import FilesDamaged, write_single_file
@@ -28,7 +27,7 @@ from storage.files import STATE_FILE, older_ones, remove, replace_durably
 from storage.state.classroom import Classroom
 from storage.state.connection import bound_database
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 CHUNK_BYTES = 1 << 20
 PREFIX = "backup-"

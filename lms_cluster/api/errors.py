@@ -11,7 +11,6 @@ from functools import wraps
 from typing import Any, NoReturn, TypeVar
 
 import grpc
-import structlog
 from google.protobuf.message import Message
 from google.rpc.error_details_pb2 import BadRequest, ErrorInfo, RetryInfo
 from google.rpc.status_pb2 import Status
@@ -27,6 +26,7 @@ from lms_cluster.errors import (
     shortened,
 )
 from protos.errors import DOMAIN
+from protos.shared.logs import Logger
 
 VALUE_BYTES_MAX = 200
 DRAIN_SECONDS = 5.0
@@ -38,7 +38,7 @@ Request = TypeVar("Request", bound=Message)
 Response = TypeVar("Response")
 Context = grpc.aio.ServicerContext[Any, Any]
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 def unary(

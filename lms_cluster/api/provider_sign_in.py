@@ -10,8 +10,6 @@ from functools import partial
 from typing import TYPE_CHECKING, cast
 from urllib.parse import parse_qsl
 
-import structlog
-
 from lms_cluster.api.account_writes import has_stored_outcome
 from lms_cluster.api.auth import digest
 from lms_cluster.api.joining import require_secret_length
@@ -42,6 +40,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, Command
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.problems import SIGN_IN, SUBJECTS_CHANGED, problem
+from protos.shared.logs import Logger
 
 if TYPE_CHECKING:
     from lms_cluster.openid.provider import Provider
@@ -51,7 +50,7 @@ EXCHANGES_MAX = 100
 SIGN_INS_PER_HOUR = 30
 """Of one account at the provider."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class ProviderSignIn:

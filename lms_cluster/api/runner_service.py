@@ -9,8 +9,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from lms_cluster.api.auth import session_token_sha256
 from lms_cluster.api.errors import Context, server_streaming, unary
 from lms_cluster.api.limits import Admission, Deadline
@@ -24,6 +22,7 @@ from protos import lms_pb2 as lms
 from protos import runner_pb2 as runner
 from protos.command_pb2 import Command, RecordEnvironments, RecordTestResult, ReportMissingRunner
 from protos.runner_pb2_grpc import RunnerServiceServicer
+from protos.shared.logs import Logger
 from raft import Role
 from raft.runtime.raft_node import RaftNode
 
@@ -36,7 +35,7 @@ PAUSE_SECONDS = 0.01
 WATCH_SECONDS = 5.0
 CALLS_MAX = 1_000
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -10,8 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Final, TypeVar
 
-import structlog
-
 from lms_cluster.bucket.client import (
     CONNECTIONS,
     NO_ANSWER,
@@ -23,6 +21,7 @@ from lms_cluster.bucket.client import (
 from lms_cluster.config import BucketConfig
 from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.health import Alarm, Alarms
+from protos.shared.logs import Logger
 from storage.state.bucket_chunks import ROOT
 
 CALL_SECONDS = 8.0
@@ -31,7 +30,7 @@ BUSY_CALL_SECONDS: Final = 40.0
 RETRY_SECONDS: Final = 2.0
 
 T = TypeVar("T")
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class Bucket:

@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
 from peewee import chunked
 
 from lms_cluster.bucket import marks
@@ -19,6 +18,7 @@ from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.health import RESERVE_BYTES, Alarm, Alarms
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import MoveFiles
+from protos.shared.logs import Logger
 from storage.state.bucket_chunks import IN_USE, bytes_to_move, chunks_to_move, current_use, objects_from
 
 POLL_SECONDS = 1.0
@@ -32,7 +32,7 @@ STRAGGLER_SECONDS = BUSY_CALL_SECONDS + 5
 AT_ONCE = 8
 MOVED_BETWEEN_SWEEPS = 1024
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

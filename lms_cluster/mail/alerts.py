@@ -15,8 +15,6 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Final
 
-import structlog
-
 from lms_cluster.classroom.mail.notifications import recipient_of
 from lms_cluster.config import MailConfig
 from lms_cluster.mail.composing import ComposedMail
@@ -29,6 +27,7 @@ from lms_cluster.mail.smtp import Connection, MailRefused
 from lms_cluster.node.replication import Reader
 from protos.lms_pb2 import ROLE_ADMINISTRATOR, Problem
 from protos.problems import DAY_SECONDS, MAIL, in_english, kind_of
+from protos.shared.logs import Logger
 from protos.shared.mail_addresses import is_mailable
 from storage.state.models.people import User
 
@@ -37,7 +36,7 @@ WAIT_SECONDS_MIN: Final = 300
 RETRY_SECONDS: Final = 900
 
 _Key = tuple[str, str, bool]
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -18,8 +18,6 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any, Final, TypeVar
 
-import structlog
-
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.mail.outbox import (
@@ -41,6 +39,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, IssueMailLink, RecordMail, SwitchMail
 from protos.lms_pb2 import Problem, Text
 from protos.problems import MAIL, problem
+from protos.shared.logs import Logger
 from storage.state.models.mail import OwedMail
 
 POLL_SECONDS = 1.0
@@ -60,7 +59,7 @@ SLOW_SECONDS = 3.0
 STEP_SECONDS, so this also limits the waiting connections, to 20."""
 
 _T = TypeVar("_T")
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from statistics import median_low
 
 import grpc
-import structlog
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import lms_error, translatable
@@ -22,12 +21,13 @@ from lms_cluster.node.health import Alarm, Alarms, LeadershipYield
 from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse, Text
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import certificate_refusal
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 from raft import NodeId
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
 from raft.runtime.raft_node import RaftNode
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 ALARM_SECONDS = 2.0
 """A clock that differs by more raises an alarm."""

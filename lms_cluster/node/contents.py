@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 import grpc
-import structlog
 
 from documents.large_files import Content, read_by_loop
 from lms_cluster.bucket.access import Bucket
@@ -24,6 +23,7 @@ from protos import lms_pb2 as lms
 from protos.limits import FILE_BYTES_MAX
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import DAY_SECONDS
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 from raft import Membership, NodeId, ReadUnavailable, SnapshotDamaged
 from raft.runtime.grpc_transport import CHANNEL_OPTIONS
@@ -42,7 +42,7 @@ CATCH_UP_SECONDS: Final = 3.0
 REPORT_SECONDS: Final = 10.0
 
 T = TypeVar("T")
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(slots=True)

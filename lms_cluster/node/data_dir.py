@@ -10,8 +10,6 @@ from contextlib import closing, contextmanager
 from functools import partial
 from pathlib import Path
 
-import structlog
-
 from lms_cluster.bucket.restore import restore_into
 from lms_cluster.classroom.privacy.revocation import revoke_all
 from lms_cluster.classroom.rules_versions import RULES_VERSION
@@ -19,6 +17,7 @@ from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.classroom.times import changes_in
 from lms_cluster.config import ClusterConfig, NodeConfig
 from protos.command_pb2 import Command, RevokeSecrets
+from protos.shared.logs import Logger
 from raft import Entry, Membership, Snapshot
 from raft.runtime.node_task import complete_install
 from storage.errors import LogCorrupted, StateCorrupted
@@ -39,7 +38,7 @@ BATCH_BYTES = 4 << 20
 
 CORRUPTION = (LogCorrupted, StateCorrupted)
 """Errors that mean that the files themselves are damaged."""
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class DataDirError(Exception):

@@ -9,14 +9,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.node.contents import READ_AT_ONCE
 from lms_cluster.node.health import RESUME_BYTES, Alarm, Alarms
 from lms_cluster.node.replication import Reader
 from lms_cluster.node.turns import Turns
+from protos.shared.logs import Logger
 from storage.chunk_folder import SHARDS
 from storage.state import blobs
 from storage.state.classroom import Classroom
@@ -32,7 +31,7 @@ CHECK_REST_SECONDS = 24 * 3600.0
 UNUSED_BYTES_MAX = 8 << 20
 """classroom.db is rewritten if more than this, and more than half of it, is unused."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -11,7 +11,6 @@ from dataclasses import dataclass
 from enum import Enum
 from pathlib import Path
 
-import structlog
 from grpc_health.v1 import health, health_pb2
 from prometheus_client import CollectorRegistry
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, Metric
@@ -20,12 +19,13 @@ from prometheus_client.registry import Collector
 from lms_cluster.errors import LmsError, lms_error, translatable
 from lms_cluster.node.disk_growth import DiskGrowth
 from protos.lms_pb2 import Text
+from protos.shared.logs import Logger
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from raft import Role, Status
 from raft.runtime.raft_node import RaftNode, TransferFailed
 from storage.state.classroom import Classroom
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 LMS = "lms.v1.LmsService"
 LEADER = "lms.v1.Leader"

@@ -8,12 +8,11 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import KW_ONLY, dataclass
 from pathlib import Path
 
-import structlog
-
 from lms_cluster.config import NodeConfig
 from lms_cluster.node.fencing import Fence
 from lms_cluster.operator_client import OperationRefused, OperatorClient, leader_of
 from protos import lms_pb2 as lms
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate
 from raft import NodeId
 from raft.runtime.grpc_transport import PeerTransport
@@ -33,7 +32,7 @@ SILENCE_SECONDS = 3.0
 CONFIRMATIONS = 2
 """A leader uses a new membership before it is committed, and may roll it back: it is asked twice."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 ChangeMembership = Callable[[lms.ChangeMembershipRequest], Awaitable[object]]

@@ -12,7 +12,6 @@ from random import SystemRandom
 from typing import Any, cast
 
 import grpc
-import structlog
 from grpc_health.v1 import health, health_pb2_grpc
 from grpc_reflection.v1alpha import reflection
 from prometheus_client import CollectorRegistry
@@ -83,6 +82,7 @@ from lms_cluster.tutor_client.meaning_search import IndexKeeper, MeaningSearch
 from lms_cluster.tutor_client.short_answers import ShortAnswerWriter
 from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2_grpc, raft_pb2_grpc, runner_pb2_grpc
+from protos.shared.logs import Logger
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.tls import Certificate, Listening, start_server
 from protos.shared.tls_roles import runner_fence
@@ -106,7 +106,7 @@ STARTUP_TICKS = 40
 STREAMS_MAX = 2_000
 """Calls at once over one connection."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class Node:
@@ -235,7 +235,7 @@ class Node:
             "fence": self._ends_with(self._fence.watch),
         }
         if self._certificate:
-            self._background["certificate"] = partial(self._certificate.watch, _log)
+            self._background["certificate"] = self._certificate.watch
         self._tasks: list[asyncio.Task[None]] = []
 
     async def start(self) -> None:

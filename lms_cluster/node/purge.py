@@ -12,11 +12,10 @@ from dataclasses import KW_ONLY, dataclass
 from pathlib import Path
 from typing import Final
 
-import structlog
-
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.node.file_upkeep import FileUpkeep
 from lms_cluster.node.replication import Reader
+from protos.shared.logs import Logger
 from raft import Index
 from raft.runtime.raft_node import RaftNode
 from storage.log.store import SqliteLogStore
@@ -32,7 +31,7 @@ STRAGGLER_SECONDS = 65.0
 """Longer than the deadline of a post. One that was under way can enter the log after the erasure."""
 RETRY_SECONDS_MAX = 60.0
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

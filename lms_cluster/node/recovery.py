@@ -13,7 +13,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import grpc
-import structlog
 
 from lms_cluster.config import ClusterConfig, read_secret
 from lms_cluster.errors import translatable
@@ -23,6 +22,7 @@ from lms_cluster.node.replication import Reader
 from lms_cluster.operator_client import OperatorClient, leader_of
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import AdminServiceStub
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 from raft import Index, NodeId
 from raft.runtime.grpc_transport import PeerTransport
@@ -46,7 +46,7 @@ ASK_PAUSE_SECONDS = 0.5
 ANSWERS_SECONDS = 10.0
 """How long other nodes may take to reach the same index."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 def is_corruption(why: BaseException) -> bool:

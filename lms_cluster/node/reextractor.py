@@ -6,8 +6,6 @@ import asyncio
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from documents.doubts import doubts_and_notes
 from documents.errors import CannotCheck
 from documents.extraction import EXTRACTION_VERSION
@@ -25,6 +23,7 @@ from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.stored_texts import stored_sections
 from protos.command_pb2 import Command, ReextractMaterial, Section
+from protos.shared.logs import Logger
 from storage.state.models.materials import Material
 
 POLL_SECONDS = 5.0
@@ -35,7 +34,7 @@ FULLY_FILTERED_EXTRACTION = 7
 _NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DATA})
 """Every version of the extraction treats these alike."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

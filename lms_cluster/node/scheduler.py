@@ -11,8 +11,6 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 
-import structlog
-
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.errors import LmsError, translatable
@@ -20,10 +18,11 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command
 from protos.lms_pb2 import Problem
 from protos.problems import SOLUTION_WAITS, problem
+from protos.shared.logs import Logger
 
 POLL_SECONDS = 5.0
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)
@@ -56,11 +55,11 @@ class ReminderScheduler:
 
     async def _propose(self, scheduled: Command) -> None:
         kind = str(scheduled.WhichOneof("data"))
-        log = _log.bind(kind=kind, assignment_id=getattr(getattr(scheduled, kind), "assignment_id", ""))
+        subject = {"kind": kind, "assignment_id": getattr(getattr(scheduled, kind), "assignment_id", "")}
         try:
             await self.proposer.propose_own(scheduled)
         except LmsError as refused:
             # Another leader has proposed it, or it is too late. Without a quorum, it is retried.
-            log.info("scheduled command not applied", reason=refused.reason)
+            _log.info("scheduled command not applied", **subject, reason=refused.reason)
         else:
-            log.info("scheduled command applied")
+            _log.info("scheduled command applied", **subject)

@@ -6,8 +6,6 @@ import asyncio
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from documents.extraction import EXTRACTION_VERSION
 from lms_cluster.classroom.rules_versions import SHEETS_VERSION
 from lms_cluster.classroom.search.sheets import sheets_to_index
@@ -15,11 +13,12 @@ from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.stored_texts import stored_sections
 from protos.command_pb2 import Command, IndexSheet
+from protos.shared.logs import Logger
 
 POLL_SECONDS = 1.0
 RETRY_SECONDS = 30.0
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

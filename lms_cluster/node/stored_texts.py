@@ -4,17 +4,16 @@ from __future__ import annotations
 
 from functools import partial
 
-import structlog
-
 from documents.errors import TOO_SLOW, ExtractionError
 from lms_cluster.api.extractor import Extractor
 from lms_cluster.node.replication import Reader
 from protos.command_pb2 import Section
+from protos.shared.logs import Logger
 
 SLOW_ATTEMPTS_MAX = 3
 """A file can take too long only because the machine is busy."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 async def stored_sections(reader: Reader, name: str, sha256: str, item: str) -> list[Section]:

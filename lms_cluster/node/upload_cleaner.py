@@ -6,12 +6,11 @@ import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
 
-import structlog
-
 from lms_cluster.classroom.files import expired_drafts, uploads_of_students, with_expired_drafts
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from protos.command_pb2 import Command, DeleteUploads
+from protos.shared.logs import Logger
 from storage.state.blobs import unused_chunks, unused_files
 from storage.state.bucket_chunks import files_with_objects, objects_of
 
@@ -20,7 +19,7 @@ KEPT_SECONDS = 6 * 3600.0
 POLL_SECONDS = 300.0
 CHUNKS_AT_ONCE = 64
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -13,8 +13,6 @@ from functools import partial
 from http import HTTPStatus
 from typing import Final, NamedTuple
 
-import structlog
-
 from lms_cluster.api.limits import Deadline
 from lms_cluster.config import ClusterConfig
 from lms_cluster.errors import LmsError, translatable
@@ -26,6 +24,7 @@ from lms_cluster.push.services import origin_of, service_of
 from protos.command_pb2 import Command, RecordPushes
 from protos.lms_pb2 import Problem, Text
 from protos.problems import PUSH, problem
+from protos.shared.logs import Logger
 from storage.state.models.push import PushSubscription
 
 POLL_SECONDS = 5.0
@@ -35,7 +34,7 @@ FORGET_SECONDS: Final = 1_800.0
 """A failure that was not repeated in this time has no message left to send."""
 PROPOSE_SECONDS: Final = 10.0
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class _Failure(NamedTuple):

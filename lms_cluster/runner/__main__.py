@@ -7,13 +7,10 @@ import asyncio
 import os
 import re
 import signal
-import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
-
-import structlog
 
 from lms_cluster.runner.cgroups import Cgroup
 from lms_cluster.runner.client import ClusterClient, NotAdmitted, Refused
@@ -24,7 +21,10 @@ from lms_cluster.runner.sandbox import Sandbox, SandboxError, Task
 from lms_cluster.runner.slots import Runner
 from protos import runner_pb2 as api
 from protos.limits import DEFAULT_ENVIRONMENT, ENVIRONMENT_NAME, ENVIRONMENTS_MAX
+from protos.shared.logs import Logger, log_to_stderr
 from protos.shared.tls import RUNNER, Certificate
+
+log = Logger(__name__)
 
 CANNOT_WORK: Final = 2
 """The exit status when a restart would not help."""
@@ -48,21 +48,14 @@ def main() -> None:
     arguments = parser.parse_args()
     if not arguments.check and not (arguments.nodes and arguments.token_file):
         parser.error("--nodes and --token-file are required, except with --check")
-    structlog.configure(
-        processors=[
-            structlog.processors.add_log_level,
-            structlog.processors.TimeStamper(fmt="iso", utc=True),
-            structlog.processors.JSONRenderer(),
-        ],
-        logger_factory=lambda *_: structlog.PrintLogger(sys.stderr),
-    )
+    log_to_stderr()
     try:
         sandboxes = _sandboxes(arguments)
         offered = [
             api.Environment(name=name, description=_describe(each)) for name, each in sandboxes.items()
         ]
         if not arguments.cgroup:
-            structlog.get_logger().warning(
+            log.warning(
                 "without --cgroup, the memory limit does not count pipes, sockets and unmapped shared memory"
             )
         if arguments.check:
@@ -158,7 +151,7 @@ async def _serve(
     serving = asyncio.create_task(Runner(client, sandboxes, offered).serve(arguments.slots))
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, serving.cancel)
-    structlog.get_logger().info("started", slots=arguments.slots, environments=list(sandboxes))
+    log.info("started", slots=arguments.slots, environments=list(sandboxes))
     try:
         with suppress(asyncio.CancelledError):
             await serving

@@ -8,7 +8,6 @@ from collections.abc import Awaitable, Callable, Sequence
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import grpc
-import structlog
 from google.rpc.error_details_pb2 import ErrorInfo
 from google.rpc.status_pb2 import Status
 
@@ -16,6 +15,7 @@ from protos import lms_pb2 as lms
 from protos import runner_pb2 as api
 from protos.runner_pb2_grpc import RunnerServiceStub
 from protos.shared.keepalive import KEEPALIVE_OPTIONS
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ PAUSE_SECONDS_MAX: Final = 2.0
 _OPTIONS: Final = (*KEEPALIVE_OPTIONS, ("grpc.max_reconnect_backoff_ms", 2000))
 _FINAL: Final = (grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.NOT_FOUND)
 
-log = structlog.get_logger()
+log = Logger(__name__)
 
 
 class ClaimLost(Exception):

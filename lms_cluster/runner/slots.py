@@ -9,7 +9,6 @@ from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 from typing import Final, TypeVar
 
-import structlog
 from cachetools import LRUCache
 
 from lms_cluster.runner.client import ClaimLost, ClusterClient, NotAdmitted, Refused
@@ -18,6 +17,7 @@ from lms_cluster.runner.runs import report_of
 from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
 from protos import runner_pb2 as api
+from protos.shared.logs import Logger
 
 T = TypeVar("T")
 
@@ -25,7 +25,7 @@ CACHED_TESTS: Final = 4
 PAUSE_SECONDS: Final = 5.0
 """After a failure of its own, so that a broken runner leaves the queue to the others."""
 
-log = structlog.get_logger()
+log = Logger(__name__)
 
 
 class Runner:

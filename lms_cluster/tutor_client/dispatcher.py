@@ -13,8 +13,6 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import islice
 
-import structlog
-
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.questions.conversations import may_continue
@@ -34,6 +32,7 @@ from lms_cluster.tutor_client.recording import try_record
 from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, RecordTutorAnswer, ReportTutorDelay
+from protos.shared.logs import Logger
 from protos.shared.typed_text import question_key
 from protos.tutor_pb2 import ANSWER_MODE_QUOTED
 
@@ -54,7 +53,7 @@ FAILURES_MAX = 5
 """After this many failures, the question gets no answer, so that it does not block others."""
 GIVEN_UP_TEXT = "The tutor cannot answer this question. An instructor can: hand it to them."
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 UNREACHABLE_SECONDS = 30.0
 """The asker is notified after this time if the tutor is unreachable."""

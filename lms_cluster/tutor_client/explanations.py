@@ -7,8 +7,6 @@ import asyncio
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.explanation_requests import pending_explanations
 from lms_cluster.classroom.questions.explanations import explain_request
@@ -18,6 +16,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.recording import try_record
 from protos.command_pb2 import Command, RecordExplanation, RecordModelServer
+from protos.shared.logs import Logger
 from protos.shared.model_server import ModelServerConfig
 from storage.state.models.explanations import Explanation
 
@@ -28,7 +27,7 @@ IDLE_SECONDS = 2.0
 WAIT_MS_MAX = 120_000
 """A request that has not begun after this time fails."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -13,7 +13,6 @@ from dataclasses import replace
 from functools import partial
 from typing import NamedTuple, Protocol, TypeVar
 
-import structlog
 from cachetools import LRUCache
 
 from lms_cluster.api.limits import Deadline
@@ -25,6 +24,7 @@ from lms_cluster.classroom.threads.suggestions import compared_questions, questi
 from lms_cluster.node.replication import Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed, TutorUnavailable
 from lms_cluster.tutor_client.servers import TutorServer
+from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_text_caches
 from protos.shared.typed_text import question_key
 from protos.tutor_index import MATCHES_MAX
@@ -47,7 +47,7 @@ RETRY_SECONDS = 5.0
 RECHECK_SECONDS = 60.0
 """Materials also become quotable without an entry, when their assignment closes."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class Read(Protocol):

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import structlog
-
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer
 from protos.command_pb2 import Command
+from protos.shared.logs import Logger
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 async def try_record(proposer: Proposer, kind: str, query_id: str, data: Command) -> bool:

@@ -10,9 +10,9 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 import grpc
-import structlog
 
 from protos.shared.keepalive import KEEPALIVE_OPTIONS
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 from protos.tutor_pb2 import WRITER_STATE_READY, GetTutorStatusRequest, GetTutorStatusResponse
 from protos.tutor_pb2_grpc import TutorServiceStub
@@ -32,7 +32,7 @@ CHANNEL_OPTIONS = (
 IMBALANCE_MAX = 1
 """A question goes to its usual server, unless that exceeds the least busy one by more questions than this."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class TutorServer:

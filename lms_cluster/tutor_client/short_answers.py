@@ -7,13 +7,12 @@ from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
 
-import structlog
-
 from lms_cluster.classroom.questions.short_answers import Unwritten, unwritten_short_answers
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed, TutorUnavailable
 from lms_cluster.tutor_client.recording import try_record
 from protos.command_pb2 import Command, RecordShortAnswers
+from protos.shared.logs import Logger
 
 AT_ONCE = 8
 """The most requests in progress for each tutor server."""
@@ -22,7 +21,7 @@ LOOK_SECONDS = 1.0
 WAIT_MS_MAX = 15 * 60 * 1000
 """After this time the quotes stay without a short answer."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 @dataclass(eq=False, repr=False)

@@ -6,8 +6,6 @@ from __future__ import annotations
 import asyncio
 from functools import partial
 
-import structlog
-
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
@@ -18,13 +16,14 @@ from lms_cluster.tutor_client.asking import answer_of
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import MeaningSearch, Read
 from protos import lms_pb2 as lms
+from protos.shared.logs import Logger
 from protos.tutor_pb2 import POLICY_HINT, POLICY_QUOTE, Context, GetLLMAnswerRequest
 
 AT_ONCE = 4
 AT_ONCE_FOR_ONE = 2
 """Further requests get no passage, so that drafts cannot crowd out the questions that wait for the tutor."""
 
-_log = structlog.get_logger(__name__)
+_log = Logger(__name__)
 
 
 class Passages:

@@ -6,13 +6,16 @@ import asyncio
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final, Protocol
+from typing import TYPE_CHECKING, Final
 
 from protos.lms_pb2 import Problem
 from protos.problems import Expiry, day_of, in_english
+from protos.shared.logs import Logger
 
 if TYPE_CHECKING:
     from cryptography import x509
+
+log = Logger(__name__)
 
 AUTHORITY: Final = "ca"
 WATCH_SECONDS: Final = 2.0
@@ -41,12 +44,6 @@ class Issued:
 
     def is_valid(self, now: float) -> bool:
         return self.valid_from <= now and not self.expiry.has_passed(now)
-
-
-class Log(Protocol):
-    def info(self, message: str, /) -> object: ...
-
-    def warning(self, message: str, /) -> object: ...
 
 
 class Certificate:
@@ -83,7 +80,7 @@ class Certificate:
     def problems(self) -> list[Problem]:
         return self.expiry.problems(self.name, time.time())
 
-    async def watch(self, log: Log) -> None:
+    async def watch(self) -> None:
         """Logs each renewal and each problem once, until it is cancelled."""
         used, logged = self._used, set[str]()
         while True:

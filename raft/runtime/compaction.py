@@ -10,8 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
-import structlog
-
+from protos.shared.logs import Logger
 from raft import Index, LogGap, LogStore, StateMachine
 from raft.runtime.disk import DaemonThread
 from raft.runtime.metrics import Metrics
@@ -24,7 +23,7 @@ PINNED_TAILS_MAX: Final = 16
 MEASURED_ENTRIES_MAX: Final = 4096
 MEASURED_BYTES_MAX: Final = 1 << 20
 
-log = structlog.get_logger("raft.compaction")
+log = Logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,8 +10,7 @@ from queue import SimpleQueue
 from threading import Lock, Thread
 from typing import Any, Final, Generic, TypeVar, TypeVarTuple
 
-import structlog
-
+from protos.shared.logs import Logger
 from raft.runtime.metrics import Metrics
 
 HUNG_SECONDS: Final = 30.0
@@ -23,7 +22,7 @@ TRANSFER_PAUSE_SECONDS: Final = 30.0
 Arguments = TypeVarTuple("Arguments")
 Result = TypeVar("Result")
 
-log = structlog.get_logger("raft.disk")
+log = Logger(__name__)
 
 
 class _Job(Generic[Result]):

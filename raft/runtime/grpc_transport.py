@@ -21,11 +21,11 @@ from dataclasses import dataclass
 from typing import Any, Final, Protocol, TypeAlias
 
 import grpc
-import structlog
 
 from protos.raft_pb2 import InstallSnapshotResponse
 from protos.raft_pb2_grpc import RaftServiceStub
 from protos.shared.keepalive import KEEPALIVE_OPTIONS, SERVER_KEEPALIVE_OPTIONS
+from protos.shared.logs import Logger
 from protos.shared.tls import Certificate, open_channel
 from raft import (
     UNKNOWN_CLUSTER,
@@ -101,7 +101,7 @@ ANOTHER_CLUSTER: Final = grpc.StatusCode.FAILED_PRECONDITION
 """The status of calls from nodes of another cluster."""
 _REFUSALS: Final = (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMENT)
 
-log = structlog.get_logger("raft.transport")
+log = Logger(__name__)
 
 
 class PeerCheck(Protocol):

@@ -8,17 +8,17 @@ from collections.abc import Callable, Iterable, Iterator
 from itertools import accumulate
 from typing import Final
 
-import structlog
 from prometheus_client import CollectorRegistry, Counter, Histogram
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily, HistogramMetricFamily, Metric
 from prometheus_client.registry import Collector
 
+from protos.shared.logs import Logger
 from raft import ProgressState, Role, Status
 
 _COMMIT_SECONDS: Final = (0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 10.0)
 JUMP_SECONDS_MIN: Final = 1.0
 
-log = structlog.get_logger("raft.clock")
+log = Logger(__name__)
 
 
 class Metrics:

@@ -15,8 +15,7 @@ from pathlib import Path
 from random import Random
 from typing import Final
 
-import structlog
-
+from protos.shared.logs import Logger
 from raft import (
     NO_EVIDENCE,
     Config,
@@ -56,7 +55,7 @@ an election starts."""
 EVIDENCE_SECONDS: Final = 1.0
 """The shortest time between two writes of the evidence, which changes with every commit."""
 
-log = structlog.get_logger("raft.node")
+log = Logger(__name__)
 
 
 def complete_install(store: LogStore, state_machine: StateMachine) -> Snapshot:

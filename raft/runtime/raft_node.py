@@ -12,9 +12,9 @@ from pathlib import Path
 from random import Random
 from typing import Final
 
-import structlog
 from prometheus_client import CollectorRegistry
 
+from protos.shared.logs import Logger
 from raft import (
     Config,
     EvidenceStore,
@@ -47,7 +47,7 @@ HAND_OVER_SECONDS_MAX: Final = 1.0
 """For handing over leadership and finishing proposals during `stop`."""
 STOP_SECONDS_MAX: Final = 10.0
 
-log = structlog.get_logger("raft.node")
+log = Logger(__name__)
 
 
 class RaftNode:

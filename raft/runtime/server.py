@@ -9,10 +9,10 @@ from contextlib import aclosing, suppress
 from typing import Any, Final
 
 import grpc
-import structlog
 
 from protos import raft_pb2 as wire
 from protos.raft_pb2_grpc import RaftServiceServicer
+from protos.shared.logs import Logger
 from raft import AppendEntriesReply, Message, NodeId, ProposeReply, ReadIndexReply
 from raft.runtime.codec import (
     Malformed,
@@ -29,7 +29,7 @@ from raft.runtime.transport import SnapshotOffer, SnapshotPart, StreamRefused
 VOTE_SECONDS_MAX: Final = 2.0
 Context = grpc.aio.ServicerContext[Any, Any]
 
-log = structlog.get_logger("raft.server")
+log = Logger(__name__)
 
 
 class RaftServicer(RaftServiceServicer):

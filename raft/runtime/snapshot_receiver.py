@@ -14,8 +14,8 @@ from pathlib import Path
 from typing import Final, TypeVar
 
 import google_crc32c
-import structlog
 
+from protos.shared.logs import Logger
 from raft import (
     Index,
     InstallSnapshot,
@@ -51,7 +51,7 @@ KEPT_SECONDS: Final = 600.0
 Result = TypeVar("Result")
 CompleteSnapshot = Callable[[Path], AsyncGenerator[None, None]]
 
-log = structlog.get_logger("raft.snapshots")
+log = Logger(__name__)
 
 
 class IncomingFile:

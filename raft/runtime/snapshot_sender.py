@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import BinaryIO, Final
 
 import google_crc32c
-import structlog
 
+from protos.shared.logs import Logger
 from raft import Index, InstallSnapshot, InstallSnapshotReply, NodeId, Snapshot, StateMachine, Term
 from raft.runtime.disk import DaemonThread
 from raft.runtime.metrics import Metrics
@@ -44,7 +44,7 @@ INSTALL_BYTES_PER_SECOND_MIN: Final = 8 << 20
 RETRY_SECONDS_FIRST: Final = 0.25
 RETRY_SECONDS_MAX: Final = 8.0
 
-log = structlog.get_logger("raft.snapshots")
+log = Logger(__name__)
 
 
 @dataclass(slots=True, eq=False)

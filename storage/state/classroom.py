@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
@@ -13,6 +12,7 @@ from google.protobuf.message import Message
 from peewee import SqliteDatabase
 
 from protos.command_pb2 import Command, Outcome, Refusal
+from protos.shared.logs import Logger
 from raft import Entry, EntryKind, Index, Membership, Snapshot, StorageFailed
 from storage.chunk_folder import SHARDS, ChunkFolder
 from storage.errors import StateCorrupted, is_corruption, is_local_failure, storage_errors
@@ -45,7 +45,7 @@ ApplyCommand = Callable[[Command, int, int], Outcome]
 """Takes a command, its index and its term. `time_ms` never decreases from one command to the next, except by
 `reset_time`."""
 
-_log = logging.getLogger(__name__)
+_log = Logger(__name__)
 
 _INTERNAL = 13
 """google.rpc.Code."""
@@ -100,7 +100,7 @@ class _Batch:
             if is_local_failure(error):
                 raise
             self._require_undone()
-            _log.exception("entry %d could not be applied", entry.index)
+            _log.exception("an entry could not be applied", index=entry.index)
             self.failed_entries += 1
             message = f"Something broke on our side (ref {entry.index})."
             return Outcome(refused=Refusal(code=_INTERNAL, reason="INTERNAL", message=message))
@@ -117,7 +117,7 @@ class _Batch:
         try:
             self.progress.membership = Membership.decode(entry.data).encode()
         except ValueError:
-            _log.error("entry %d holds no membership", entry.index)
+            _log.error("an entry holds no membership", index=entry.index)
 
 
 def _serialized(message: Message) -> bytes:

@@ -6,8 +6,6 @@ import argparse
 import asyncio
 from pathlib import Path
 
-import structlog
-
 from tests.docs.conversations import replies_of, stored_replies, with_conversations
 from tests.docs.pages import PAGES, README, with_contents
 
@@ -17,7 +15,6 @@ def main() -> None:
     parser.add_argument("pages", nargs="*", type=Path, default=[README, *PAGES], help="by default, all pages")
     parser.add_argument("--check", action="store_true", help="change nothing; fail if a page is outdated")
     arguments = parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("warning"))
     for page in map(Path.resolve, arguments.pages):
         current = page.read_text("utf-8")
         text, replies = asyncio.run(with_conversations(page, current))

@@ -12,8 +12,6 @@ from tempfile import TemporaryDirectory
 from types import TracebackType
 from zoneinfo import ZoneInfo
 
-import structlog
-
 from bot.client import LmsError
 from bot.commands.registry import build_registry
 from bot.core.chat_state import Session
@@ -238,20 +236,13 @@ def listening(troubles: list[str]) -> Iterator[None]:
         def emit(self, record: logging.LogRecord) -> None:
             listen(self.format(record), record.levelno >= logging.ERROR)
 
-    def note(logger: object, method: str, event: structlog.typing.EventDict) -> structlog.typing.EventDict:
-        listen(f"{event}", method in {"error", "critical", "exception"})
-        raise structlog.DropEvent
-
     listener = Listener()
     root = logging.getLogger()
     level = root.level
     root.addHandler(listener)
     root.setLevel(logging.INFO)
-    former = structlog.get_config()
-    structlog.configure(processors=[note])
     try:
         yield
     finally:
-        structlog.configure(**former)
         root.setLevel(level)
         root.removeHandler(listener)

@@ -205,10 +205,10 @@ async def test_the_log_names_an_expired_certificate_once(
     folder: Path, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(tls_certificate, "WATCH_SECONDS", 0.001)
-    caplog.set_level(logging.INFO, "watch")
+    caplog.set_level(logging.INFO, tls_certificate.__name__)
     certificate = Certificate(issue(folder, days=-1), "n1")
     with patch.object(Certificate, "problems", autospec=True, side_effect=Certificate.problems) as checks:
-        watching = asyncio.create_task(certificate.watch(logging.getLogger("watch")))
+        watching = asyncio.create_task(certificate.watch())
         await eventually(lambda: checks.call_count >= 3)
     issue(folder)
     await eventually(lambda: "was renewed" in caplog.text)

@@ -8,7 +8,6 @@ import io
 from pathlib import Path
 
 import pytest
-from structlog.testing import capture_logs
 
 from lms_cluster.dev_cluster import cluster as local
 from lms_cluster.dev_cluster.commands import show
@@ -33,8 +32,7 @@ def config(cluster: RunningCluster, tmp_path: Path) -> Path:
 
 async def run(monkeypatch: pytest.MonkeyPatch, config: Path, *words: str) -> None:
     monkeypatch.setattr("sys.argv", ["lmsctl", "--config", str(config), *words])
-    with capture_logs():  # the nodes of this process would print between the lines of lmsctl
-        await asyncio.to_thread(main)
+    await asyncio.to_thread(main)
 
 
 async def test_the_first_administrator_is_made_once(

@@ -12,18 +12,20 @@ import pytest
 pytestmark = pytest.mark.slow
 
 PROGRAM = """
-import logging, structlog
+import logging
+from protos.shared.logs import Logger
 from lms_cluster.__main__ import log_structured_lines
 log_structured_lines("n7")
-structlog.get_logger("ours").info("hello", number=1)
+Logger("ours").info("hello", number=1)
 logging.getLogger("theirs").warning("careful %s", "now")
-structlog.get_logger("ours").debug("not shown")
+Logger("ours").debug("not shown")
+logging.getLogger("theirs").info("not shown either")
 def fail(token):
     raise ValueError("broken")
 try:
     fail("secret-token")
 except ValueError as error:
-    structlog.get_logger("ours").error("failed", exc_info=error)
+    Logger("ours").error("failed", exc_info=error)
 """
 
 

@@ -13,7 +13,6 @@ import pytest
 import pytest_asyncio
 from joserfc import jwt
 from joserfc.jwk import OctKey
-from structlog.testing import capture_logs
 
 from bot.client import JoinRequest, LmsClient, LmsError, NewInvitation, NewPassword, NewTeaching, NewUser
 from lms_cluster.api.provider_sign_in import SIGN_INS_PER_HOUR
@@ -23,6 +22,7 @@ from lms_cluster.openid.claims import authentication_ms, identity_in, introducti
 from lms_cluster.openid.id_tokens import verified_claims
 from lms_cluster.openid.provider import Provider
 from tests.lms_cluster.cluster import RunningCluster
+from tests.logged import logged_lines
 from tests.openid.scripted import (
     CLIENT_ID,
     CLIENT_SECRET,
@@ -53,11 +53,11 @@ async def classroom(provider: ScriptedProvider, tmp_path: Path):
 async def refusal(classroom: SoloClassroom, returned: Return) -> tuple[str, str]:
     """The reason, and what the node has logged. Nothing may have entered the replicated log."""
     entries = classroom.kinds.total()
-    with capture_logs() as logged, pytest.raises(LmsError) as refused:
+    with logged_lines() as logged, pytest.raises(LmsError) as refused:
         await returned.finish(classroom.client)
     assert classroom.kinds.total() == entries
     assert not any(secret in str(logged) for secret in (CLIENT_SECRET, returned.secret, "subject of"))
-    return refused.value.reason, " ".join(each.get("why", "") for each in logged).strip()
+    return refused.value.reason, " ".join(each.fields.get("why", "") for each in logged).strip()
 
 
 async def test_an_invalid_id_token_is_refused(provider: ScriptedProvider, classroom: SoloClassroom) -> None:

@@ -11,8 +11,6 @@ from random import Random
 from tempfile import TemporaryDirectory
 from typing import Any, Final, TypeVar
 
-import structlog
-
 from raft import Membership, NodeId
 from tests.simulation.checkers import Checkers
 from tests.simulation.guard import sealed
@@ -264,15 +262,9 @@ def memory_folder() -> Iterator[Path]:
 @contextmanager
 def _silence() -> Iterator[None]:
     """Disable logging: formatting the messages would cost more than the simulation."""
-    before = structlog.get_config()
-    structlog.configure(
-        processors=[_drop], wrapper_class=structlog.make_filtering_bound_logger(logging.CRITICAL)
-    )
+    before = logging.root.manager.disable
+    logging.disable(logging.CRITICAL)
     try:
         yield
     finally:
-        structlog.configure(**before)
-
-
-def _drop(_: object, __: str, ___: structlog.typing.EventDict) -> structlog.typing.EventDict:
-    raise structlog.DropEvent
+        logging.disable(before)

@@ -81,6 +81,7 @@ async def test_the_code_that_is_printed_signs_in_once_and_is_kept_nowhere(
     capsys: pytest.CaptureFixture[str],
     caplog: pytest.LogCaptureFixture,
 ) -> None:
+    caplog.set_level("DEBUG")
     client = classroom.client
     lost = (await client.login("ruth", "password of ruth")).token
     await lmsctl("administrator", "reset", "ruth")

@@ -9,8 +9,6 @@ import sys
 from collections import Counter
 from pathlib import Path
 
-import structlog
-
 from bot.understanding.intents import QUESTION
 from tests.understanding.course import demo_course
 from tests.understanding.measure import Case, Outcome, Result, play, read_cases
@@ -40,7 +38,6 @@ def main() -> None:
         cases = read_cases(options.file)
     except (OSError, ValueError, KeyError) as error:
         sys.exit(f"cannot read the messages: {error!r}")
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("warning"))
     results = asyncio.run(_played(cases))
     if options.failures:
         print(*(each for each in results if each.outcome is not Outcome.RIGHT), sep="\n", end="\n\n")

@@ -12,8 +12,6 @@ from collections import defaultdict
 from collections.abc import Sequence
 from pathlib import Path
 
-import structlog
-
 from tests.understanding.course import Course, demo_course
 
 MESSAGES = Path(__file__).with_name("distress.jsonl")
@@ -50,7 +48,6 @@ def main() -> None:
     parser.add_argument("file", type=Path, nargs="?", default=MESSAGES)
     parser.add_argument("--failures", action="store_true", help="list the messages that are not right")
     options = parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("warning"))
     found = asyncio.run(_played(read_messages(options.file)))
     for is_distress, name, right in (True, "distress", "reply"), (False, "others", "nothing"):
         got = {each: found[is_distress, each] for each in ("reply", "line", "nothing")}

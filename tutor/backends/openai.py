@@ -19,8 +19,8 @@ from typing import Any, TypeVar
 from urllib.parse import urlsplit
 
 import httpx
-import structlog
 
+from protos.shared.logs import Logger
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS
 from tutor.backends.base import (
     RETRY_SECONDS,
@@ -65,7 +65,7 @@ _CAUSES: dict[type[BaseException], str] = {
 
 _T = TypeVar("_T")
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 class ServerUnusable(SetupError):

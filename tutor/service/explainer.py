@@ -8,9 +8,8 @@ import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import structlog
-
 from protos import tutor_pb2
+from protos.shared.logs import Logger
 from protos.shared.model_server import ModelServerConfig, model_server_in
 from tutor.backends.base import GenerationFailed, ServerFailed, ServerUnavailable
 from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable
@@ -31,7 +30,7 @@ _SETTING_NAMES = {
 }
 """The backend's errors name the options of `serve`."""
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 class Explainer:

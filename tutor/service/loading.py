@@ -13,8 +13,7 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-import structlog
-
+from protos.shared.logs import Logger
 from tutor import reading
 from tutor.backends import answer_finder, embedder, multilingual
 from tutor.backends.answer_finder import AnswerFinder
@@ -63,7 +62,7 @@ DOWNLOAD_RETRY_SECONDS_MAX = 600.0
 POLL_SECONDS = 0.5
 _WARM_UP = Question(TEST_QUERY, (Passage("", "", "", "Replication", TEST_PASSAGE, 1.0),))
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 def load_pipeline(model: str | None, weights: Path, mode: Mode) -> Pipeline:

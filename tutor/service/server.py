@@ -13,7 +13,6 @@ from pathlib import Path
 from typing import Any, NoReturn
 
 import grpc
-import structlog
 from google.protobuf.message import Message
 from google.rpc import code_pb2, error_details_pb2, status_pb2
 from grpc_health.v1 import health_pb2, health_pb2_grpc
@@ -23,6 +22,7 @@ from grpc_status import rpc_status
 
 from protos import tutor_pb2
 from protos.shared.keepalive import SERVER_KEEPALIVE_OPTIONS
+from protos.shared.logs import Logger
 from protos.shared.metrics_endpoint import MetricsEndpoint
 from protos.shared.text_caches import clear_text_caches
 from protos.shared.tls import Certificate, Listening, start_server
@@ -56,7 +56,7 @@ _LOADING_RETRY_SECONDS = 2.0
 
 Context = grpc.aio.ServicerContext[Any, Any]
 
-log = structlog.get_logger("tutor")
+log = Logger(__name__)
 
 
 class TutorServicer(TutorServiceServicer):
@@ -519,7 +519,7 @@ async def serve(
 
     for number in (signal.SIGTERM, signal.SIGINT):
         loop.add_signal_handler(number, shut_down)
-    watching = asyncio.create_task(certificate.watch(log)) if certificate else None
+    watching = asyncio.create_task(certificate.watch()) if certificate else None
     try:
         if metrics:
             endpoint = MetricsEndpoint(metrics, running.queue.metrics.registry)

@@ -6,14 +6,14 @@ The Bot API server keeps a message for a day, but a press for 150 seconds only.
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Awaitable, Callable
 from typing import NoReturn
 
 from bot.adapters.telegram.receiver import Inbox
 from bot.core.messages import Absence
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 PRESS_SECONDS = 150.0
 STORE_INTERVAL_SECONDS = 20.0
@@ -36,7 +36,7 @@ class AbsenceWatch:
         since = self._listened_at or self._inbox.listened_at or now
         self._listened_at = now
         if now - since > PRESS_SECONDS:
-            log.warning("no updates were received for %d seconds", now - since)
+            log.warning("no updates were received for a while", seconds=int(now - since))
             self._absence = Absence(self._absence.since if self._absence else since, now)
             self._is_back.set()
         # The stored time stays until the absence is reported, so that a restart does not forget it.

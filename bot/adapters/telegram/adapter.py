@@ -4,7 +4,6 @@ handlers."""
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager
@@ -54,8 +53,9 @@ from bot.core.messages import (
 from bot.core.richtext import plain
 from bot.core.waiting import wait_at_most
 from documents.large_files import Content
+from protos.shared.logs import Logger, keep_only_warnings_of
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 DOWNLOAD_BYTES_MAX = 20 * 1024 * 1024
 STOP_SECONDS = 10.0
@@ -110,7 +110,7 @@ class TelegramAdapter:
             shrinks_pictures=True,
         )
         # The library logs URLs with the token, and updates, which may contain passwords.
-        logging.getLogger("telegram").setLevel(logging.WARNING)
+        keep_only_warnings_of("telegram")
         self._inbox = inbox
         self._is_initialized = asyncio.Event()
         self.absences = AbsenceWatch(inbox)
@@ -368,8 +368,8 @@ async def _set_menu(show: Callable[[], Awaitable[object]]) -> None:
             await with_retry(show)
             return
         except RetryAfter as flood:
-            log.info("a menu is set later: %s", flood)
+            log.info("a menu is set later", why=str(flood))
             await asyncio.sleep(retry_seconds(flood))
         except (TelegramError, ChatGone) as failure:
-            log.warning("a menu could not be set: %s", failure)
+            log.warning("a menu could not be set", why=str(failure))
             return

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from contextvars import ContextVar
@@ -20,8 +19,9 @@ from telegram.helpers import create_deep_linked_url
 from bot.core.messages import Button, ChatGone, Opens, Weight
 from bot.core.parsing.parser import start_code
 from bot.core.richtext import Span, Style, Text, without_control_characters
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 T = TypeVar("T")
 
@@ -84,7 +84,7 @@ async def with_retry(call: Callable[[], Awaitable[T]]) -> T:
         except BadRequest:
             raise
         except NetworkError as failure:
-            log.warning("Telegram did not answer (%s); retrying", type(failure).__name__)
+            log.warning("Telegram did not answer; retrying", error=type(failure).__name__)
             await asyncio.sleep(pause)
     return await _once(call)
 
@@ -114,11 +114,11 @@ class ChatCalls:
         except (BadRequest, ChatGone) as refusal:
             if topic_in(int(chat)) is None or not is_error(refusal, *_TOPIC_GONE):
                 raise
-            log.info("a topic of chat %s was closed", chat)
+            log.info("a topic of a chat was closed", chat=chat)
             PLACE.set(None)
             return await self.with_retry(chat, call)
         except ChatMigrated as moved:
-            log.info("the new id of chat %s is %d", chat, moved.new_chat_id)
+            log.info("a chat has a new id", chat=chat, new_id=moved.new_chat_id)
             self._moved[chat] = moved.new_chat_id
         return await with_retry(lambda: call(self._moved[chat]))
 
@@ -132,7 +132,7 @@ class ChatCalls:
         except BadRequest as refusal:
             if not is_error(refusal, "can't parse entities"):
                 raise
-            log.warning("Telegram cannot parse the HTML: %s", refusal)
+            log.warning("Telegram cannot parse the HTML", why=str(refusal))
             return await self.with_retry(chat, lambda to: show(to, sendable(text.plain), None))
 
 
@@ -202,7 +202,9 @@ def keyboard(rows: Sequence[Sequence[Button]], bot: str) -> InlineKeyboardMarkup
     for row in rows:
         fitting = [button for button in row if button.opens is Opens.PAGE or _fits(button.data)]
         if len(fitting) < len(row):
-            log.error("a button was omitted: its data must be 1 to %d bytes of text", BUTTON_BYTES_MAX)
+            log.error(
+                "a button was omitted: its data is empty, too long or no text", bytes_max=BUTTON_BYTES_MAX
+            )
         if fitting:
             shown.append([_button(button, bot) for button in fitting])
     return InlineKeyboardMarkup(shown) if shown else None

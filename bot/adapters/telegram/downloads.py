@@ -7,7 +7,6 @@ Telegram's own server offers them for download. A Bot API server that an operato
 from __future__ import annotations
 
 import asyncio
-import logging
 from pathlib import Path
 
 from telegram import Bot
@@ -18,8 +17,9 @@ from bot.core.files.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import FileRef, FileUnavailable, file_too_large
 from documents.large_files import Content
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 DOWNLOAD_SECONDS = 60.0
 BYTES_PER_SECOND_MIN = 1024 * 1024

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from typing import Protocol
 
 from telegram import Bot, ChatMember
@@ -10,8 +9,9 @@ from telegram.error import BadRequest, TelegramError
 
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, Place, sendable, topic_in
 from bot.core.messages import ChatGone, Topic
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 TITLE_CHARACTERS_MAX = 128
 
@@ -52,7 +52,7 @@ class GroupFeatures:
                 chat, lambda to: self._bot.pin_chat_message(to, int(message), disable_notification=True)
             )
         except (TelegramError, ChatGone) as refusal:
-            log.info("a message in chat %s was not pinned: %s", chat, refusal)
+            log.info("a message in a chat was not pinned", chat=chat, why=str(refusal))
             return False
         return True
 
@@ -66,7 +66,7 @@ class GroupFeatures:
                 chat, lambda to: self._bot.get_chat_member(to, self._bot.id)
             )
         except (TelegramError, ChatGone) as refusal:
-            log.info("the rights in chat %s are unknown: %s", chat, type(refusal).__name__)
+            log.info("the rights in a chat are unknown", chat=chat, error=type(refusal).__name__)
             return False
         return member.status == ChatMember.ADMINISTRATOR
 
@@ -75,7 +75,7 @@ class GroupFeatures:
         try:
             created = await self._calls.with_retry(chat, lambda to: self._bot.create_forum_topic(to, title))
         except (BadRequest, ChatGone) as refusal:
-            log.info("chat %s gets no topics: %s", chat, refusal)
+            log.info("a chat gets no topics", chat=chat, why=str(refusal))
             return None
         self._topics.keep_topic(chat, topic.id, created.message_thread_id)
         return created.message_thread_id

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from contextvars import ContextVar
 
 from telegram import CallbackQuery, Message
@@ -14,8 +13,9 @@ from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.dispatch.progress import ONCE_BUTTONS, works_once
 from bot.core.messages import ChatGone
 from bot.core.waiting import wait_at_most
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 NOTICE_CHARACTERS_MAX = 200
 # Telegram shows the button as loading until the press is answered, and only that answer can have a notice.
@@ -65,7 +65,7 @@ class PressedButton:
             await with_retry(lambda: self._query.answer(text))
         except (TelegramError, ChatGone) as failure:
             if not is_error(failure, "query is too old"):
-                log.warning("a button press could not be answered: %s", failure)
+                log.warning("a button press could not be answered", why=str(failure))
             return False
         return True
 

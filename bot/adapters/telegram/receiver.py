@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import logging
 import secrets
 import sqlite3
 import time
@@ -32,8 +31,9 @@ from tornado.web import Application, RequestHandler
 from bot.adapters.telegram.api_calls import retry_seconds, with_retry
 from bot.adapters.telegram.permit import ALWAYS, Permit
 from bot.state.private_files import make_private
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 UPDATES_MAX = 1024
@@ -136,7 +136,7 @@ class Inbox:
         read = zip(map(self._read, documents), written, strict=True)
         new = [(update, text) for update, text in read if update and update.update_id not in self._unhandled]
         if len(self._unhandled) + len(new) > UPDATES_MAX:
-            log.warning("%d updates are waiting; new ones are rejected", len(self._unhandled))
+            log.warning("too many updates are waiting; new ones are rejected", waiting=len(self._unhandled))
             return False
         if new and not self._keep([(update.update_id, text) for update, text in new]):
             return False
@@ -166,7 +166,7 @@ class Inbox:
                 )
             self._leftover.clear()
         except sqlite3.DatabaseError as error:
-            log.warning("%d handled updates could not be deleted yet: %s", len(self._leftover), error)
+            log.warning("handled updates could not be deleted yet", count=len(self._leftover), why=str(error))
 
     @property
     def is_empty(self) -> bool:
@@ -178,7 +178,7 @@ class Inbox:
             with self._database:
                 self._database.execute("INSERT OR REPLACE INTO listened (one, at) VALUES (1, ?)", (at,))
         except sqlite3.DatabaseError as error:
-            log.warning("the time could not be stored: %s", error)
+            log.warning("the time could not be stored", why=str(error))
 
     def _keep(self, updates: Sequence[tuple[int, str]]) -> bool:
         """Store all updates or none."""
@@ -188,7 +188,7 @@ class Inbox:
                     "INSERT OR REPLACE INTO received (id, written) VALUES (?, ?)", updates
                 )
         except sqlite3.DatabaseError as error:
-            log.error("updates could not be stored; Telegram will send them again: %s", error)
+            log.error("updates could not be stored; Telegram will send them again", why=str(error))
             return False
         self._leftover.difference_update(update_id for update_id, _ in updates)
         return True
@@ -198,7 +198,7 @@ class Inbox:
         try:
             return Update.de_json(document, self._bot)
         except Exception as unreadable:
-            log.error("an update is invalid: %s", type(unreadable).__name__)
+            log.error("an update is invalid", error=type(unreadable).__name__)
             return None
 
 
@@ -266,9 +266,9 @@ async def _page(bot: Bot, offset: int) -> list[dict[str, Any]]:
 
 def _log_failure(failure: TelegramError) -> None:
     if isinstance(failure, Conflict):
-        log.error("another program polls for this bot's updates; please stop it (%s)", failure)
+        log.error("another program polls for this bot's updates; please stop it", why=str(failure))
     else:
-        log.warning("polling Telegram: %s", failure)
+        log.warning("polling Telegram failed", why=str(failure))
 
 
 class Webhook:
@@ -306,7 +306,12 @@ class Webhook:
                     secret_token=self._secret,
                 )
             )
-            log.info("updates sent to %s must reach %s port %d", self._url, self._host, self._port)
+            log.info(
+                "updates sent to the webhook's URL must reach this host and port",
+                url=self._url,
+                host=self._host,
+                port=self._port,
+            )
             listening()
             while True:
                 if await backlog.is_delivered(bot):
@@ -351,7 +356,7 @@ class _Backlog:
             webhook = await bot.get_webhook_info()
         except TelegramError as failure:
             if not self._is_behind:
-                log.info("the state of the webhook is unknown: %s", type(failure).__name__)
+                log.info("the state of the webhook is unknown", error=type(failure).__name__)
             self._is_behind = True
             return False
         # Pending updates are normal while others arrive. A hanging connection gives no error at first.
@@ -395,7 +400,7 @@ class _Handler(RequestHandler):
     ) -> None:
         """Omits the request line, which contains the secret path."""
         if not isinstance(value, StreamClosedError):
-            log.error("a request to the webhook failed: %r", value)
+            log.error("a request to the webhook failed", why=repr(value))
 
 
 class _BoundedServer(HTTPServer):

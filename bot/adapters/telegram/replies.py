@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-import logging
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
@@ -31,8 +30,9 @@ from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.messages import ATTACHMENT_BYTES_MAX, OutgoingFile, Poll, Reply, StreamedReply
 from bot.core.richtext import Text, plain
 from bot.core.waiting import wait_at_most
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 T = TypeVar("T")
 Kind = Literal["picture", "video", "document"]
@@ -81,7 +81,7 @@ class ReplySender:
             except BadRequest as refusal:
                 if not is_error(refusal, "web app url", "button_url_invalid"):
                     raise
-                log.warning("the Mini App is off, because Telegram refuses the web address: %s", refusal)
+                log.warning("the Mini App is off, because Telegram refuses the web address", why=str(refusal))
                 self._mini_app = None
         return await show(reply)
 
@@ -91,7 +91,7 @@ class ReplySender:
             try:
                 return await self._send_poll(chat, reply.poll)
             except BadRequest as refusal:
-                log.info("a poll is sent as text with buttons: %s", refusal)
+                log.info("a poll is sent as text with buttons", why=str(refusal))
         markup = keyboard(reply.buttons, self._bot.username)
         if len(reply.files) == 1 and reply.files[0].takes_caption and fits(reply.text, CAPTION_UNITS_MAX):
             return (await self._uploads.send(chat, reply.files[0], reply.text, markup),)
@@ -141,7 +141,7 @@ class ReplySender:
         try:
             await self.edit(chat, message, first, None if rest else markup)
         except BadRequest as refusal:
-            log.info("a message is sent again instead of edited: %s", refusal)
+            log.info("a message is sent again instead of edited", why=str(refusal))
             rest = [first, *rest]
             messages = ()
         messages += await self.write_all(chat, rest, markup)
@@ -244,7 +244,7 @@ class Uploads:
             try:
                 return await self._in_turn(chat, file, caption, markup, kind)
             except BadRequest as refusal:
-                log.info("a %s is sent as a document: %s", kind, refusal)
+                log.info("a file is sent as a document", kind=kind, why=str(refusal))
         return await self._in_turn(chat, file, caption, markup, "document")
 
     async def _in_turn(
@@ -265,7 +265,7 @@ class Uploads:
                     message = await self._media_group(chat, together)
                     continue
                 except BadRequest as refusal:
-                    log.info("the files of an album are sent one by one: %s", refusal)
+                    log.info("the files of an album are sent one by one", why=str(refusal))
             for file in together:
                 message = await self.send(chat, file, Text(), None)
         return message
@@ -439,9 +439,9 @@ class ReplyStreamer:
             log.warning("this Bot API server does not support drafts")
             self._supports_drafts = False
         except (BadRequest, Forbidden, RetryAfter) as refusal:
-            log.info("a draft was rejected: %s", refusal)
+            log.info("a draft was rejected", why=str(refusal))
         except TelegramError as failure:
-            log.info("a draft was not shown: %s", failure)
+            log.info("a draft was not shown", why=str(failure))
             return True
         return False
 
@@ -458,7 +458,7 @@ class ReplyStreamer:
                     message = await self._sender.write(chat, piece, None)
             except TelegramError as refusal:
                 # The final reply follows anyway.
-                log.warning("a streamed reply is shown at its end only: %s", refusal)
+                log.warning("a streamed reply is shown at its end only", why=str(refusal))
                 return message
             await latest.rest(interval)
         return message

@@ -3,7 +3,6 @@ these. Also removes buttons that no longer work, and closes polls."""
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 
@@ -15,8 +14,9 @@ from bot.adapters.telegram.api_calls import ChatCalls
 from bot.adapters.telegram.background import BackgroundTasks
 from bot.core.messages import ChatGone
 from bot.core.richtext import Text
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 MESSAGES_MAX = 4_000
 
@@ -73,4 +73,4 @@ class ShownMessages:
         try:
             await self._calls.with_retry(chat, edit)
         except (TelegramError, ChatGone) as refusal:
-            log.info("an old question still looks open: %s", refusal)
+            log.info("an old question still looks open", why=str(refusal))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
@@ -24,8 +23,9 @@ from bot.adapters.telegram.rate_limits import RateLimiter
 from bot.adapters.telegram.receiver import UPDATES_MAX
 from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.messages import ChatGone, Handler, Incoming, Mark
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 # More than the core's queue for one chat, so that the core can ask the user to slow down. An album counts as
 # one.
@@ -74,7 +74,7 @@ class UpdateProcessor(BaseUpdateProcessor):
         if all(self._has_capacity(sender, message) for sender in senders):
             await self._process(senders, message, coroutine)
         else:
-            log.warning("%s send too many updates; one was dropped", sorted(senders))
+            log.warning("somebody sends too many updates; one was dropped", senders=sorted(senders))
             if isinstance(coroutine, Coroutine):
                 coroutine.close()
         self._handled(update.update_id)
@@ -176,7 +176,7 @@ class UpdateHandler:
                 if await self.limiter.admits_sign():
                     await self.bot.send_chat_action(int(chat), ChatAction.TYPING, topic_in(int(chat)))
             except TelegramError as failure:
-                log.debug("cannot show typing: %s", failure)
+                log.debug("cannot show typing", why=str(failure))
             await asyncio.sleep(TYPING_INTERVAL_SECONDS)
 
 
@@ -229,4 +229,4 @@ class Reactions:
                 chat, lambda to: self._bot.set_message_reaction(to, int(message), REACTIONS.get(mark))
             )
         except (TelegramError, ChatGone) as refusal:
-            log.debug("cannot show a reaction: %s", refusal)
+            log.debug("cannot show a reaction", why=str(refusal))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import os
 from collections.abc import AsyncGenerator, Callable
 from contextlib import aclosing
@@ -23,8 +22,9 @@ from bot.core.i18n import _
 from bot.core.messages import OutgoingFile, StoredFile, Stream
 from bot.core.turn.conversation import ChatConversation
 from bot.state.kept_files import KeptFiles
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 PIECE_BYTES = 128 * 1024
 
@@ -153,7 +153,7 @@ async def _send(
                 piece = await anext(pieces, None)
         except Exception as error:
             if not isinstance(error, TimeoutError | ConnectionError):
-                log.warning("a download was cut off: %s", getattr(error, "reason", type(error).__name__))
+                log.warning("a download was cut off", reason=getattr(error, "reason", type(error).__name__))
             if request.transport is not None:
                 request.transport.abort()
     return response

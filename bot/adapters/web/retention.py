@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from dataclasses import replace
 from typing import NoReturn
 
@@ -11,9 +10,10 @@ from bot.adapters.web import limits
 from bot.adapters.web.adapter import WebAdapter
 from bot.client import LmsError
 from bot.core.errors import ignoring
+from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_text_caches
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 ERASURE_SECONDS = 2.0
 SWEEP_SECONDS = 300.0
@@ -42,7 +42,7 @@ async def follow_erasures(adapter: WebAdapter) -> NoReturn:
                 adapter.recipients.forget_titles()
                 adapter.timelines.reset_all()
         except OSError as error:
-            log.warning("cannot check for erasures: %s", error)
+            log.warning("cannot check for erasures", why=str(error))
 
 
 async def sweep(adapter: WebAdapter) -> None:
@@ -60,7 +60,7 @@ async def sweep(adapter: WebAdapter) -> None:
         try:
             await _close(adapter, chat)
         except LmsError as error:
-            log.warning("expired sessions are not ended yet: %s", error)
+            log.warning("expired sessions are not ended yet", why=str(error))
             break
         await asyncio.sleep(0)
     store.files.remove_forgotten()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-import logging
+import logging  # noqa: TID251
 import resource
 import ssl
 from contextlib import nullcontext, suppress
@@ -48,9 +48,10 @@ from bot.client import LmsError
 from bot.config import ConfigError
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _, set_language, set_time_zone
+from protos.shared.logs import Logger
 from protos.shared.web_addresses import is_loopback
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 IDLE_SECONDS = 75.0
 """An unused connection is closed after this time."""
@@ -102,7 +103,7 @@ async def serving(adapter: WebAdapter) -> None:
         except OSError as error:
             where = f"{settings.host}:{settings.port}"
             raise OSError(f"cannot listen on {where}: {error.strerror}. Choose another --listen.") from None
-        log.info("the web chat is at %s", settings.url)
+        log.info(f"the web chat is at {settings.url}")
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(adapter.arrivals.keep_ticking())
             tasks.create_task(retention.keep_sweeping(adapter))
@@ -266,7 +267,7 @@ class _Certificate:
             try:
                 self._load()
             except ConfigError as error:
-                log.warning("the earlier certificate stays in use: %s", error)
+                log.warning("the earlier certificate stays in use", why=str(error))
 
     def _load(self) -> None:
         try:

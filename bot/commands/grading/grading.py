@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypedDict
@@ -75,8 +74,9 @@ from bot.replies.grade_lines import (
 )
 from bot.replies.people_lists import nobody_matches
 from protos.limits import FEEDBACK_CHARACTERS_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 CONTINUE_ANYWAY_PROMPT = N_("Continue anyway? (/cancel keeps the current grade.)")
 
@@ -123,7 +123,7 @@ async def after_grading(chat: Chat, grade: Grade, graded: Recipients) -> list[Bu
             [await release_button(chat, assignment, assignment.drafts)] if assignment.drafts > 1 else []
         )
     except LmsError as error:
-        log.info("cannot read the queue: %s %s", error.code, error.reason)
+        log.info("cannot read the queue", code=error.code, reason=error.reason)
     else:
         buttons += [*onward, *releases]
     if buttons and not grade.released and all(each.weight is Weight.PLAIN for each in buttons):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
@@ -87,8 +86,9 @@ from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import PHOTOS, recording_type
 from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 PAGES_READ_MAX = 50
 SKIPPED_SHOWN_MAX = 20
@@ -548,7 +548,7 @@ async def _missing_file_lines(chat: Chat, material: Material) -> list[str]:
         lines = missing_files(await Display(chat, await chat.lms.get(Material, material.id)).missing())
     except LmsError as error:
         # The upload has succeeded.
-        log.info("%s was not checked for missing files: %s", material.id, error.reason)
+        log.info("a material was not checked for missing files", item=material.id, reason=error.reason)
         return []
     return [*lines, _("Upload these files too, or send the whole folder with /sync.")] if lines else []
 

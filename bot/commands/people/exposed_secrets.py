@@ -3,7 +3,6 @@ message there."""
 
 from __future__ import annotations
 
-import logging
 import re
 import secrets
 from collections.abc import Iterator
@@ -18,8 +17,9 @@ from bot.core.i18n import _
 from bot.core.messages import ChatGone, Reply
 from bot.core.retries import send_with_retry
 from bot.replies import card
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 ATTEMPTS_MAX = 3
 """Wrong passwords are counted, and must not lock the account."""
@@ -44,7 +44,7 @@ async def revoke_secret(chat: Chat, line: str) -> Reply:
             with suppress(LmsError):
                 await owner.logout()
             return card(revoked)
-        log.warning("an exposed password is still valid: %s %s", error.code, error.reason)
+        log.warning("an exposed password is still valid", code=error.code, reason=error.reason)
         return card(
             _("Everybody here can read your password. Change it now, and delete the message."),
             buttons=[menu_button("password")],
@@ -76,7 +76,7 @@ async def _session(chat: Chat, line: str) -> Session | None:
             with ignoring("BAD_CREDENTIALS"):
                 return await chat.client.login(username, password, chat.incoming.sender)
     except LmsError as error:
-        log.warning("cannot check an exposed secret: %s %s", error.code, error.reason)
+        log.warning("cannot check an exposed secret", code=error.code, reason=error.reason)
     return None
 
 

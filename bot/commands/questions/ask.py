@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import time
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import replace
@@ -69,9 +68,10 @@ from documents.text_files import readable
 from protos.limits import POST_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
+from protos.shared.logs import Logger
 from protos.shared.typed_text import has_code
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 ANONYMOUS = N_("Nobody sees who asked. You will be notified when it is answered.")
 PRIVATE = N_("This question is private: classmates never see it, not even anonymously.")
@@ -274,7 +274,7 @@ async def _is_off(chat: Chat) -> bool:
     except LmsError as error:
         if error.code == "UNAUTHENTICATED":
             raise
-        log.info("cannot look for the tutor's policy: %s %s", error.code, error.reason)
+        log.info("cannot look for the tutor's policy", code=error.code, reason=error.reason)
         return False
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import partial
@@ -27,12 +26,13 @@ from documents.errors import TOO_BIG, TOO_SLOW, ExtractionError
 from documents.large_files import Content
 from documents.scans.drawing import page_count
 from protos.limits import EXAM_PAGES_MAX
+from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_after_erasures
 
 WAITING_MAX = 500
 KEPT_SECONDS = 24 * 3600.0
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 @dataclass(slots=True)
@@ -96,7 +96,7 @@ async def _run(
     except LmsError as error:
         reading.failure = f"{error.message} {stopped}"
     except Exception as error:
-        log.warning("a stack was not read: %s", type(error).__name__)
+        log.warning("a stack was not read", error=type(error).__name__)
         reading.failure = stopped
     finally:
         reading.is_done = True

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Callable
 
 from bot.chat import Chat
@@ -16,8 +15,9 @@ from documents.formats import Format, format_of
 from documents.hidden.findings import RemovedPart
 from documents.large_files import TEXT_FILE_BYTES_MAX, Content
 from documents.student_copy import can_hide_parts, findings_in
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 def removed_from_file(name: str, content: Content) -> str:
@@ -56,7 +56,7 @@ async def _about_stored(
         lines = await asyncio.to_thread(lines_about, file.name, content)
     except LmsError as error:
         # The reply may confirm a write, which has succeeded.
-        log.info("%s was not checked for hidden parts: %s", item_id, error.reason)
+        log.info("an item was not checked for hidden parts", item=item_id, reason=error.reason)
         return []
     return [line for line in lines if line]
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-import logging
 import time
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
@@ -24,9 +23,10 @@ from documents import libreoffice, worker
 from documents.errors import ExtractionError
 from documents.large_files import Content, LargeFile, Output, on_disk
 from documents.libreoffice.sources import can_have_pages, ending_of, source_of
+from protos.shared.logs import Logger
 from protos.shared.text_caches import text_cache
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 WAIT_SECONDS = 20.0
 NOT_READY = N_("The pages are still being prepared. Please try again in a moment.")
@@ -134,7 +134,7 @@ async def _convert(file: OfficeFile, folder: Path) -> Path:
             await worker.run_async(job)
         return await libreoffice.convert(source)
     except (ExtractionError, OSError) as error:
-        log.warning("an office file has no pages: %s", getattr(error, "reason", type(error).__name__))
+        log.warning("an office file has no pages", reason=getattr(error, "reason", type(error).__name__))
     except LmsError as error:
         raise FileNotFoundError from error  # it says nothing about the file, so the next reader tries again
     (result := folder / "failure").touch(exist_ok=False)

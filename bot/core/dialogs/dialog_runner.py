@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -32,17 +31,15 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileUnavailable, Reply
 from bot.core.parsing.vocabulary import confirms
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, digest_in
-from bot.core.previews.score_changes import (
-    collecting_scores,
-    with_score_changes,
-)
+from bot.core.previews.score_changes import collecting_scores, with_score_changes
 from bot.core.richtext import plain
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation, with_term
 from bot.core.turn.dialog_dates import in_chat_zone
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 _FORMATTED_PASSWORD = N_(
     "That password has formatting, so I read it with the characters that Telegram hides: ** around bold, __ "
@@ -151,7 +148,7 @@ class DialogRunner(DialogReplies):
             await self.failures.report(command, dialog, failure)
         except Exception:
             # A bug in a command must not end the bot.
-            log.exception("/%s failed (ref %s)", command.name, log_reference(dialog))
+            log.exception(f"/{command.name} failed (ref {log_reference(dialog)})")
             await self.failures.report_bug(dialog)
 
     async def _next_step(
@@ -334,7 +331,7 @@ class DialogRunner(DialogReplies):
             await self.failures.report(command, self._with_noted_time(dialog, consent), failure)
             return
         # Without the user's name: the log must not reveal who asked a question.
-        log.info("/%s done (ref %s)", command.name, log_reference(dialog))
+        log.info(f"/{command.name} done (ref {log_reference(dialog)})")
         if self._secrets:
             self.expect_secrets(0.0)
         for arg in command.args:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Iterable
 from dataclasses import replace
 
@@ -25,8 +24,9 @@ from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.deletion import delete_text_of
 from bot.core.turn.recent import Sight
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 NOT_LINKED = N_("This group is not linked to the course. An instructor can link it with /linkgroup.")
 SESSION_ENDED = N_("Your session ended. Please /login again.")
@@ -62,7 +62,9 @@ class Failures:
 
     async def report(self, command: Command, dialog: Dialog, error: LmsError) -> None:
         """Explain the error, and offer the next step as a button."""
-        log.info("/%s (ref %s): %s %s", command.name, log_reference(dialog), error.code, error.reason)
+        log.info(
+            f"/{command.name} was refused (ref {log_reference(dialog)})", code=error.code, reason=error.reason
+        )
         if error.code not in steps.MAY_BE_SAVED:
             self._drafts.update(steps.new_request(dialog))
         match error.code:
@@ -112,7 +114,9 @@ class Failures:
                     command, dialog, error.message, *self._retry_later(dialog, error)
                 )
             case _:
-                log.error("ref %s: %s: %s", log_reference(dialog), error.code, error)
+                log.error(
+                    f"an unexpected error (ref {log_reference(dialog)})", code=error.code, why=str(error)
+                )
                 await self.report_bug(dialog)
 
     def _retry_later(self, dialog: Dialog, error: LmsError) -> list[Button]:

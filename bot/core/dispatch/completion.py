@@ -6,7 +6,6 @@ Values come from the classroom. Each lookup has a short timeout, and its result 
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
@@ -26,9 +25,10 @@ from bot.core.parsing.parser import BadLine, Call
 from bot.core.references import plain_titles
 from bot.core.registry import Registry
 from bot.core.turn.conversation import ChatConversation
+from protos.shared.logs import Logger
 from protos.shared.name_search import Fit, fit
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 SUGGESTIONS_MAX = 150
 LOOKUP_SECONDS_MAX = 1.5
@@ -181,10 +181,12 @@ async def _place_of(
             if arg.choices and not (names and arg.name in words):
                 own = await arg.choices(conversation, _values(command, words))
     except (BadValue, LmsError, TimeoutError) as why:
-        log.info("no choices for %s of /%s: %s", arg.name, command.name, type(why).__name__)
+        log.info(
+            "an argument has no choices", argument=arg.name, command=command.name, error=type(why).__name__
+        )
     except Exception:
         # Not shown while the user types: the command itself will report the error.
-        log.info("choices for %s of /%s failed", arg.name, command.name, exc_info=True)
+        log.info("the choices of an argument failed", argument=arg.name, command=command.name, exc_info=True)
     # A command's own choice of items leaves out those that it would refuse.
     choices = own if arg.choices and not arg.people else [*own, *(names or ())]
     labels = {each.value: plain_titles(each.label) for each in choices}

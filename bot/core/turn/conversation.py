@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 import unicodedata
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace
@@ -41,8 +40,9 @@ from bot.core.turn import dialog_steps as steps
 from bot.core.turn.dialog_dates import in_chat_zone
 from bot.core.turn.outcome import Outcome
 from bot.core.turn.recent import Memory, after_reply, recent_of
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 class ChatConversation(RunningChat[Any, Registry]):
@@ -232,7 +232,7 @@ class ChatConversation(RunningChat[Any, Registry]):
 
 
 def log_gone(incoming: Incoming) -> None:
-    log.info("chat %s of %s no longer receives messages", incoming.chat, incoming.adapter)
+    log.info("a chat no longer receives messages", chat=incoming.chat, adapter=incoming.adapter)
 
 
 def with_term(reply: Reply | StreamedReply, state: ChatState) -> Reply | StreamedReply:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import logging
-
 from bot.core.chat_state import (
     Dialog,
 )
@@ -14,8 +12,9 @@ from bot.core.messages import (
 )
 from bot.core.retries import send_with_retry
 from bot.core.turn.conversation import log_gone
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 
 async def delete_incoming(chat: AnyChat) -> bool:
@@ -40,7 +39,7 @@ async def delete_message(chat: AnyChat, message: str) -> bool:
         try:
             await chat.adapter.delete(chat.incoming.chat, message)
         except Refused as refusal:
-            log.warning("a message could not be deleted: %s", refusal)
+            log.warning("a message could not be deleted", why=str(refusal))
             return False
         return True
 

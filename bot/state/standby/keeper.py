@@ -8,7 +8,6 @@ undoes nothing.
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Callable
 from typing import NoReturn
 
@@ -19,9 +18,10 @@ from bot.core.waiting import wait_at_most
 from bot.state.store import BotStore, Notified
 from protos.limits import CHATS_AT_ONCE, CURSORS_AHEAD_MAX
 from protos.lms_pb2 import ChatRecord
+from protos.shared.logs import Logger
 from protos.shared.settings_messages import settings_message
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 GATHER_SECONDS = 2.0
 RETRY_SECONDS = 3.0
@@ -111,7 +111,7 @@ class RecordKeeper:
                 if not self._has_failed:
                     is_expected = isinstance(error, LmsError | OSError)
                     log.info(
-                        "the chats are not saved in the cluster yet: %s", error, exc_info=not is_expected
+                        "the chats are not saved in the cluster yet", why=str(error), exc_info=not is_expected
                     )
                 self._has_failed = True
             finally:

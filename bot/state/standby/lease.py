@@ -8,7 +8,6 @@ clocks. A bot that knows of no other also acts while the nodes do not answer, to
 from __future__ import annotations
 
 import asyncio
-import logging
 import secrets
 import time
 from collections.abc import Callable, Coroutine
@@ -19,8 +18,9 @@ from bot.client import LmsClient, LmsError
 from bot.state.store import BotStore
 from protos.limits import CHAT_KEY_BYTES
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 RENEW_SECONDS = 2.0
 HOLD_SECONDS = 15.0
@@ -164,7 +164,7 @@ class Lease:
             response = await self._client.hold_lease(self._request)
         except LmsError as error:
             if not (self._has_failed or self._is_alone):
-                log.warning("without the nodes, this bot cannot hold the lease: %s", error.reason)
+                log.warning("without the nodes, this bot cannot hold the lease", reason=error.reason)
             self._has_failed = True
             return None
         self._has_failed = False

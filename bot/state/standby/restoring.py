@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import time
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
@@ -31,8 +30,9 @@ from bot.state.standby.keeper import RETRY_SECONDS, position
 from bot.state.standby.seals import Content, Seal
 from bot.state.store import BotStore, Notified
 from protos.lms_pb2 import ChatRecord
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 Opened = tuple[FoundChat, Content]
 
@@ -108,7 +108,7 @@ class SealedChats:
             try:
                 return self._restore(await self._client.chats_with(self._seal.key), after_another)
             except LmsError as error:
-                log.warning("the chats are not restored yet: %s", error)
+                log.warning("the chats are not restored yet", why=str(error))
                 if not after_another:
                     return None
             await asyncio.sleep(RETRY_SECONDS)
@@ -184,6 +184,6 @@ async def recover_drafts(store: BotStore, engine: Engine) -> None:
                         await send_with_retry(partial(engine.send, chat, Reply(plain(moves.LOST_DRAFT))))
                     store.save(chat, replace(store.load(chat), has_lost_draft=False))
         except ChatGone:
-            log.info("chat %s no longer receives messages", chat)
+            log.info("a chat no longer receives messages", chat=chat)
         except Exception:
-            log.exception("chat %s was not told of its lost draft", chat)
+            log.exception("a chat was not told of its lost draft", chat=chat)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import json
-import logging
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.tools.manual.build import COMMAND_PAGES, HERE, ROOT, BuildFailed, build
 from bot.tools.manual.pages import command_pages
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 PACKAGED = HERE / "html"
 
@@ -24,7 +24,7 @@ def load(root: Path = ROOT) -> dict[str, bytes]:
             build(Path(work, "site"), root)
             return _read(Path(work, "site"))
     except (BuildFailed, OSError) as error:
-        log.warning("the manual is shown as plain text, because its site cannot be built: %s", error)
+        log.warning("the manual is shown as plain text, because its site cannot be built", why=str(error))
         return {**_read(root / "docs"), COMMAND_PAGES: json.dumps(command_pages(root / "docs")).encode()}
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
@@ -35,8 +34,9 @@ from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
 from protos.limits import CHOSEN_STUDENTS_MAX
+from protos.shared.logs import Logger
 
-log = logging.getLogger(__name__)
+log = Logger(__name__)
 
 MESSAGE = "{message}"
 ROWS_MAX = CHOSEN_STUDENTS_MAX
@@ -171,7 +171,7 @@ async def _rows_with(slot: Slot) -> list[Row]:
     try:
         words = await _words(slot)
     except (BadValue, LmsError) as error:
-        log.info("no value for %s: %s", name, type(error).__name__)
+        log.info("an argument got no value", argument=name, error=type(error).__name__)
         slot.give_up()
         words = slot.unclear() if slot.meaning.sort in TARGETS else []
     others = {key: word for key, word in slot.row.items() if key != name or not slot.spans}

@@ -12,7 +12,6 @@ from pathlib import Path
 from uuid import uuid4
 
 import pytest
-import structlog
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 
@@ -37,6 +36,7 @@ from raft import StorageFailed
 from storage.files import LOG_FILE, STATE_FILE
 from storage.log.store import SqliteLogStore
 from tests.lms_cluster.cluster import NODES, RunningCluster, refusal
+from tests.logged import logged_lines
 from tests.waiting import DEADLINE_SECONDS, eventually
 
 pytestmark = pytest.mark.slow
@@ -208,9 +208,9 @@ async def test_a_process_whose_disk_fails_ends_with_a_failure(
     config = replace(cluster.config, nodes=(alone,))
     init_node(config, "n1")
     monkeypatch.setattr(SqliteLogStore, "append", fail)
-    with structlog.testing.capture_logs() as lines:
+    with logged_lines() as lines:
         assert await run(config, "n1") == 1
-    assert any("the disk is full" in str(line.get("why")) for line in lines)
+    assert any("the disk is full" in str(line.fields.get("why")) for line in lines)
 
 
 async def test_a_node_that_was_started_too_early_does_not_stop_init(tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from lms_cluster.runner.sandbox import unsupported_system
 
 @pytest.fixture(autouse=True)
 def unchanged_logging(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(runner.structlog, "configure", lambda **_: None)
+    monkeypatch.setattr(runner, "log_to_stderr", lambda: None)
 
 
 def refusal(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], *arguments: str) -> str:

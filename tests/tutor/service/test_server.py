@@ -1,6 +1,7 @@
 """The gRPC service: answers, streams, errors, limits and cancellation."""
 
 import asyncio
+import logging
 import threading
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
@@ -252,15 +253,16 @@ async def test_disconnecting_frees_the_place_in_the_queue(held: HeldBackend) -> 
 
 
 async def test_an_internal_error_does_not_reveal_the_question(
-    capsys: pytest.CaptureFixture[str],
+    capsys: pytest.CaptureFixture[str], caplog: pytest.LogCaptureFixture
 ) -> None:
+    caplog.set_level(logging.DEBUG)
     async with serving(Pipeline(FailingBackend(), LEXICAL)) as (stub, _):
         for _ in range(2):
             with pytest.raises(grpc.aio.AioRpcError) as failed:
                 await stub.GetLLMAnswer(request(QUERY), timeout=60)
             assert failed.value.code() is grpc.StatusCode.INTERNAL
             assert "Lamport" not in str(failed.value.details())
-    logged = "".join(capsys.readouterr())
+    logged = "".join(capsys.readouterr()) + caplog.text
     assert "answer failed" in logged
     assert "Lamport" not in logged
 

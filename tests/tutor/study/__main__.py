@@ -5,14 +5,11 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import logging
 import re
 from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, TextIO
-
-import structlog
 
 from bot.core.messages import NOTIFICATION_MARK
 from lms_cluster.classroom.questions.short_answers import unwritten_short_answers
@@ -99,7 +96,6 @@ def main() -> None:
     )
     parser.add_argument("--vectors", type=Path, metavar="CACHE", help="a file that keeps the vectors")
     given = parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.WARNING))
     with given.replies.open("w", encoding="utf-8") as out:
         asyncio.run(play(given.folder, given.file, _load_tutor(given.vectors), out))
 

@@ -12,8 +12,6 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import TextIO
 
-import structlog
-
 from tests.understanding.courses.build import Json, build
 from tests.understanding.courses.estimate import Verdict, estimate
 from tests.understanding.courses.play import play_request, play_typed
@@ -65,7 +63,6 @@ def main() -> None:
     )
     parser.add_argument("--failures", action="store_true", help="show the requests that are not right")
     options = parser.parse_args()
-    structlog.configure(wrapper_class=structlog.make_filtering_bound_logger("warning"))
     with options.record.open("w", encoding="utf-8") as file:
         asyncio.run(_measure(options.part, file, lists_failures=options.failures))
 
