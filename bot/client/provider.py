@@ -47,7 +47,7 @@ class ProviderCalls(Calls):
         return (await self._provider_addresses(secrets.token_urlsafe())).sign_out_url
 
     async def _provider_addresses(self, secret: str) -> lms_pb2.BeginProviderSignInResponse:
-        request = lms_pb2.BeginProviderSignInRequest(secret=secret, again=True)
+        request = lms_pb2.BeginProviderSignInRequest(secret=secret)
         metadata = self._bearer if self._token else ()
         return await self._call(lambda stub: stub.BeginProviderSignIn, request, PROVIDER_SECONDS, metadata)
 

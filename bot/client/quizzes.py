@@ -28,7 +28,7 @@ class QuizCalls(Calls):
         settings: QuizSettings | None = None,
     ) -> Receipt[Assignment]:
         """The points are those of the questions."""
-        quiz = new_quiz(questions, practice=practice, groups=groups, settings=_unless_default(settings))
+        quiz = new_quiz(questions, practice=practice, groups=groups, settings=settings)
         new = _quiz_assignment(title, instructions, closes, rules, quiz)
         return await self._write(Assignment, request_id, new, "quiz")
 
@@ -38,9 +38,7 @@ def encoded_assignment(content: AssignmentContent, quiz: Quiz | None) -> str:
     task = content.title, content.instructions
     if quiz is None:
         return to_text(new_assignment(*task, content.points, content.due, content.rules))
-    new = new_quiz(
-        quiz.questions, practice=quiz.practice, groups=quiz.groups, settings=_unless_default(quiz.settings)
-    )
+    new = new_quiz(quiz.questions, practice=quiz.practice, groups=quiz.groups, settings=quiz.settings)
     return to_text(_quiz_assignment(*task, content.due, content.rules, new))
 
 
@@ -71,11 +69,6 @@ def drawn_points(
         if left[question.group] >= 0:
             points.append(100 * question.points + question.hundredths)
     return points
-
-
-def _unless_default(settings: QuizSettings | None) -> QuizSettings | None:
-    """Nodes refuse settings during an upgrade from 0.6.0."""
-    return None if settings == QuizSettings() else settings
 
 
 def _quiz_assignment(

@@ -25,7 +25,7 @@ from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece
 from bot.commands.grading_queue.regions import Region
 from bot.commands.grading_queue.regrade_previews import released_scores
 from bot.commands.grading_queue.requests import Wording
-from bot.commands.grading_queue.work import Work, marks_of, open_part, previous_call
+from bot.commands.grading_queue.work import Work, open_part, previous_call
 from bot.content.autograder import runs
 from bot.content.files.covered_names import paper_of
 from bot.content.quiz_formats.pictures import for_page
@@ -64,7 +64,7 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
         _regrade(chat, piece, work),
         _regions(chat, submission),
     )
-    chosen = {each.id: each for each in marks_of(piece)}
+    chosen = {each.id: each for each in piece.marks}
     marks = {each.id: Mark(id=each.id, comment=each) for each in known} | chosen
     shown = DeskWork(
         submission=submission.id,

@@ -20,7 +20,7 @@ from bot.commands.grading_queue.hidden_names import (
     place_label,
     with_cover,
 )
-from bot.commands.grading_queue.work import Work, marks_of, open_part, points_of, previous_call
+from bot.commands.grading_queue.work import Work, open_part, points_of, previous_call
 from bot.commands.submissions.submissions import circumstances, essays_wait, grade_of, same_files
 from bot.content.autograder import runs
 from bot.content.files.previews import preview_of, work_document
@@ -105,7 +105,7 @@ def digest_for_saving(chat: Chat, piece: Piece) -> int:
 async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, explain: bool = False) -> Reply:
     """The card with the points and one page of comments. What the user types next is for this piece."""
     submission, assignment = work.submission, work.assignment
-    chosen = {each.id: replace(each.comment, id=each.id) for each in marks_of(piece)}
+    chosen = {each.id: replace(each.comment, id=each.id) for each in piece.marks}
     pages = _comment_pages(await offered_comments(chat, work), list(chosen.values()))
     page = min(page, len(pages))
     points = points_of(piece, assignment)
@@ -240,7 +240,7 @@ def chosen_lines(chat: Chat, piece: Piece, work: Work) -> list[Text]:
         notes += [] if mark.comment.id else [_("only here")]
         return " · ".join([f"✓ {phrases.excerpt(describe(mark.comment), CHOSEN_CHARACTERS)}", *notes])
 
-    shown = [*map(line, marks_of(piece))]
+    shown = [*map(line, piece.marks)]
     if piece.in_parts:
         shown.append(" · ".join(f"{each.name} {out_of(each.earned, each.maximum)}" for each in piece.parts))
     if adjustment := piece.adjustment - piece.in_parts:

@@ -16,7 +16,7 @@ from bot.commands.grading_queue.marking import bare
 from bot.commands.grading_queue.outcomes import GONE, Outcome, lost_work, other_work, same_work
 from bot.commands.grading_queue.piece_cards import change_label, with_part
 from bot.commands.grading_queue.requests import LeavePiece, SavePiece, SeenMarks, Wording
-from bot.commands.grading_queue.work import Work, current_piece, marks_of, note_left, open_part
+from bot.commands.grading_queue.work import Work, current_piece, note_left, open_part
 from bot.core import phrases
 from bot.core.blocks import facts
 from bot.core.declarations.replaceable import Replaceable
@@ -63,7 +63,7 @@ def is_as_expected(piece: Piece, work: Work, expected: SeenMarks) -> bool:
     if expected.members is not None and set(expected.members) != set(piece.submission_ids):
         return False
     maximum = (open_part(piece) or work.assignment).maximum
-    chosen = tuple(Wording.of(each.comment) for each in marks_of(piece))
+    chosen = tuple(Wording.of(each.comment) for each in piece.marks)
     return compared(SeenMarks(maximum, piece.adjustment, piece.own_feedback, chosen)) == compared(expected)
 
 

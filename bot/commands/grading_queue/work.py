@@ -8,7 +8,7 @@ from bot.arguments import EXCUSED, item_id
 from bot.arguments.pass_or_fail import score_or_result
 from bot.arguments.piece_scope import Scope, part_name, part_number
 from bot.chat import Chat
-from bot.client import Assignment, Mark, Piece, PieceKey, PiecePart, Submission
+from bot.client import Assignment, Piece, PieceKey, PiecePart, Submission
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import AnyText
 from bot.core.messages import Button
@@ -78,11 +78,6 @@ def points_of(piece: Piece, assignment: Assignment) -> str:
     if part := open_part(piece):
         return out_of(piece.earned, part.maximum)
     return score_or_result(piece.earned, assignment.maximum, assignment.rules.pass_percent)
-
-
-def marks_of(piece: Piece) -> tuple[Mark, ...]:
-    """While a member runs 0.5.0, upgraded nodes too send only comments. They count in the points."""
-    return piece.marks or tuple(Mark(id=each.id, comment=each) for each in piece.comments)
 
 
 async def current_piece(chat: Chat, work: Work, suffix: str = "again") -> Piece:

@@ -168,7 +168,7 @@ async def _page(chat: Chat, material: Material, cited: Sequence[Citation]) -> li
     if material.file is None or format_of(material.file.name) is not Format.PDF or number is None:
         return []
     file, content = await chat.lms.page_picture(material.id, number, _best_parts(cited))
-    return [OutgoingFile(file.name, file.media_type, content, picture=file.media_type == "image/jpeg")]
+    return [OutgoingFile(file.name, file.media_type, content, picture=True)]
 
 
 async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:

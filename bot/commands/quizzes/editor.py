@@ -107,7 +107,7 @@ class QuizEdits(WhichQuiz):
     """The nodes refuse the edits if the assignment has another one."""
     quiz: EditedQuiz
     sets_settings: bool
-    """False if they stay: nodes refuse settings during an upgrade from 0.6.0."""
+    """False if the user has changed no setting. The request then leaves the stored ones as they are."""
     rescoring: Rescoring | None = None
     week: Annotated[str, parse_week_id] | None = None
     """A new quiz is added to this week, unpublished."""

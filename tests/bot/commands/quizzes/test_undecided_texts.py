@@ -453,9 +453,9 @@ async def test_an_unfinished_attempt_that_is_better_at_its_time_of_sending_is_no
 
 @pytest.mark.parametrize("then", ["ada: [Try again]", f"ada.2: /quiz Early | [Send a missing] | {FIRST}"])
 async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zero(course, then):
+    await course.play('grace: essays.txt /newquiz Early "2026-11-05 12:02" | [Confirm]')
     with pytest.MonkeyPatch.context() as upgrade:
         upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
-        await course.play('grace: essays.txt /newquiz Early "2026-11-05 12:02" | [Confirm]')
         await course.play(f"clock: 1\nada: /quiz Early | {FIRST}\nclock: 5")
         assert "0 points" not in await said(course, "grace: /missing A9")
     await course.play("linus: /ask instructor Is the upgrade over?\nclock: 60")
