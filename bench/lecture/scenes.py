@@ -17,10 +17,18 @@ from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
 from bench.lecture.timed_quiz import timed
-from bot.client import AssignmentRules, NewExtension, NewInvitation, Query, Quiz, QuizQuestion, User
+from bot.client import (
+    AssignmentRules,
+    NewExtension,
+    NewInvitation,
+    Query,
+    Quiz,
+    QuizQuestion,
+    ThreadSelection,
+    User,
+)
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE
-from protos.lms_pb2 import THREAD_SELECTION_TUTOR
 from tutor.evaluation.dataset import read_questions
 
 ASKERS = 30
@@ -169,7 +177,7 @@ async def _written_answers(hall: Hall) -> list[Query]:
     """All questions, when the tutor adds nothing more to them. Raises TimeoutError."""
     async with asyncio.timeout(LINES_SECONDS_MAX):
         while True:
-            threads = await hall.lms.threads(sys.maxsize, THREAD_SELECTION_TUTOR)
+            threads = await hall.lms.threads(sys.maxsize, ThreadSelection.TUTOR)
             stored = [thread.query for thread in reversed(threads) if thread.query]
             await hall.quiet()
             if not any(answer.short_answer_pending for each in stored for answer in each.answers):

@@ -1,4 +1,7 @@
-"""The client of the classroom: one module per domain."""
+"""The client of the classroom. Most calls are `post`, `get` and their relatives in connection.py.
+
+A domain has a module only for calls that do more than send one message.
+"""
 
 from bot.client.autograders import AutograderCalls
 from bot.client.calendars import CalendarCalls
@@ -9,7 +12,6 @@ from bot.client.course_total import CourseTotalCalls, weights_change
 from bot.client.coursework import ChangedAssignment, CourseworkCalls, assignment_change
 from bot.client.derived import *
 from bot.client.events import Event, EventCalls
-from bot.client.grade_grid import GradeGridCalls
 from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, ImportedGrade, staged_import
 from bot.client.grading_queue import GivenGrade, GradedPiece, GradingQueueCalls, PieceKey, RegradeAnswer
 from bot.client.invitations import Decisions, InvitationCalls
@@ -23,18 +25,14 @@ from bot.client.provider import ProviderCalls
 from bot.client.push import BrowserSubscription, PushCalls, PushState
 from bot.client.questions import QuestionCalls, Spelling
 from bot.client.quizzes import QuizCalls, drawn_points, quiz_change
-from bot.client.sections import SectionCalls
 from bot.client.syllabus import ChangedRules, SyllabusCalls
 from bot.client.sync_records import SyncRecordCalls
-from bot.client.team_ratings import TeamRatingCalls
 from bot.client.teams import TeamCalls, team_change
 from bot.client.terms import StartedTerm, TermCalls, current_term, new_term
 from bot.client.threads import ThreadCalls
-from bot.client.time_limits import TimeLimitCalls
 from bot.client.types import ImportCounts, ListSlice, Receipt, Window
 from bot.client.users import UserCalls
 from bot.client.values import *
-from bot.client.weeks import WeekCalls
 from bot.core.errors import LmsError
 
 
@@ -48,25 +46,20 @@ class LmsClient(
     PersonalDataCalls,
     CourseworkCalls,
     TeamCalls,
-    TeamRatingCalls,
     PaperCalls,
     PeerReviewCalls,
     AutograderCalls,
-    WeekCalls,
     SyncRecordCalls,
     QuizCalls,
-    TimeLimitCalls,
     PollCalls,
     GradingCalls,
     GradingQueueCalls,
     CourseTotalCalls,
-    GradeGridCalls,
     SyllabusCalls,
     QuestionCalls,
     ThreadCalls,
     PersonalMessageCalls,
     TermCalls,
-    SectionCalls,
     EventCalls,
     ChatCalls,
     ClusterCalls,

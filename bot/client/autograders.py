@@ -1,4 +1,4 @@
-"""The tests of assignments, their runs, and trials on a solution."""
+"""The tests of assignments, and their runs."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ class AutograderCalls(Calls):
     async def test_run(self, submission_id: str) -> TestRun | None:
         """None if the submission has none."""
         with ignoring("NOT_FOUND"):
-            return await self._one(TestRun, lms_pb2.KIND_TEST_RUN, submission_id)
+            return await self.get(TestRun, submission_id)
         return None
 
     async def remove_autograder(self, request_id: str, assignment_id: str) -> Receipt[None]:

@@ -522,7 +522,8 @@ class Calls:
 
     async def get_part(self, kind: type[V], part: ListSlice, **wanted: Unpack[Filter]) -> Window[V]:
         """Returns a part of the list of `get_all`, and the length of the whole list."""
-        return await self._window(kind, KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), part)
+        response = await self._get_part(KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), part)
+        return window_of(kind, response)
 
     async def get_first(self, kind: type[V], **wanted: Unpack[Filter]) -> V | None:
         """Returns the first item of `get_all`, or None if the list is empty."""
@@ -584,12 +585,6 @@ class Calls:
         _limit_to_shown(wanted, kind)
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
         return [item_of(value, item) for item in await self._items(request, limit)]
-
-    async def _window(
-        self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, part: ListSlice
-    ) -> Window[T]:
-        response = await self._get_part(kind, wanted, part)
-        return Window(tuple(item_of(value, item) for item in response.items), response.total)
 
     async def _get_part(
         self,
@@ -793,6 +788,10 @@ def _limit_to_shown(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> Non
     wanted.past_term = PAST_TERM.get() or wanted.past_term
     if kind in _BY_SECTION:
         wanted.sections[:] = SECTIONS.get()
+
+
+def window_of(kind: type[T], response: lms_pb2.GetResponse) -> Window[T]:
+    return Window(tuple(item_of(kind, item) for item in response.items), response.total)
 
 
 def item_of(kind: type[T], item: lms_pb2.Item) -> T:

@@ -23,7 +23,7 @@ def weights_change(groups: Sequence[GradeGroup], rules: Sequence[TotalRule] | No
 class CourseTotalCalls(Calls):
     async def grade_weights(self) -> GradeWeights | None:
         """None if there is no course total."""
-        found = await self._list(GradeWeights, lms_pb2.KIND_GRADE_WEIGHTS, lms_pb2.Filter())
+        found = await self.get_all(GradeWeights)
         return next((weights for weights in found if weights.groups), None)
 
     async def set_grade_weights(self, request_id: str, change: str) -> Receipt[GradeWeights]:

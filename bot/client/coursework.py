@@ -1,4 +1,4 @@
-"""Materials, assignments, extensions, submissions, progress, and the transfer of files."""
+"""Assignments and their changes, submissions, and questions about a student's total."""
 
 from __future__ import annotations
 
@@ -23,10 +23,12 @@ from bot.client.values import (
     AnswerPlace,
     AssignmentEffects,
     AssignmentRules,
+    AssumedScore,
     File,
     Rescoring,
     Submission,
     TestRun,
+    TotalQuestion,
 )
 from bot.core.context import SECTIONS
 from bot.core.previews.effects import Preview
@@ -80,13 +82,13 @@ def with_rescoring(change: str, method: Rescoring | None) -> str:
 class CourseworkCalls(UploadCalls):
     async def assignments_lacking_zeros(self) -> list[Assignment]:
         """Returns the assignments with missing work that has no grade."""
-        wanted = lms_pb2.Filter(lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
-        return await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted)
+        return await self.get_all(Assignment, lacks_zeros=True, sections=SECTIONS.get(), without_counts=True)
 
     async def assignment_for(self, assignment_id: str, student: str) -> Assignment:
         """For staff: an assignment with the student's dates, attempts and state."""
-        wanted = lms_pb2.Filter(assignment_id=assignment_id, state_of=student, without_counts=True)
-        found = await self._list(Assignment, lms_pb2.KIND_ASSIGNMENT, wanted, limit=1)
+        found = await self.get_all(
+            Assignment, assignment_id=assignment_id, state_of=student, without_counts=True, limit=1
+        )
         if not found:
             await self.get(Assignment, assignment_id)  # raises the nodes' NOT_FOUND
         return found[0]
@@ -96,19 +98,18 @@ class CourseworkCalls(UploadCalls):
     ) -> Progress | None:
         """None if the student is not in the class. `student` is empty for the user. `goal`: a letter, or
         hundredths of a percent. Without `assignment_id`, it is to be reached with all open work."""
-        question = lms_pb2.TotalQuestion(assignment_id=assignment_id)
         if isinstance(goal, str):
-            question.letter = goal
-        elif goal is not None:
-            question.percent_hundredths = goal
-        wanted = lms_pb2.Filter(student=student, total_question=question)
-        return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
+            question = TotalQuestion(assignment_id=assignment_id, letter=goal)
+        else:
+            question = TotalQuestion(assignment_id=assignment_id, percent_hundredths=goal)
+        return await self.get_first(Progress, student=student, total_question=question)
 
     async def progress_supposing(self, student: str, scores: Mapping[str, int]) -> Progress | None:
         """`scores` are hundredths of a point, by assignment."""
-        supposed = [lms_pb2.AssumedScore(assignment_id=key, score=score) for key, score in scores.items()]
-        wanted = lms_pb2.Filter(student=student, total_question=lms_pb2.TotalQuestion(supposed=supposed))
-        return next(iter(await self._list(Progress, lms_pb2.KIND_PROGRESS, wanted, limit=1)), None)
+        supposed = [AssumedScore(assignment_id=key, score=score) for key, score in scores.items()]
+        return await self.get_first(
+            Progress, student=student, total_question=TotalQuestion(supposed=supposed)
+        )
 
     async def add_assignment(
         self,

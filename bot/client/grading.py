@@ -1,4 +1,4 @@
-"""Grades and their import, regrade requests, and the statistics of an assignment."""
+"""Grades, their import and release, and the statistics of an assignment."""
 
 from __future__ import annotations
 
@@ -231,9 +231,8 @@ class GradingCalls(Calls):
 
     async def statistics(self, assignment_id: str) -> Statistics:
         if not SECTIONS.get():
-            return await self._one(Statistics, lms_pb2.KIND_STATISTICS, assignment_id)
-        wanted = lms_pb2.Filter(assignment_id=assignment_id)
-        return (await self._list(Statistics, lms_pb2.KIND_STATISTICS, wanted, limit=1))[0]
+            return await self.get(Statistics, assignment_id)
+        return await self.get_only(Statistics, assignment_id=assignment_id)
 
 
 def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:

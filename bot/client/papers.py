@@ -13,11 +13,11 @@ from protos.lms_pb2 import NewPaper
 class PaperCalls(Calls):
     async def papers(self, assignment_id: str) -> list[Paper]:
         """In the order of the scans."""
-        found = await self._list(Paper, lms_pb2.KIND_PAPER, lms_pb2.Filter(assignment_id=assignment_id))
+        found = await self.get_all(Paper, assignment_id=assignment_id)
         return sorted(found, key=lambda each: (int(each.stack_id), each.position))
 
     async def paper(self, paper_id: str) -> Paper:
-        return await self._one(Paper, lms_pb2.KIND_PAPER, paper_id or "X0")  # no id would mean all
+        return await self.get(Paper, paper_id or "X0")  # no id would mean all
 
     async def add_papers(
         self, request_id: str, assignment_id: str, stack: Stack, papers: Sequence[NewPaper]
@@ -33,10 +33,3 @@ class PaperCalls(Calls):
 
     async def remove_stack(self, request_id: str, stack_id: str) -> None:
         await self._post(post_request(request_id, lms_pb2.NewPaperChange(stack_id=stack_id)))
-
-    async def match_paper(
-        self, request_id: str, paper_id: str, sha256: str, student: str, seen: str = ""
-    ) -> bool:
-        """Returns False if the paper had this student already. `seen`: the student whom the user saw."""
-        new = lms_pb2.NewPaperMatch(id=paper_id, seen_sha256=sha256, student=student, seen_student=seen)
-        return bool((await self._post(post_request(request_id, new))).changed)

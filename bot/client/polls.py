@@ -1,4 +1,4 @@
-"""Live polls and attendance."""
+"""The lists of polls and meetings that need an order of their own."""
 
 from __future__ import annotations
 
@@ -23,5 +23,5 @@ class PollCalls(Calls):
 
     async def lectures(self, student: str = "") -> list[Lecture]:
         """Lists the meetings in the order in which they took place."""
-        found = await self._list(Lecture, lms_pb2.KIND_LECTURE, lms_pb2.Filter(student=student))
+        found = await self.get_all(Lecture, student=student)
         return sorted(found, key=lambda lecture: lecture.started_at)

@@ -1,11 +1,11 @@
-"""Questions to the tutor, the FAQ, the gaps, and the tutor's settings."""
+"""Questions to the tutor, the search in the FAQ, the gaps, and the correction of spelling."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client.connection import READ_SECONDS, Calls, item_of
+from bot.client.connection import READ_SECONDS, Calls, item_of, window_of
 from bot.client.derived import Query
 from bot.client.types import ListSlice, Receipt, Window, from_message
 from bot.client.values import (
@@ -34,7 +34,7 @@ class QuestionCalls(Calls):
         return await self._one(Query, lms_pb2.KIND_TUTOR_TURN, query_id)
 
     async def tutor_turns_part(self, part: ListSlice) -> Window[Query]:
-        return await self._window(Query, lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part)
+        return window_of(Query, await self._get_part(lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part))
 
     async def faq(self, words: str = "", *, limit: int | None = None) -> list[FaqEntry]:
         """The entries of the FAQ. With `words`, the best matches come first."""
@@ -44,7 +44,7 @@ class QuestionCalls(Calls):
     async def gaps_part(self, part: ListSlice) -> Window[Gap]:
         """The largest first."""
         response = await self._get_part(lms_pb2.KIND_GAP, lms_pb2.Filter(), part, GAPS_SECONDS)
-        return Window(tuple(item_of(Gap, item) for item in response.items), response.total)
+        return window_of(Gap, response)
 
     async def gap(self, query_id: str) -> Gap:
         """Returns the gap that contains this question."""

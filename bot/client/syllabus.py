@@ -1,4 +1,4 @@
-"""Late days and letter grades."""
+"""Changes of the course's rules, such as late days and letter grades."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Accounts, sessions, sign-in links, and the audit log."""
+"""Sessions, the import of a roster, and sign-in links."""
 
 from __future__ import annotations
 
@@ -98,7 +98,7 @@ class UserCalls(Calls):
 
     async def users_of_all_terms(self) -> list[User]:
         with current_term():
-            return await self._list(User, lms_pb2.KIND_USER, lms_pb2.Filter(with_left=True))
+            return await self.get_all(User, with_left=True)
 
     async def import_roster(
         self, request_id: str, rows: Sequence[RosterRow], renames: Iterable[Sequence[str]] = ()

@@ -6,7 +6,7 @@ import asyncio
 from secrets import token_hex
 from time import time
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient, LmsError, NewOutage
 from bot.core.engine import Engine
 from bot.state.store import BotStore
 from protos.limits import OUTAGE_MIN_MS
@@ -54,7 +54,10 @@ class OwnOutages:
             try:
                 async with self._reporting:
                     lms = self._client.as_user(token)
-                    await lms.report_outage(token_hex(16), until - since, max(0.0, time() - until))
+                    outage = NewOutage(
+                        seconds=round(until - since), seconds_ago=round(max(0.0, time() - until))
+                    )
+                    await lms.post(token_hex(16), outage)
                 break
             except LmsError as error:
                 if error.code not in {"UNAVAILABLE", "UNKNOWN", "RESOURCE_EXHAUSTED"}:

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import Assignment, NewSections, NewStaffChange, NewUser
+from bot.client import Assignment, NewSectionDue, NewSections, NewStaffChange, NewUser
 from tests.understanding.course import Course, Person, password_of
 
 pytestmark = pytest.mark.slow
@@ -83,7 +83,10 @@ async def test_an_assistant_needs_only_the_permission_for_assignments(course: Co
     )
     await lms.post("request-sections", NewSections(usernames=["mei"], sections=["Tuesday"]))
     due = (await lms.get(Assignment, "A1")).due
-    await lms.set_section_due("request-section-due", "A1", "Tuesday", due + timedelta(days=1))
+    await lms.post(
+        "request-section-due",
+        NewSectionDue(assignment_id="A1", sections=["Tuesday"], due=due + timedelta(days=1)),
+    )
     tom = await course.sign_in("tom")
     assert "The due dates of sections are not copied" in await tom.say("/copyassignment A1 Again +7d")
     assert "Counts in: Homework" in await tom.press("Confirm")

@@ -104,11 +104,16 @@ class NewScheduledMaterial(Post["Scheduled"]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class NewWeekChange(Post["Week"]):
+class NewWeekChange(Post["None"]):
     week_id: str
     title: str | None = None
     item_ids: Sequence[str] = ()
     delete: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewWeekOrder(Post["None"]):
+    week_ids: Sequence[str]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -5,9 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING
+from bot.client.contract import Post
 
 if TYPE_CHECKING:
     from bot.client.values.files import File
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewPaperMatch(Post["None"]):
+    id: str
+    seen_sha256: str
+    seen_student: str = ""
+    student: str
 
 
 class PageFinding(Enum):

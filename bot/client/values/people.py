@@ -12,6 +12,7 @@ from bot.core.i18n import LazyText
 if TYPE_CHECKING:
     from bot.client.derived import User
     from bot.client.values.assignments import AssignmentChange
+    from bot.client.values.effects import AssignmentEffects
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -92,6 +93,14 @@ class NewPassword(Post["User"]):
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewReading(Post["None"]):
     material_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewSectionDue(Post["AssignmentEffects"]):
+    assignment_id: str
+    sections: Sequence[str]
+    due: datetime
+    cutoff: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -30,9 +30,23 @@ class ExtraTime:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class NewAddedTime(Post["None"]):
+    assignment_id: str
+    student: str = ""
+    minutes: int | None = None
+    give_back: bool | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class NewExtraTime(Post["None"]):
     student: str
     percent: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewOutage(Post["None"]):
+    seconds: int
+    seconds_ago: int
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

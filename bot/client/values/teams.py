@@ -13,6 +13,16 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class NewRatingGrades(Post["RatingGrades"]):
+    assignment_id: str
+    column_points: int = 0
+    title: str = ""
+    cap_percent: int = 0
+    weight_percent: int = 0
+    dry_run: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class NewTeamMembership(Post["Team"]):
     assignment_id: str = ""
     invited: Sequence[str] = ()

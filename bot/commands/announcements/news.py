@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Query, Thread
+from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Query, Thread, ThreadSelection
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -24,7 +24,6 @@ from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, Text, quote
 from bot.replies import button, card
 from bot.replies.grade_lines import grade_points, whole_feedback
-from protos import lms_pb2 as lms
 
 LATELY = timedelta(days=7)
 ITEMS_MAX = 3
@@ -118,7 +117,7 @@ def staff_answer(item: Thread | Query) -> StaffAnswer | None:
 
 async def read_staff_answers(chat: Chat, limit: int) -> list[StaffAnswer]:
     """The answers in the student's own and followed threads, the newest first."""
-    threads = await chat.lms.threads(limit, lms.THREAD_SELECTION_FOLLOWED)
+    threads = await chat.lms.threads(limit, ThreadSelection.FOLLOWED)
     return [answer for each in threads if (answer := staff_answer(each))]
 
 

@@ -8,7 +8,7 @@ from functools import partial
 
 from bot.arguments.assignment_rules import opens_later
 from bot.chat import Chat
-from bot.client import Assignment, AssignmentRules, SectionDue
+from bot.client import Assignment, AssignmentRules, NewSectionDue, SectionDue
 from bot.core.dates import Calendar
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _
@@ -61,4 +61,7 @@ async def copy_section_dates(chat: Chat, original: Assignment, copy: Assignment)
     dates = _section_dates(chat.calendar, original, copy.everybodys_due) if chat.roles & MAY_EXTEND else []
     for place, each in enumerate(dates):
         request_id = f"{chat.request_id}-section-{place}"
-        await chat.lms.set_section_due(request_id, copy.id, each.section, each.due, each.cutoff)
+        await chat.lms.post(
+            request_id,
+            NewSectionDue(assignment_id=copy.id, sections=[each.section], due=each.due, cutoff=each.cutoff),
+        )

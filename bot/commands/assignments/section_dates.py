@@ -7,7 +7,7 @@ from datetime import datetime
 from bot.arguments import people
 from bot.arguments.sections import find_section, sections_called
 from bot.chat import Chat
-from bot.client import Assignment, Quiz, Section, User
+from bot.client import Assignment, NewSectionDue, Quiz, Section, User
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
@@ -68,8 +68,10 @@ async def preview_for(chat: Chat, assignment: Assignment, section: Section, due:
 
 
 async def extend_for(chat: Chat, assignment_id: str, section: Section, due: datetime) -> Reply:
-    receipt = await chat.lms.set_section_due(chat.request_id, assignment_id, section.id, due)
-    students, effects = receipt.item.changed, receipt.item.effects
+    receipt = await chat.lms.post(
+        chat.request_id, NewSectionDue(assignment_id=assignment_id, sections=[section.id], due=due)
+    )
+    students, effects = receipt.changed, receipt.item
     notified = ngettext("{count} student is notified.", "{count} students are notified.", students)
     return saved_card(
         receipt,

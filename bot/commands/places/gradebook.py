@@ -18,6 +18,7 @@ from bot.client import (
     GradeGrid,
     GridCell,
     GridColumn,
+    GridFilter,
     GridRow,
     GridStudent,
     NewScores,
@@ -97,7 +98,12 @@ async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
     applied = await (_released_filter(chat, request) if is_released else applied_filter(chat, request))
     assignment_id = request.assignment or applied.selection.assignment_id
     with only_sections(applied.sections):
-        reading = chat.lms.grade_grid(request.row_count, applied.selection, assignment_id)
+        reading = chat.lms.get_only(
+            GradeGrid,
+            assignment_id=assignment_id,
+            selection=applied.selection,
+            grid=GridFilter(row_count=request.row_count),
+        )
         grid, sections = await asyncio.gather(reading, section_choices(chat, applied.sections))
     note_list(grid.students)
     return GridView(
@@ -151,7 +157,8 @@ class CellHistory:
 
 @router.query("cell_history", STAFF)
 async def cell_history(chat: Chat, request: WhichCell) -> CellHistory:
-    return CellHistory(await chat.lms.cell_history(request.assignment, request.student))
+    cell = await chat.lms.get_only(GradeGrid, assignment_id=request.assignment, student=request.student)
+    return CellHistory(cell.history)
 
 
 @dataclass(frozen=True, slots=True)

@@ -15,7 +15,7 @@ from bot.arguments.registers import register_name
 from bot.arguments.sections import SECTION, chosen_sections
 from bot.arguments.selection import CONDITIONS, MINIMUM_CHOICES, STATES, parsed_conditions, selection_of
 from bot.chat import Chat
-from bot.client import Register, Selection
+from bot.client import GradeGrid, GridFilter, Register, Selection
 from bot.commands.places import router
 from bot.core import phrases
 from bot.core.declarations.actions import Nothing
@@ -95,7 +95,8 @@ class FilterFields:
 
 @router.query("filter_fields", STAFF)
 async def filter_fields(chat: Chat, request: Nothing) -> FilterFields:
-    grid, registers = await asyncio.gather(chat.lms.grade_grid(0, Selection()), chat.lms.get_all(Register))
+    without_rows = chat.lms.get_only(GradeGrid, selection=Selection(), grid=GridFilter(row_count=0))
+    grid, registers = await asyncio.gather(without_rows, chat.lms.get_all(Register))
     choices = {
         "assignment": [
             Choice(column.assignment_id, phrases.item_label(column.assignment_id, column.title))

@@ -13,6 +13,7 @@ from bot.client import (
     NewMaterialVersion,
     NewScheduledMaterial,
     NewWeekChange,
+    NewWeekOrder,
     Scheduled,
 )
 from bot.client.coursework import assignment_change
@@ -71,14 +72,14 @@ async def name_week(chat: Chat, request: WeekTitle) -> OneWeek:
 
 @router.action("delete_week", MAY_PUBLISH)
 async def delete_week(chat: Chat, request: OneWeek) -> Nothing:
-    await chat.lms.delete_week(chat.request_id, request.week)
+    await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(request.week), delete=True))
     return Nothing()
 
 
 @router.action("order_weeks", MAY_PUBLISH)
 async def order_weeks(chat: Chat, request: WeekOrder) -> Nothing:
     await store_guessed_weeks(chat, (await read_outline(chat)).weeks)
-    await chat.lms.order_weeks(chat.request_id, request.weeks)
+    await chat.lms.post(chat.request_id, NewWeekOrder(week_ids=[week_id(each) for each in request.weeks]))
     return Nothing()
 
 

@@ -8,7 +8,7 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Gap, ListSlice, NewResolution
+from bot.client import Gap, GapAnswer, ListSlice, NewReply, NewResolution
 from bot.commands.questions import router
 from bot.commands.questions.corrections import names_warning
 from bot.commands.questions.questions import QUESTION_ID
@@ -155,7 +155,9 @@ async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
 )
 async def answer_gap(chat: Chat, values: AnswerGapArgs) -> Reply:
     query_ids, wording = json.loads(values[PREPARED])
-    receipt = await chat.lms.answer_gap(chat.request_id, query_ids, values["text"], wording)
+    gap = GapAnswer(same_query_ids=query_ids[1:], wording=wording)
+    reply = NewReply(thread_id=query_ids[0], text=values["text"], endorse=bool(wording), gap=gap)
+    receipt = await chat.lms.post(chat.request_id, reply)
     in_faq = _("It is in the FAQ, and the tutor uses it for answers.")
     return saved_card(
         receipt,

@@ -16,6 +16,7 @@ from bot.client import (
     Recipient,
     Thread,
     ThreadAudience,
+    ThreadSelection,
     TimeRequestState,
     Window,
 )
@@ -28,21 +29,20 @@ from bot.core.declarations.args import Choice
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, read_page, searched
-from protos import lms_pb2 as lms
 
 LISTED_MAX = 600
 """Older threads are found by a search."""
 BESIDE_MAX = 5
 SENT = "sent"
 VIEWS = {
-    "all": (N_("All threads"), lms.THREAD_SELECTION_UNSPECIFIED),
-    "unread": (N_("Unread"), lms.THREAD_SELECTION_UNREAD),
-    "unanswered": (N_("Unanswered"), lms.THREAD_SELECTION_UNANSWERED),
-    "review": (N_("To review"), lms.THREAD_SELECTION_NEEDS_REVIEW),
-    "mine": (N_("Following"), lms.THREAD_SELECTION_FOLLOWED),
-    "faq": (N_("FAQ"), lms.THREAD_SELECTION_ENDORSED),
-    "tutor": (N_("Questions to the tutor"), lms.THREAD_SELECTION_TUTOR),
-    SENT: (N_("Sent messages"), lms.THREAD_SELECTION_SENT),
+    "all": (N_("All threads"), None),
+    "unread": (N_("Unread"), ThreadSelection.UNREAD),
+    "unanswered": (N_("Unanswered"), ThreadSelection.UNANSWERED),
+    "review": (N_("To review"), ThreadSelection.NEEDS_REVIEW),
+    "mine": (N_("Following"), ThreadSelection.FOLLOWED),
+    "faq": (N_("FAQ"), ThreadSelection.ENDORSED),
+    "tutor": (N_("Questions to the tutor"), ThreadSelection.TUTOR),
+    SENT: (N_("Sent messages"), ThreadSelection.SENT),
 }
 WITH_TUTOR = ""
 """The view of /questions without `show`: both "all" and "tutor"."""
@@ -70,11 +70,11 @@ def view_button(view: str, label: str = "") -> Button:
     return button(label or view_title(view), "questions", f"show={view}")
 
 
-def _filter(view: str) -> tuple[lms.ThreadSelection.ValueType, str]:
+def _filter(view: str) -> tuple[ThreadSelection | None, str]:
     """Returns the selection and the subject's id."""
     if view in VIEWS:
         return VIEWS[view][1], ""
-    return lms.THREAD_SELECTION_WITH_TUTOR if view == WITH_TUTOR else lms.THREAD_SELECTION_UNSPECIFIED, view
+    return ThreadSelection.WITH_TUTOR if view == WITH_TUTOR else None, view
 
 
 async def read_view(chat: Chat, view: str, limit: int, words: str = "") -> list[Thread]:
@@ -84,7 +84,7 @@ async def read_view(chat: Chat, view: str, limit: int, words: str = "") -> list[
 
 async def read_part(chat: Chat, view: str, part: ListSlice, words: str = "") -> Window[Thread]:
     selection, subject_id = _filter(view)
-    return await chat.lms.threads_part(part, selection, subject_id=subject_id, words=words)
+    return await chat.lms.get_part(Thread, part, threads=selection, subject_id=subject_id, words=words)
 
 
 async def read_waiting(chat: Chat, part: ListSlice, words: str = "") -> Window[Thread]:

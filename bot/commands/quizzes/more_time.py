@@ -10,7 +10,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments import people
 from bot.chat import Chat
-from bot.client import Assignment, ExtraTime, NewExtraTime, TimedAttempt
+from bot.client import Assignment, ExtraTime, NewAddedTime, NewExtraTime, TimedAttempt
 from bot.commands.assignments.assignments import ASSIGNMENT
 from bot.commands.quizzes import router
 from bot.commands.quizzes.quiz_clock import exact_duration
@@ -84,10 +84,12 @@ class AddTimeArgs(TypedDict):
 async def add_time(chat: Chat, values: AddTimeArgs) -> Reply:
     quiz, minutes, student = values["assignment"], values["minutes"], values["student"] or ""
     name = student and await people.student_name(chat, student)
-    receipt = await chat.lms.add_time(
-        chat.request_id, quiz, student, minutes=minutes, give_back=bool(values["lost"])
-    )
-    who = name or ngettext("{count} student", "{count} students", receipt.item)
+    if minutes:
+        added = NewAddedTime(assignment_id=quiz, student=student, minutes=minutes)
+    else:
+        added = NewAddedTime(assignment_id=quiz, student=student, give_back=bool(values["lost"]))
+    receipt = await chat.lms.post(chat.request_id, added)
+    who = name or ngettext("{count} student", "{count} students", receipt.changed)
     if minutes:
         outcome = _("Added {time} for {who}.", time=exact_duration(60 * minutes), who=who)
     elif values["lost"]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import RatingGrades, TeamRatings
+from bot.client import NewRatingGrades, RatingGrades, TeamRatings
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.ratings import router
 from bot.commands.ratings.ratings import (
@@ -30,7 +30,6 @@ from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Content, bold
 from bot.replies import button, card, saved_card, total_group
-from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.team_ratings import CAP_PERCENT_MAX
 
@@ -51,13 +50,13 @@ class GradeRatingsArgs(Prepared):
     weight: int | None
 
 
-async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, lms.NewRatingGrades]:
+async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, NewRatingGrades]:
     """Returns the ratings, and the request for them."""
     ratings = await chat.lms.get_first(TeamRatings, assignment_id=values["assignment"])
     if ratings is None:
         assignment = await find_assignment(chat, values["assignment"])
         raise BadValue(_("Teammates do not rate each other in {assignment}.", assignment=assignment.label))
-    return ratings, lms.NewRatingGrades(
+    return ratings, NewRatingGrades(
         assignment_id=ratings.id,
         column_points=values["column"] or 0,
         title=_("Teamwork: {title}", title=ratings.assignment_title)[:TITLE_CHARACTERS_MAX],
@@ -68,7 +67,7 @@ async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, lms.
 
 async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
     ratings, request = await _read(chat, values)
-    plan = await chat.lms.planned_rating_grades(chat.request_id, request)
+    plan = (await chat.lms.previewing.post(chat.request_id, request)).item
     if not plan.changes:
         return NoCard(_NO_DRAFTS)
     title = phrases.item_label(ratings.id, ratings.assignment_title)
@@ -176,12 +175,12 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     ratings, request = await _read(chat, values)
     back = menu_button("ratings", ratings.id)
     if values.get(PREPARED) == _NO_DRAFTS:
-        plan = await chat.lms.planned_rating_grades(chat.request_id, request)
+        plan = (await chat.lms.previewing.post(chat.request_id, request)).item
         grade = [menu_button("pending", ratings.id).primary] if plan.ungraded else []
         is_done = ratings.column_id if request.column_points else ratings.is_multiplied
         headline = _("The ratings change no further grade.") if is_done else _("The ratings change no grade.")
         return card(headline, *_left_out(ratings, plan), buttons=[*grade, back])
-    receipt = await chat.lms.grade_ratings(chat.request_id, request)
+    receipt = await chat.lms.post(chat.request_id, request)
     target = ratings.id
     if request.column_points:
         target = (
@@ -191,7 +190,7 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(
         receipt,
-        ngettext("Made {count} draft grade", "Made {count} draft grades", receipt.item),
+        ngettext("Made {count} draft grade", "Made {count} draft grades", receipt.changed),
         _("Students see the grades when you release them."),
         *notes,
         buttons=[*release, button(_("Gradebook"), "gradebook"), back, *to_group],

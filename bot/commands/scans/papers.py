@@ -10,7 +10,7 @@ from typing import Annotated
 
 from bot.arguments import item_id
 from bot.chat import Chat
-from bot.client import Assignment, Paper, Stack, User
+from bot.client import Assignment, NewPaperMatch, Paper, Stack, User
 from bot.commands.scans import router
 from bot.commands.scans.paper_files import in_worker
 from bot.commands.scans.uploads import READINGS, StackReading
@@ -120,11 +120,13 @@ class Matched:
 
 @router.action("match_paper", STAFF)
 async def match_paper(chat: Chat, request: PaperMatch) -> Matched:
-    return Matched(
-        await chat.lms.match_paper(
-            chat.request_id, request.paper, request.sha256, request.student, request.seen_student
-        )
+    match = NewPaperMatch(
+        id=request.paper,
+        seen_sha256=request.sha256,
+        student=request.student,
+        seen_student=request.seen_student,
     )
+    return Matched(bool((await chat.lms.post(chat.request_id, match)).changed))
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,7 @@ from bot.client import (
     Assignment,
     Material,
     NewWeekChange,
+    NewWeekOrder,
     NewWeekPublication,
     Origin,
     Placement,
@@ -101,7 +102,7 @@ async def _plan_order(plan: Plan, stored: Mapping[int, Week]) -> None:
         return
 
     async def run(request_id: str) -> None:
-        await plan.lms.order_weeks(request_id, wanted)
+        await plan.lms.post(request_id, NewWeekOrder(week_ids=[week_id(each) for each in wanted]))
         await plan.lms.record_sync([origin])
 
     details = [", ".join(map(str, wanted)), *overwritten([name] if differences.from_both else [])]

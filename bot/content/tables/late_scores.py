@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
 
-from bot.client import LmsClient, Submission
+from bot.client import GradeGrid, LmsClient, Submission
 from bot.content.tables.grade_changes import Change, before_penalty, find_changes
 from bot.content.tables.grade_files import FoundGrade, students_by_assignment
 from bot.content.tables.gradebook import Gradebook
@@ -85,5 +85,7 @@ async def _is_earlier_score(lms: LmsClient, change: Change) -> bool:
         return False
     if before.version == 1 and len(set(change.known)) == 1:
         return False
-    history = await lms.cell_history(found.assignment_id, found.student)
+    history = (
+        await lms.get_only(GradeGrid, assignment_id=found.assignment_id, student=found.student)
+    ).history
     return any(each.deducted and each.value - each.deducted == found.score_hundredths for each in history)

@@ -21,12 +21,12 @@ from bot.client import (
     Scheduled,
     Submission,
     Thread,
+    ThreadSelection,
 )
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.values.people import people_in
 from bot.understanding.values.slot import Slot
-from protos import lms_pb2 as lms
 
 ITEMS_READ = 100
 NEWEST = ListSlice(0, ITEMS_READ, newest_first=True)
@@ -93,7 +93,7 @@ async def _threads(slot: Slot) -> list[Entry]:
         ]
     threads = [
         *await client.threads(ITEMS_READ),
-        *await client.threads(ITEMS_READ, lms.THREAD_SELECTION_TUTOR),
+        *await client.threads(ITEMS_READ, ThreadSelection.TUTOR),
         *(await unless_failed(client.waiting_time_requests()) or ()),
     ]
     return list({thread.id: _thread(thread) for thread in threads if thread.posts}.values())

@@ -14,6 +14,7 @@ from bot.client import (
     NewAssignmentWithdrawal,
     NewScheduleChange,
     NewWeekChange,
+    NewWeekOrder,
     NewWeekPublication,
 )
 from bot.client.weeks import week_id
@@ -49,7 +50,7 @@ async def build(grace: Chat, clock: Clock) -> None:
     await lms.post(
         request_id(), NewWeekChange(week_id=week_id(2), title="Night", item_ids=["P2", "A1", "P3"])
     )
-    await lms.order_weeks(request_id(), [2, 1, 3])
+    await lms.post(request_id(), NewWeekOrder(week_ids=["W2", "W1", "W3"]))
     await lms.post(request_id(), NewWeekPublication(week_id=week_id(1), now=True))
     await lms.post(request_id(), NewWeekPublication(week_id=week_id(2), at=clock() + timedelta(days=2)))
 
@@ -77,9 +78,9 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
     for id_ in ("P2", "P3"):
         await grace.lms.post(request_id(), NewScheduleChange(scheduled_id=id_))
     await grace.lms.post(request_id(), NewAssignmentWithdrawal(assignment_id="A1"))
-    await grace.lms.order_weeks(request_id(), [1, 2, 3])
+    await grace.lms.post(request_id(), NewWeekOrder(week_ids=["W1", "W2", "W3"]))
     for week in (2, 3):
-        await grace.lms.delete_week(request_id(), week)
+        await grace.lms.post(request_id(), NewWeekChange(week_id=week_id(week), delete=True))
     await synced(grace, files, "new week02/Count/task.md")
     assert await outline(grace) == before
 

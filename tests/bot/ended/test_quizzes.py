@@ -6,7 +6,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import NewQuizHandIn, Quiz, QuizQuestion, Submission
+from bot.client import NewAddedTime, NewQuizHandIn, Quiz, QuizQuestion, Submission
 from lms_cluster.node.replication import Proposer
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
 
@@ -186,6 +186,6 @@ async def test_the_essay_goes_on_with_added_time(ada, staff, run_out):
     await run_out(10)
     await ada.say("/grades")
     await ada.say(REQUEST)
-    await staff.add_time("five-more-minutes-for-ada", "A1", "ada", minutes=5)
+    await staff.post("five-more-minutes-for-ada", NewAddedTime(assignment_id="A1", student="ada", minutes=5))
     await ada.say(FIRST)
     assert "I have your answer" in await ada.press("Use it for the quiz")

@@ -10,7 +10,7 @@ import pytest
 from pypdf import PdfWriter
 
 from bench.copier import Copier, blank_exam, stack_of
-from bot.client import AssignmentRules, Stack
+from bot.client import AssignmentRules, NewPaperMatch, Stack
 from bot.commands.scans import reading
 from bot.state.erased_people import ErasedPeople
 from protos.lms_pb2 import NewPaper
@@ -105,7 +105,9 @@ async def test_an_interrupted_stack_continues_and_an_erasure_leaves_no_copy_of_i
     def is_kept() -> bool:
         return any(scans[0] in each.read_bytes() for each in room.folder.rglob("*") if each.is_file())
 
-    await grace.match_paper(uuid4().hex, "X1", (await grace.paper("X1")).file.sha256, "ada")
+    await grace.post(
+        uuid4().hex, NewPaperMatch(id="X1", seen_sha256=(await grace.paper("X1")).file.sha256, student="ada")
+    )
     assert is_kept()
     root = await room.open("root")
     assert "9 scanned papers have no student" in text_of(await root.say("/erase ada"))
@@ -124,7 +126,7 @@ async def test_a_release_asks_about_a_paper_with_an_extra_page_until_it_is_check
     paper = {"sha256": sha256, "pages": [{"scan": 1}, {"scan": 2, "finding": "PAGE_FINDING_EXTRA"}]}
     stack = Stack(id="", sha256=sha256, name="a.pdf", page_count=2, exam_pages=1)
     await grace.add_papers(uuid4().hex, "A1", stack, [NewPaper(**paper)])
-    await grace.match_paper(uuid4().hex, "X1", sha256, "ada")
+    await grace.post(uuid4().hex, NewPaperMatch(id="X1", seen_sha256=sha256, student="ada"))
     await grace.put_grade(uuid4().hex, "S1", 17, "", 0)
     assert (
         "Nobody has checked the scan of Ada" in text_of(await page.say("/release *")).partition("Left out")[2]

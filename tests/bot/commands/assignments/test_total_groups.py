@@ -15,6 +15,7 @@ from bot.client import (
     GradeWeights,
     LmsError,
     NewScores,
+    NewSectionDue,
     NewSections,
     Placement,
     Progress,
@@ -242,7 +243,10 @@ async def test_the_due_dates_of_sections_move_with_a_copy(chat: Chats) -> None:
     grace = await chat("grace")
     await grace.lms.post(request_id(), NewSections(usernames=["ada"], sections=["Tuesday"]))
     await create(grace, "Lab 1", cutoff=DUE + DAY)
-    await grace.lms.set_section_due(request_id(), "A1", "Tuesday", DUE + 4 * DAY, DUE + 6 * DAY)
+    await grace.lms.post(
+        request_id(),
+        NewSectionDue(assignment_id="A1", sections=["Tuesday"], due=DUE + 4 * DAY, cutoff=DUE + 6 * DAY),
+    )
     card, _saved = await confirmed(grace, "copyassignment", assignment="A1", title="Lab 2", due=DUE + 7 * DAY)
     assert "Due for Tuesday: Tue 17 Nov" in card
     assert dates_of(await grace.lms.get(Assignment, "A2"))[-2:] == [DUE + 11 * DAY, DUE + 13 * DAY]

@@ -8,6 +8,7 @@ import pytest
 from playwright.async_api import expect
 
 from bench.copier import Copier, blank_exam, stack_of
+from bot.client import NewPaperMatch
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.test_scans import stored_scans, uploaded, with_exam
 
@@ -63,7 +64,10 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     await grace.screenshot("scans-question")
     await grace.button("Confirm").click()
     await expect(place.locator(".scans-steps .badge")).to_have_text("3")
-    await client.match_paper(uuid4().hex, "X3", (await client.paper("X3")).file.sha256, "edsger")
+    await client.post(
+        uuid4().hex,
+        NewPaperMatch(id="X3", seen_sha256=(await client.paper("X3")).file.sha256, student="edsger"),
+    )
     await name_paper(grace, 3, "li\n")
     await expect(page.get_by_role("dialog")).to_contain_text("Paper 3: This paper has just changed.")
     await page.keyboard.press("Escape")

@@ -10,7 +10,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
-from bot.client import Submission, TimedAttempt
+from bot.client import NewAddedTime, Submission, TimedAttempt
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE
@@ -85,7 +85,7 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
     await expect(essay).not_to_be_editable()
     await ada.check_screen("timed-up-phone")
 
-    await staff.add_time("one-more-minute-for-ada", "A1", "ada", minutes=1)
+    await staff.post("one-more-minute-for-ada", NewAddedTime(assignment_id="A1", student="ada", minutes=1))
     await expect(essay).to_be_editable()
     held = await ada.hold("api/actions/save_answer")
     await essay.fill("Any two majorities overlap.")
