@@ -9,25 +9,12 @@ from typing import Any
 from bot.core.declarations.arg_kinds import ButtonOption, SecretArg, TextArg
 from bot.core.declarations.args import Arg, Declared
 from bot.core.declarations.collecting import DraftCollector
-from bot.core.declarations.confirmation import (
-    ALWAYS,
-    AmendableConfirmation,
-    Confirmation,
-)
+from bot.core.declarations.confirmation import ALWAYS, AmendableConfirmation, Confirmation
 from bot.core.declarations.inputs import Rows
-from bot.core.declarations.listeners import (
-    AnswerListener,
-    Listener,
-    RecipientName,
-    Subject,
-)
+from bot.core.declarations.listeners import AnswerListener, Listener, RecipientName, Subject
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import LazyText
-from bot.core.messages import (
-    Reply,
-    Role,
-    StreamedReply,
-)
+from bot.core.messages import Reply, Role, StreamedReply
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.core.command import Command
-from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.declarations.understanding import CREATED_BY, Reading, Recent, Sense
 from bot.understanding.corrections import LISTS_OF_STUDENTS
 from bot.understanding.guess import Guess
@@ -59,11 +58,7 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     readings.sort(key=lambda each: each.sense is Sense.QUESTION)
     for reading in reversed(readings):
         chain = replace(reading, rest=chain)
-    if any(
-        isinstance(arg, SecretArg)
-        for each in readings
-        for arg in message.chat.registry.commands[each.command].args
-    ):
+    if any(message.chat.registry.commands[each.command].takes_secret for each in readings):
         return chain  # words beside a password may be one
     return chain and replace(chain, unused=(*chain.unused, *unread))
 

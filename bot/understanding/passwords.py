@@ -82,9 +82,8 @@ def _is_expected_formula(message: Message, dialog: Dialog | None) -> bool:
     """Whether the text is a formula between dollar signs, or in the dialog of a command with formulas."""
     text, args = message.text, message.chat.registry.commands[dialog.command].args if dialog else ()
     is_marked = text.startswith("$") and text.endswith("$")
-    return (is_marked or any(isinstance(arg, TextArg) and arg.has_formulas for arg in args)) and is_formula(
-        text
-    )
+    is_expected = any(isinstance(arg, TextArg) and arg.has_formulas for arg in args)
+    return (is_marked or is_expected) and is_formula(text)
 
 
 def _is_value(message: Message) -> bool:

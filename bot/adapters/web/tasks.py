@@ -61,7 +61,7 @@ def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None
     if command is None or now >= dialog.expires_at:
         return None
     asked = command.arg(dialog.asking)
-    takes_files = isinstance(asked, FilesArg) or asked.rest if asked else command.collects
+    takes_files = asked.takes_content if asked else command.collects
     return {
         "message": _number(dialog.shown.card) or last_shown,
         "cancel": "" if command.collects else f"cancel:{steps.tag(dialog)}",

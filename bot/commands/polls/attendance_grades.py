@@ -54,7 +54,7 @@ async def _column(chat: Chat, values: InRegister) -> AttendanceColumn | None:
 
 
 class _GradedRegister(ItemArg, SkippableChoice):
-    pass
+    """The form is about this register, and leaves it out while there is only one."""
 
 
 async def _only_graded_register(chat: Chat, values: object) -> str | None:

@@ -136,6 +136,10 @@ class FilesArg(Arg):
     def kind(self) -> Kind:
         return Kind.FILES
 
+    @property
+    def takes_content(self) -> bool:
+        return True
+
     async def question(self, chat: AnyChat, words: Words) -> AnyText:
         return (self.asked_for and self.asked_for(words)) or self.prompt
 

@@ -156,7 +156,13 @@ class Arg:
         return None
 
     def is_date(self, words: Words) -> bool:
+        """Whether its value is a date, given the other arguments."""
         return False
+
+    @property
+    def takes_content(self) -> bool:
+        """Whether it takes a text or files, and not only a short value."""
+        return self.rest
 
     @property
     def people(self) -> People | None:

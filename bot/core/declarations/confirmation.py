@@ -6,15 +6,10 @@ from collections.abc import Awaitable, Callable
 from dataclasses import KW_ONLY, dataclass
 from typing import Final, TypedDict
 
-from bot.core.declarations.args import (
-    Declared,
-)
+from bot.core.declarations.args import Declared
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import N_, LazyText
-from bot.core.messages import (
-    Button,
-    Reply,
-)
+from bot.core.messages import Button, Reply
 
 
 @dataclass(frozen=True, slots=True)

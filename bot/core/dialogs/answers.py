@@ -73,11 +73,9 @@ def is_ready_for_card(chat: ChatConversation, command: Command, dialog: Dialog) 
 
 def _leaves(command: Command, dialog: Dialog, asked: Arg, line: str) -> bool:
     """ "Cancel" is an answer only where a typed command asks for free text, and not for teams or groups."""
-    answered = (
-        (steps.text_arg(command) or steps.message_arg(command) or asked)
-        if isinstance(asked, FilesArg)
-        else asked
-    )
+    answered = asked
+    if isinstance(asked, FilesArg):
+        answered = steps.text_arg(command) or steps.message_arg(command) or asked
     has_form = answered.meaning or answered.declared_input.meaning or answered.people or answered.parts
     is_free_text = not (has_form or dialog.intent)
     return is_cancel_label(line) and not (is_free_text or isinstance(asked, SecretArg) or command.collects)
@@ -106,9 +104,7 @@ class AnswerHandler:
             await self._runner.advance(dialog, UNREADABLE, asked)
         elif line and not error and await self._runner.checks.repeats_item(dialog, line):
             await self._runner.advance(dialog)
-        elif (
-            asked and command.grades and (asked.rest or isinstance(asked, FilesArg)) and self._is_order(line)
-        ):
+        elif asked and command.grades and asked.takes_content and self._is_order(line):
             await self._runner.advance(dialog, _NO_FEEDBACK, asked)
         elif asked is None and not self._incoming.files:
             await self._answer_card(command, dialog, line)

@@ -132,13 +132,10 @@ class Asking:
             dialog, reply = await self._with_card(command, dialog, reply, arg, choices[0], error)
         # Before the card, these words matter where the user can still send them, or repeat them: "lost 3".
         has_number = any(map(str.isdigit, "".join(dialog.unused)))
-        shows_unused = (
-            arg.rest or isinstance(arg, FilesArg) or command.grades or has_number or dialog.asks_on_card
-        )
+        shows_unused = arg.takes_content or command.grades or has_number or dialog.asks_on_card
         reply = with_unused(reply, dialog) if shows_unused else reply
-        reply = (
-            await self._drafts.with_controls(command, dialog, reply) if isinstance(arg, FilesArg) else reply
-        )
+        if isinstance(arg, FilesArg):
+            reply = await self._drafts.with_controls(command, dialog, reply)
         await self._replies.show_and_open(
             dialog, await self._replies.forms.for_question(command, dialog, reply, prompt, error)
         )

@@ -15,7 +15,7 @@ from difflib import get_close_matches
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.declarations.arg_kinds import FilesArg, TextArg
+from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener
 from bot.core.drafts.draft_versions import with_version
@@ -167,11 +167,7 @@ def _at_the_ends(text: str, options: Sequence[re.Match[str]]) -> list[re.Match[s
 
 def _resembles_option(name: str, command: Command) -> bool:
     typed = re.sub(r"[-_]", "", name.casefold())
-    optional = (
-        arg
-        for arg in command.args
-        if arg.named or not (arg.required or arg.rest or isinstance(arg, FilesArg))
-    )
+    optional = (arg for arg in command.args if arg.named or not (arg.required or arg.takes_content))
     names = [arg.name for arg in optional]
     begins_alike = any(len(each) >= PREFIX_CHARACTERS_MIN and typed.startswith(each) for each in names)
     return begins_alike or bool(get_close_matches(typed, names, n=1, cutoff=SIMILARITY_MIN))

@@ -372,12 +372,7 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
             return arg
     files = files_arg(command)
     # After the first file the user has to say when all files are there. A text alone needs no files.
-    wanted = files is not None and (
-        dialog.files
-        or files.is_wanted(
-            dialog.words, has_substitute=has_text(command, dialog) or _is_replaced(command, dialog, files)
-        )
-    )
+    wanted = files is not None and (dialog.files or _wants_first_file(command, dialog, files))
     if command.collects:
         # The card collects more after the first file or text.
         if not (dialog.files or has_text(command, dialog)):
@@ -386,6 +381,11 @@ def next_missing(command: Command, dialog: Dialog, secrets: Mapping[str, str]) -
         return files
     passwords = (arg for arg in command.args if isinstance(arg, PasswordArg) and arg.required)
     return next((arg for arg in passwords if arg.name not in secrets), None)
+
+
+def _wants_first_file(command: Command, dialog: Dialog, files: FilesArg) -> bool:
+    has_substitute = has_text(command, dialog) or _is_replaced(command, dialog, files)
+    return files.is_wanted(dialog.words, has_substitute=has_substitute)
 
 
 def field_to_change(command: Command, dialog: Dialog) -> Arg | None:
