@@ -8,6 +8,7 @@ from random import Random
 import pytest
 
 from bot.client import AssignmentRules, JoinMatch, JoinRequest, Query, QueryState
+from bot.client.contract import POST_FIELDS
 from bot.client.types import VALUES, file_from, from_message, to_message
 from bot.tools import generate_values
 from protos import lms_pb2
@@ -22,7 +23,8 @@ SENT = [
         "GradeGroup",
         "LateDayBudget",
     ),
-    *("Lateness", "LetterScale", "NewAnnouncement", "NewMaterial", "Origin", "QuizQuestion", "RosterRow"),
+    *("Lateness", "LetterScale", "Origin", "QuizQuestion", "RosterRow"),
+    *POST_FIELDS,
 ]
 
 
@@ -34,6 +36,7 @@ def filled(message, random):
             filled(inner.add() if field.is_repeated else inner, random)
         elif field.name != "nanos":
             value = {field.TYPE_BOOL: True, field.TYPE_STRING: f"text {random.random()}"}.get(field.type)
+            value = value or (field.type == field.TYPE_BYTES and random.randbytes(4))
             value = value or random.randrange(1, len(field.enum_type.values) if field.enum_type else 1000)
             if field.is_repeated:
                 getattr(message, field.name).append(value)
