@@ -19,7 +19,6 @@ class NewRatingGrades(Post["RatingGrades"]):
     title: str = ""
     cap_percent: int = 0
     weight_percent: int = 0
-    dry_run: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
