@@ -12,8 +12,6 @@ import pytest_asyncio
 
 from bot.client import Grade, NewRegrade, Regrade
 from bot.core.parsing.parser import quote
-from lms_cluster.classroom.rules_versions import MARKS_VERSION
-from lms_cluster.node.replication import Proposer
 from tests.bot.web.client import Json, Page, text_of
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.work_to_grade import hand_in, points
@@ -190,20 +188,6 @@ async def test_hidden_names_are_in_no_reply(room: Room, blocks: bool) -> None:
     )
     assert "linus" not in shown
     assert "edsger" not in shown
-
-
-async def test_grading_goes_on_while_the_nodes_apply_the_rules_before_marks(
-    room: Room, desk: Desk, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(Proposer, "_nodes_below", lambda self, version: ["old"] * (version >= MARKS_VERSION))
-    grace = desk.page
-    await desk.send(comment="No base case.", points="-3")
-    assert await desk.send(desk.saving) is None  # A piece has no digest yet, so the core asks.
-    await grace.load()
-    await grace.press("Confirm")
-    assert "need an upgrade" in text_of(await grace.say("line 1: -1 Why?"))
-    assert "✓ −1: Why?" in text_of(await grace.say("-1 Why?"))
-    assert await points(room.classroom.client) == {"ada": 7}
 
 
 @pytest.mark.parametrize(
