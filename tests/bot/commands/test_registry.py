@@ -90,7 +90,8 @@ async def test_help_menus_and_completion_offer_the_same(
             assistant=assists,
             permissions=permissions,
         )
-        visitor.change_role(user)
+        if role is not Role.ANYONE:
+            visitor.sign_in(Session.of(user, "token", ""))
         first = await visitor.run("help")
         helped = [_listed(first)]
         for topic in (button.data.partition("topic=")[2] for row in first.buttons for button in row):
@@ -152,7 +153,7 @@ def test_help_explains_each_command_as_the_reference_does(registry: Registry) ->
 
 async def test_help_and_reference_say_when_a_command_asks_for_confirmation(registry: Registry) -> None:
     instructor = Chat(registry)
-    instructor.role = Role.INSTRUCTOR
+    instructor.sign_in(Session("token", "grace", Role.INSTRUCTOR))
     described = generate.commands_page(registry)
     for name, when in {
         "announce": "Asks for confirmation.",

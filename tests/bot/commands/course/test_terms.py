@@ -10,6 +10,7 @@ import pytest
 from bot.arguments.people import named_users
 from bot.client import LmsClient, LmsError, NewDisabling, NewUser, team_change
 from bot.core.bad_values import BadValue
+from bot.core.context import PAST_TERM
 from bot.core.dates import Calendar
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import using_time_zone
@@ -123,7 +124,7 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
         "new-student", NewUser(username="barbara", display_name="Barbara", role="student", password="")
     )
     await client.as_user(root.token).post("keep-out-ada", NewDisabling(username="ada", disabled=True))
-    grace.show_term(1, "")
+    PAST_TERM.set(1)
     assert "Without a partner: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
     assert "Ada: " in (await grace.run("progress", student="ada")).text.plain
     with pytest.raises(BadValue, match="There is no student barbara"):
