@@ -11,7 +11,7 @@ from hypothesis import HealthCheck, settings
 from xdist.remote import Producer
 
 from lms_cluster.dev_cluster import process
-from tests import tiers
+from tests import areas, tiers
 from tests.scheduling import Scheduling, position, worker_count
 
 # gRPC would log an error for every node that a test kills.
@@ -77,6 +77,12 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         for test in tiers.too_slow(seconds):
             terminalreporter.write_line(f"{seconds[test]:.0f} s, consider @pytest.mark.slow: {test}")
         terminalreporter.write_line("This was the quick tier. `./cluster.sh test -m slow` runs the slow one.")
+    elif tiers.slicing_commit() and tiers.is_slow_run(terminalreporter.config):
+        for area in areas.changed(terminalreporter.config.rootpath):
+            terminalreporter.write_line(
+                f"The area “{area.name}” has changed, so all its tests ran. "
+                "If they have passed, record that with `python -m tests.areas`."
+            )
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:

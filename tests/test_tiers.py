@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from tests import areas
 from tests.scheduling import FIRST, LAST
 from tests.tiers import SLICES, SLOW_PATHS, slice_for, too_slow
 
@@ -79,3 +80,48 @@ def test_every_long_test_is_in_exactly_one_slice():
 
     assert sorted(test for each in slices for test in each) == sorted(tests)
     assert {len(each) for each in slices} == {3, 4}
+
+
+TUTOR_TESTS = [f"tests/tutor/test_{number}.py" for number in range(2 * areas.SLICES + 3)]
+EVERY_RUN = ["tests/tutor/test_saying_less.py", "tests/raft/test_elections.py"]
+
+
+@pytest.fixture
+def recorded(tmp_path: Path) -> Path:
+    for name in ("tutor/answer.py", "tests/tutor/test_0.py", "raft/node.py", areas.DEPENDENCIES):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text("before")
+    areas.record(tmp_path)
+    return tmp_path
+
+
+def files_of_run(root: Path, commit: int) -> set[str]:
+    files = {*TUTOR_TESTS, *EVERY_RUN}
+    return files - set(areas.left_out(root, f"{commit:x}", files))
+
+
+def test_every_file_of_an_unchanged_area_is_in_exactly_one_slice(recorded: Path):
+    (recorded / "raft/node.py").write_text("after")
+    (recorded / "tutor/__pycache__").mkdir()
+    (recorded / "tutor/__pycache__/answer.pyc").write_text("compiled")
+
+    runs = [files_of_run(recorded, 0xFBB7B968 + step) for step in range(areas.SLICES)]
+
+    assert sorted(file for run in runs for file in run) == sorted(TUTOR_TESTS + EVERY_RUN * areas.SLICES)
+
+
+@pytest.mark.parametrize(
+    "name", ["tutor/answer.py", "tutor/new.npz", "tests/tutor/test_0.py", "constraints.txt"]
+)
+def test_a_changed_area_runs_all_its_tests(recorded: Path, name: str):
+    (recorded / name).write_text("after")
+
+    assert files_of_run(recorded, 0) == {*TUTOR_TESTS, *EVERY_RUN}
+
+
+@pytest.mark.parametrize("area", areas.AREAS, ids=lambda area: area.name)
+def test_the_paths_of_an_area_exist(area: areas.Area):
+    names = [file.name for path in area.tests for file in (ROOT / path).rglob("test_*.py")]
+
+    assert [path for path in (*area.sources, *area.tests) if not any(ROOT.glob(path))] == []
+    assert [start for start in area.always if not any(name.startswith(start) for name in names)] == []

@@ -1,4 +1,4 @@
-"""Which tests a run has: the quick tier, the slow tier, and one slice of the `long` tests."""
+"""Which tests a run has: the quick tier, the slow tier, and the slices of a commit."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from statistics import fmean
 
 import pytest
 
+from tests import areas
 from tests.scheduling import WITH_PYTORCH
 
 SLOW_PATHS = ("tests/system/", "tests/bot/web/browser/", *WITH_PYTORCH)
@@ -32,6 +33,17 @@ def is_quick_run(config: pytest.Config) -> bool:
     return not (has_paths or any(config.getoption(name, None) for name in ("markexpr", "keyword", "lf")))
 
 
+def is_slow_run(config: pytest.Config) -> bool:
+    """Whether the arguments select the slow tier, and name no tests in it."""
+    has_paths = config.args_source is pytest.Config.ArgsSource.ARGS
+    return config.getoption("markexpr") == "slow" and not (has_paths or config.getoption("keyword"))
+
+
+def slicing_commit() -> str:
+    """The hash that chooses the slices. `.ci/run` sets it."""
+    return os.environ.get("HOMEROOM_TEST_SLICE", "")
+
+
 def has_only_slow_tests(path: Path, root: Path) -> bool:
     """Whether the text of a file shows that, without its import."""
     if not path.match("test_*.py"):
@@ -45,7 +57,7 @@ def has_only_slow_tests(path: Path, root: Path) -> bool:
 def selected(config: pytest.Config, items: list[pytest.Item]) -> list[pytest.Item]:
     """Adds the marks `slow` and `in_slice`, and returns the tests from which `-m` and `-k` may select."""
     long_tests = {item.nodeid for item in items if item.get_closest_marker("long")}
-    commit = os.environ.get("HOMEROOM_TEST_SLICE")
+    commit = slicing_commit()
     in_slice = slice_for(commit, long_tests) if commit else set()
     for item in items:
         has_slow_path = item.nodeid.startswith(SLOW_PATHS) and not item.get_closest_marker("quick")
@@ -56,7 +68,14 @@ def selected(config: pytest.Config, items: list[pytest.Item]) -> list[pytest.Ite
     if is_quick_run(config):
         return [item for item in items if not item.get_closest_marker("slow")]
     left_out = set() if "long" in config.getoption("markexpr") else long_tests - in_slice
+    if commit and is_slow_run(config):
+        files = set(areas.left_out(config.rootpath, commit, {_file(item) for item in items}))
+        left_out |= {item.nodeid for item in items if _file(item) in files} - in_slice
     return [item for item in items if item.nodeid not in left_out]
+
+
+def _file(item: pytest.Item) -> str:
+    return item.nodeid.partition("::")[0]
 
 
 def too_slow(seconds: Mapping[str, float]) -> list[str]:
