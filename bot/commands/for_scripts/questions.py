@@ -6,9 +6,8 @@ import asyncio
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.arguments.spelling import Spelling
 from bot.chat import Chat
-from bot.client import File, Query, Thread
+from bot.client import File, Query, Spelling, Thread
 from bot.commands.for_scripts import scripts
 from bot.commands.for_scripts.translations import with_card
 from bot.commands.grading.grades import ResolveArgs, ask_before_reply
