@@ -37,6 +37,7 @@ FIRST = (
     "tests/chaos/test_chaos.py",
     "tests/bot/web/browser/test_desk.py",
     "tests/bot/web/browser/test_desk_decisions.py",
+    "tests/bot/web/browser/test_desk_formats.py",
     "tests/bot/web/test_viewer.py",
     "tests/simulation/test_files.py",
     "tests/secrecy/",

@@ -15,7 +15,6 @@ from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
 from tests.bot.web.documents import LAB, NOTES, SORT, Course, in_days, png, report
 from tests.bot.work_to_grade import points
-from tests.libreoffice import use_libreoffice
 from tests.lms_cluster.course_files import pdf, slides, zipped
 from tests.seeds import seeds
 
@@ -36,6 +35,8 @@ VIEWERS = {
     "typed text": dict,
     "essay": dict,
 }
+COMMON_VIEWERS = ("pdf", "essay")
+"""`test_desk_formats.py` has the others."""
 SENTENCES = (
     *("-2 units", "+1 neat", "- see 1", "1 unit is missing", "11 is odd", "1st step?", "15", "2 or 3"),
     *("ok", "sort", "is it so?", "s", "b is 1", "p 3", "Just risk it", "(why)"),
@@ -113,12 +114,12 @@ def with_breaks(sentence: str, random: Random) -> str:
 
 
 @pytest.mark.parametrize("seed", seeds(4))
-@pytest.mark.parametrize("viewer", VIEWERS)
-async def test_sentences_pauses_and_reloads_save_nothing(
-    site: Site, monkeypatch, viewer: str, seed: int
-) -> None:
-    if viewer == "word as pages":
-        use_libreoffice(monkeypatch)
+@pytest.mark.parametrize("viewer", COMMON_VIEWERS)
+async def test_sentences_pauses_and_reloads_save_nothing(site: Site, viewer: str, seed: int) -> None:
+    await check_that_sentences_save_nothing(site, viewer, seed)
+
+
+async def check_that_sentences_save_nothing(site: Site, viewer: str, seed: int) -> None:
     random, course = Random(f"{viewer} {seed}"), await two_papers(site, viewer)
     tab = await site.open("grace")
     page, editor = tab.page, tab.page.locator(".desk-editor")
