@@ -71,10 +71,10 @@ def room_over(client: LmsClient, zone: ZoneInfo, outcomes: Outcomes) -> Classroo
     """The commands over the client; their successes are noted."""
     shown_answers = ShownAnswers()
     calendar = Calendar(lambda: datetime.now(UTC), zone)
-    commands = build_registry(client, calendar, shown_answers)
-    noted = replace(commands, commands={})
-    noted.add(_noted(command, outcomes.succeeded) for command in commands.commands.values())
-    return Classroom(client, noted, shown_answers, calendar)
+    registry = build_registry(client, calendar, shown_answers)
+    for commands in registry.commands, registry.for_scripts.commands:
+        commands.update({name: _noted(command, outcomes.succeeded) for name, command in commands.items()})
+    return Classroom(client, registry, shown_answers, calendar)
 
 
 async def play(
