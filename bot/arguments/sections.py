@@ -123,8 +123,9 @@ def keep_section_in_buttons(command: str, unless: tuple[str, ...] = ()) -> None:
 def by_section(
     command: str, unless: Sequence[str] = ()
 ) -> Callable[[Step[Args, Result]], Step[Args, Result]]:
-    """Decorates the `run` and the `confirm` of a command with the argument SECTION. It limits the lists that
-    they read, and says so in the reply. `unless`: arguments that name one student or item, in any section."""
+    """Decorates the handler and the card function of a command with the argument SECTION. It limits the lists
+    that they read, and says so in the reply. `unless`: arguments that name one student or item, in any
+    section."""
     keep_section_in_buttons(command)
 
     def decorate(step: Step[Args, Result]) -> Step[Args, Result]:

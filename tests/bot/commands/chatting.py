@@ -116,7 +116,7 @@ class Chat(RunningChat[LmsClient, Registry]):
             raise
 
     def preview(self, name: str) -> Callable[[Mapping[str, Any]], Awaitable[Reply | Card | NoCard | None]]:
-        """The command's `confirm`, called as the core calls it."""
+        """The command's card function, called as the core calls it."""
 
         async def confirm(values: Mapping[str, Any]) -> Reply | Card | NoCard | None:
             self.draws_card = True
