@@ -15,6 +15,14 @@ SLICES = 8
 RECORD = "tests/areas.json"
 """The digest of each area when all its tests last passed."""
 DEPENDENCIES = "constraints.txt"
+WORD_RULES = (
+    "protos/shared/*words.*",
+    "protos/shared/code_in_prose.py",
+    "protos/shared/languages.*",
+    "protos/shared/scripts.py",
+    "protos/shared/typed_text.py",
+)
+"""Both the reader of sentences and the tutor divide and compare words with these."""
 
 
 @dataclass(frozen=True)
@@ -45,13 +53,23 @@ class Area:
 AREAS = (
     Area(
         "sentences",
-        sources=("bot/understanding/**/*", "bot/commands/**/*.examples.txt", "bot/core/dispatch/**/*"),
+        sources=(
+            "bot/understanding/**/*",
+            "bot/commands/**/*.examples.txt",
+            "bot/core/date_reader/**/*",
+            "bot/core/dispatch/**/*",
+            "bot/core/parsing/**/*",
+            "protos/shared/name*.py",
+            "protos/shared/numbers.py",
+            "protos/shared/person_names/**/*",
+            *WORD_RULES,
+        ),
         tests=("tests/understanding/",),
         always=("test_formulas", "test_goals", "test_grader_words", "test_recipients"),
     ),
     Area(
         "tutor",
-        sources=("tutor/**/*", "protos/tutor.proto"),
+        sources=("tutor/**/*", "protos/tutor.proto", *WORD_RULES),
         tests=("tests/tutor/",),
         always=("test_saying_less",),
     ),

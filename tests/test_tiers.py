@@ -119,6 +119,21 @@ def test_a_changed_area_runs_all_its_tests(recorded: Path, name: str):
     assert files_of_run(recorded, 0) == {*TUTOR_TESTS, *EVERY_RUN}
 
 
+@pytest.mark.parametrize(
+    ("name", "changed"),
+    [
+        ("bot/core/date_reader/day_ranges.py", ["sentences"]),
+        ("protos/shared/person_names/guesses.py", ["sentences"]),
+        ("protos/shared/words.py", ["sentences", "tutor"]),
+    ],
+)
+def test_an_area_includes_the_readers_that_it_shares(recorded: Path, name: str, changed: list[str]):
+    (recorded / name).parent.mkdir(parents=True)
+    (recorded / name).write_text("after")
+
+    assert [area.name for area in areas.changed(recorded)] == changed
+
+
 @pytest.mark.parametrize("area", areas.AREAS, ids=lambda area: area.name)
 def test_the_paths_of_an_area_exist(area: areas.Area):
     names = [file.name for path in area.tests for file in (ROOT / path).rglob("test_*.py")]

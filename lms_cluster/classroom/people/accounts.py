@@ -76,7 +76,7 @@ ACCOUNT_EVENTS = (
     lms.EVENT_KIND_DEVICE_ADDED,
     lms.EVENT_KIND_PROVIDER_CONNECTED,
 )
-"""Their item is the recipient's account."""
+"""Their item is the recipient's account, so a change of username rewrites its id."""
 _former_names = CompiledSelect(
     FormerUsername.select(FormerUsername.user, FormerUsername.name)
     .where(FormerUsername.user.in_(LIST_PARAMETER))

@@ -157,13 +157,13 @@ def fate_of_repeat(
     return Fate.HELD if if_accepted > to_beat and not is_excused else Fate.DISCARDED
 
 
-# Without `since`: there are quizzes only if all nodes know them.
 @when_due("close_quiz", Stage.GRADE)
 def _due_closings(now_ms: int) -> list[CloseQuiz]:
     """Answers that were given in time may still be on their way."""
     return [CloseQuiz(assignment_id=id_) for id_ in quizzes_to_close(now_ms - ANSWER_DELAY_MAX_MS)]
 
 
+# Without `since`: there are quizzes only if all nodes know them.
 @command(
     "close_quiz",
     roles=CLUSTER,

@@ -17,6 +17,7 @@ from google.protobuf.descriptor import Descriptor, FieldDescriptor
 from lms_cluster.api.entry_labels import label_of
 from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, POSTS
+from lms_cluster.classroom.people.accounts import ACCOUNT_EVENTS
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
     EIGHTH_RULES_VERSION,
@@ -75,6 +76,11 @@ def test_every_kind_of_event_is_declared_and_only_notifications_are_mailed() -> 
         assert declared.collection in COLLECTIONS
         if declared.mail is not None:
             assert kind in TOPIC_OF_EVENT, f"Give {lms.EventKind.Name(kind)} a topic in lms.proto."
+
+
+def test_a_change_of_username_knows_every_event_about_an_account() -> None:
+    about_accounts = {kind for kind, declared in EVENTS.items() if declared.collection == lms.KIND_ACCOUNT}
+    assert about_accounts == set(ACCOUNT_EVENTS), "Add the event to ACCOUNT_EVENTS."
 
 
 def test_scheduled_work_is_a_command_of_the_cluster_and_keeps_its_order() -> None:
