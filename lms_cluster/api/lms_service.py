@@ -81,6 +81,8 @@ ABOUT_THE_CLASS = frozenset(
     }
 )
 """Even one such item can take the rows of everybody, which is too long for the event loop."""
+WITH_ONE_SMALL_ITEM = frozenset({lms.KIND_ACCOUNT, lms.KIND_TUTORING})
+"""Their list is as quick as one item, so it does not wait behind long reads."""
 SEARCHED_BY_MEANING = frozenset(
     {lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_FAQ, lms.KIND_QUERY, lms.KIND_SEARCH_HIT}
 )
@@ -324,7 +326,7 @@ class Reads:
             return get(request, principal, self._reader.now_ms(), meaning), principal.is_staff
 
         is_small_item = bool(request.id) and request.kind not in ABOUT_THE_CLASS
-        is_quick = is_small_item or request.kind == lms.KIND_ACCOUNT
+        is_quick = is_small_item or request.kind in WITH_ONE_SMALL_ITEM
         response, is_staff = self._reader.read_now(view) if is_quick else await self._reader.read(view)
         if not is_staff:
             await self._student_files.describe(response.items, FILES_SHARE * deadline.remaining())
