@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from mixed_cluster import CHECKOUT, WAIT_SECONDS, MixedCluster, faults_in
 
-from bot.client import Assignment, Grade, LmsClient, Submission
+from bot.client import LmsClient
 from demo.classroom import Account, add_users
 from tests.classday.chat import CHECKS_MAX, ZONE, Unexpected
 
@@ -151,21 +151,17 @@ class Cards:
         print(f"{when}: {len(cards)} cards pressed; shown again: {' '.join(again) or 'none'}")
 
     async def _has_work(self, id_: str) -> bool:
-        return [
-            each.text.count(WORK) for each in await self._staff.get_all(Submission, assignment_id=id_)
-        ] == [1]
+        return [each.text.count(WORK) for each in await self._staff.submissions(id_)] == [1]
 
     async def _is_extended(self, student: str, id_: str) -> bool:
         own = self._staff.as_user((await self._staff.login(student, PASSWORD)).token)
-        return (await own.get(Assignment, id_)).extended_due == EXTENDED
+        return (await own.assignment(id_)).extended_due == EXTENDED
 
     async def _is_released(self, id_: str) -> bool:
-        return [
-            (each.points, each.released) for each in await self._staff.get_all(Grade, assignment_id=id_)
-        ] == [(17, True)]
+        return [(each.points, each.released) for each in await self._staff.grades(id_)] == [(17, True)]
 
     async def _is_changed(self, id_: str) -> bool:
-        return (await self._staff.get(Assignment, id_)).points == 30
+        return (await self._staff.assignment(id_)).points == 30
 
     async def _has_weights(self, name: str) -> bool:
         weights = await self._staff.grade_weights()
