@@ -1,5 +1,5 @@
 """Whole requests in three courses that are in no training data. See docs/evaluation.md.
 
 The two halves are held out: do not read them, and play each only once, for a finished design.
-This folder also runs in a checkout of 0.7.0, and imports nothing from bot.understanding.
+This folder imports nothing from bot.understanding.
 """

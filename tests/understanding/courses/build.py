@@ -34,7 +34,6 @@ from tests.understanding.course import Clock, password_of
 START = datetime(2027, 2, 1, 8, tzinfo=UTC)
 NOW = datetime(2027, 3, 8, 10, tzinfo=UTC)
 """The Monday of week 6."""
-IS_0_7_0 = not hasattr(LmsClient, "change_week")
 _HOUR, _DAY, _WEEK = timedelta(hours=1), timedelta(days=1), timedelta(weeks=1)
 
 Json = dict[str, Any]
@@ -92,9 +91,7 @@ class _History:
         for student in self._course["students"]:
             name = student["username"]
             self._classroom.seat(name, student["name"], "student", password_of(name))
-            await instructor.post(
-                _request(), NewSections(usernames=name if IS_0_7_0 else [name], sections=[student["section"]])
-            )
+            await instructor.post(_request(), NewSections(usernames=[name], sections=[student["section"]]))
 
     async def _add_assignment(self, work: Json) -> None:
         instructor, title, due = self._instructor(), work["title"], _date(work["due"])
@@ -136,13 +133,12 @@ class _History:
                 file = await instructor.upload("notes.md", "text/markdown", material["text"].encode())
                 new = NewMaterial(title=material["title"], topic=f"Week {week['number']}", file=file)
                 ids.append((await instructor.post(_request(), new)).item.id)
-        if not IS_0_7_0:
-            await instructor.post(
-                _request(), NewWeekChange(week_id=week_id(week["number"]), title=week["title"], item_ids=ids)
-            )
+        await instructor.post(
+            _request(), NewWeekChange(week_id=week_id(week["number"]), title=week["title"], item_ids=ids)
+        )
 
     async def _hold_lecture(self, absent: list[str]) -> None:
-        """With a poll, because 0.7.0 takes attendance in no other way."""
+        """With a poll, as in the measurement of 0.7.0, which takes attendance in no other way."""
         instructor = self._instructor()
         new = NewPoll(text="Are you here?", choices=["yes", "no"], has_code=False)
         poll_id = (await instructor.post(_request(), new)).item.id
