@@ -8,7 +8,16 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from bot.arguments.people import named_users
-from bot.client import LmsClient, LmsError, NewDisabling, NewUser, team_change
+from bot.client import (
+    Forum,
+    LmsClient,
+    LmsError,
+    NewDisabling,
+    NewThread,
+    NewUser,
+    ThreadAudience,
+    team_change,
+)
 from bot.core.bad_values import BadValue
 from bot.core.context import PAST_TERM
 from bot.core.dates import Calendar
@@ -131,6 +140,16 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
         await grace.run("submissions", student="barbara")
     assert "(students: 1)" in (await grace.card("announce", text="Welcome.")).text.plain
     assert (await named_users(root.lms, ["ada"]))["ada"].disabled
+
+
+async def test_a_waiting_question_counts_only_in_its_term(chat: Chats, calendar: Calendar) -> None:
+    grace, ada = await chat("grace"), await chat("ada")
+    await assign(grace, "Clocks")
+    await ada.lms.post("the-question", NewThread(text="Why?", audience=ThreadAudience.STAFF))
+    await start(grace, await card(grace, calendar, "2027-04-12"))
+    assert (await grace.lms.get_only(Forum)).unanswered == 0
+    PAST_TERM.set(1)
+    assert (await grace.lms.get_only(Forum)).unanswered == 1
 
 
 async def test_a_past_term_lists_no_assignment_as_opening(chat: Chats, calendar: Calendar) -> None:
