@@ -10,6 +10,7 @@ import pytest
 from hypothesis import HealthCheck, settings
 from xdist.remote import Producer
 
+from documents import worker as documents_worker
 from lms_cluster.dev_cluster import process
 from tests import areas, tiers
 from tests.scheduling import Scheduling, position, worker_count
@@ -29,6 +30,9 @@ os.environ["HOMEROOM_LIBREOFFICE"] = "off"
 # tests. Those in a folder are read only for a connection that needs them.
 os.environ.pop("SSL_CERT_FILE", None)
 os.environ.setdefault("SSL_CERT_DIR", "/etc/ssl/certs")
+
+# Tests that read a file are often minutes apart, and each new worker would import its libraries again.
+documents_worker.IDLE_SECONDS = 3600.0
 
 # No test depends on the speed of the machine.
 settings.register_profile("untimed", deadline=None, suppress_health_check=[HealthCheck.too_slow])

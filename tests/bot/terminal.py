@@ -7,24 +7,18 @@ import codecs
 import fcntl
 import os
 import struct
-import sys
 import termios
 from collections.abc import Callable
+from contextlib import AsyncExitStack
+from importlib import import_module
 from pathlib import Path
 from types import TracebackType
 
+from tests import programs
 from tests.bot.screen import Screen
 
 PATIENCE_SECONDS = 30
 WHERE = "\x1b[6n"
-
-# The leader of a session gets its terminal by opening it; then Ctrl-C is a signal. A `preexec_fn` would fork
-# in the middle of gRPC's threads.
-_PROGRAM = """
-import os, runpy
-os.close(os.open(os.ttyname(0), os.O_RDWR))
-runpy.run_module("{module}", run_name="__main__", alter_sys=True)
-"""
 
 
 class TerminalProcess:
@@ -39,7 +33,8 @@ class TerminalProcess:
         locale: str = "C.UTF-8",
         module: str = "bot",
     ) -> None:
-        self._program = _PROGRAM.format(module=module)
+        self._main = import_module(f"{module}.__main__").main
+        self._running = AsyncExitStack()
         self._words = words
         self._locale = locale
         self._size = rows, columns
@@ -55,28 +50,17 @@ class TerminalProcess:
         self._ours, self._theirs = os.openpty()
         self.resize(*self._size)
         asyncio.get_running_loop().add_reader(self._ours, self._hear)
-        stdout = self._theirs if self._stdout is None else os.open(self._stdout, os.O_CREAT | os.O_WRONLY)
-        self._process = await asyncio.create_subprocess_exec(
-            sys.executable,
-            "-c",
-            self._program,
-            *self._words,
-            stdin=self._theirs,
-            stdout=stdout,
-            stderr=self._theirs,
-            start_new_session=True,
-            env={**os.environ, "TERM": "xterm", "LC_ALL": self._locale},
+        terminal = Path(os.ttyname(self._theirs))
+        streams = terminal, self._stdout or terminal, terminal
+        self._process = await self._running.enter_async_context(
+            programs.running(self._main, *self._words, streams=streams, TERM="xterm", LC_ALL=self._locale)
         )
-        if self._stdout is not None:
-            os.close(stdout)
         return self
 
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
-        if self._process.returncode is None:
-            self._process.kill()
-            await self._process.wait()
+        await self._running.aclose()
         asyncio.get_running_loop().remove_reader(self._ours)
         os.close(self._ours)
         os.close(self._theirs)
@@ -105,10 +89,10 @@ class TerminalProcess:
         """Wait until the line is the last one."""
         await self.until(lambda lines: bool(lines) and lines[-1] == line)
 
-    async def ends(self) -> int:
+    async def ends(self) -> int | None:
         """Its exit status."""
         async with asyncio.timeout(PATIENCE_SECONDS):
-            return await self._process.wait()
+            return await programs.exit_status(self._process)
 
     @property
     def echoes(self) -> bool:

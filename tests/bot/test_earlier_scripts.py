@@ -1,4 +1,4 @@
-"""Scripts that were written for earlier releases, through a pipe."""
+"""Scripts that were written for earlier releases, as the console reads them from a file."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ import pytest
 from bot.adapters.earlier_scripts import EarlierScript
 from bot.adapters.former_buttons import former_button
 from bot.adapters.transcript import parse_action
+from bot.app import ConsoleOptions, run_console
 from bot.arguments.all_assignments import release_all_button
+from bot.config import from_addresses
 from bot.core.messages import Button
 from tests.bot.test_pipe import Pipe
 from tests.solo.classroom import seated
@@ -30,16 +32,24 @@ CONTESTED = f"{GRADED} | /release S1 | :as ada | /regrade A1 See page 2. | :as g
 
 
 @pytest.fixture
-def run(tmp_path):
+def run(tmp_path, monkeypatch, capsys):
+    """The console runs in this process, because one of its own would take longer than the script."""
+
     async def run(script, *, is_strict=True, colleague=None):
         lines = ["/login grace", "correct horse grace", *script.split(" | "), ""]
+        (path := tmp_path / "script.txt").write_text("\n".join(lines), "utf-8")
         async with seated() as classroom:
             if colleague:
                 classroom.seat("other", colleague, "instructor", "correct horse other")
-            options = ["--user", "grace", *(["--strict"] if is_strict else [])]
-            ended = await Pipe(classroom, tmp_path).console("\n".join(lines), *options)
-        assert ended.status == 0, ended.replies
-        return ended.replies
+            with path.open(encoding="utf-8") as stdin:
+                monkeypatch.setattr("sys.stdin", stdin)
+                options = ConsoleOptions(
+                    user="grace", password="", strict=is_strict, plain=False, json=False, language=""
+                )
+                status = await run_console(from_addresses(classroom.address), tmp_path, options)
+        replies = capsys.readouterr().out
+        assert status == 0, replies
+        return replies
 
     return run
 

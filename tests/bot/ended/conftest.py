@@ -143,6 +143,10 @@ SERVICES = {
     "telegram": telegram,
     "page": web,
 }
+in_any_service = pytest.mark.parametrize(
+    "service", ["console", *(pytest.param(each, marks=pytest.mark.long) for each in ("telegram", "page"))]
+)
+"""For a rule that does not depend on how a service dates or shows messages."""
 
 
 @pytest.fixture

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pytest
 import pytest_asyncio
 
+from tests.bot.ended.conftest import in_any_service
+
 pytestmark = pytest.mark.slow
 
 QUESTION, SENTENCE = "explain how a leader is elected", "That server votes only once in a term."
@@ -20,6 +22,7 @@ async def draft(ada, grace, clock):
 
 
 @pytest.mark.parametrize("is_withdrawn", [False, True])
+@in_any_service
 async def test_a_draft_takes_no_question_after_its_end(ada, grace, draft, clock, classroom, is_withdrawn):
     if is_withdrawn:
         await grace.say("/withdrawassignment Essay")
@@ -50,6 +53,7 @@ async def test_a_draft_takes_any_line_that_was_sent_in_time(ada, draft, clock, c
     assert not classroom.kinds["ask"]
 
 
+@in_any_service
 async def test_a_closed_thread_invites_no_reply(ada, grace, classroom):
     await ada.say("/post Why do herons wade?")
     await ada.press("Send")

@@ -6,6 +6,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LivePoll
+from tests.bot.ended.conftest import in_any_service
 
 pytestmark = pytest.mark.slow
 
@@ -21,6 +22,7 @@ async def open_sections(staff, count: int) -> list[str]:
     return [poll.section for poll in polls if poll.open]
 
 
+@in_any_service
 async def test_a_step_without_an_id_finds_the_poll_of_a_section(visitor, sections, staff, clock):
     await visitor.sign_in("grace")
     await visitor.say("/poll Who leads? one / all")
@@ -44,6 +46,7 @@ async def test_the_class_goes_first_and_staff_choose_among_sections(visitor, sec
     assert await open_sections(staff, 3) == ["North"]
 
 
+@in_any_service
 async def test_a_vote_goes_to_the_open_poll_although_a_newer_one_has_closed(ada, grace, sections):
     await grace.say("/poll section=North Who leads? one / all")
     await grace.say("/poll Who follows? one / all")

@@ -12,11 +12,17 @@ from tests.bot.web.timed_quizzes import QUESTIONS, publish
 
 pytestmark = pytest.mark.slow
 in_chats = pytest.mark.parametrize("service", ["console", "telegram"])
+in_any_chat = pytest.mark.parametrize(
+    "service", ["console", pytest.param("telegram", marks=pytest.mark.long)]
+)
+"""For rules that do not depend on how a service dates its messages."""
 
 ESSAY = QuizQuestion(text="Why one leader?", points=5, essay=True)
 NUMBER = QuizQuestion(text="How many can fail?", points=1, number="2")
 FIRST, SECOND = "Two majorities share a server.", "That server votes only once in a term."
 REQUEST, ITS_ANSWER = "what do I need on the final for a B", "have not defined a course total"
+ENDS = (10, True), (120, True), (120, False)
+"""How many seconds ago the quiz has ended, and whether by a time limit."""
 LONG_QUESTION = (
     "That went much worse than I had hoped, although I read the chapter on elections twice and did all the "
     "exercises of the last three weeks. If I get half the points here, what do I need on the final for a B?"
@@ -45,8 +51,14 @@ async def late_texts(staff) -> list[str]:
     return [(await staff.get(Submission, submission.id)).text for submission in held]
 
 
-@pytest.mark.parametrize("service", ["console", "script", "telegram", "page"])
-@pytest.mark.parametrize(("seconds", "is_timed"), [(10, True), (120, True), (120, False)])
+@pytest.mark.parametrize(
+    ("service", "seconds", "is_timed"),
+    [
+        pytest.param(service, *end, marks=() if service == "console" or end == ENDS[0] else pytest.mark.long)
+        for service in ("console", "script", "telegram", "page")
+        for end in ENDS
+    ],
+)
 async def test_a_question_after_another_command_is_answered(ada, staff, run_out, seconds, is_timed):
     await run_out(seconds, is_timed=is_timed)
     await ada.say("/grades")
@@ -55,7 +67,7 @@ async def test_a_question_after_another_command_is_answered(ada, staff, run_out,
     assert not await late_texts(staff)
 
 
-@in_chats
+@in_any_chat
 @pytest.mark.parametrize("is_timed", [False, True])
 async def test_paragraphs_that_are_too_late_do_not_go_to_the_tutor(ada, run_out, classroom, is_timed):
     await run_out(3600, is_timed=is_timed)
@@ -64,7 +76,7 @@ async def test_paragraphs_that_are_too_late_do_not_go_to_the_tutor(ada, run_out,
     assert not classroom.kinds["ask"]
 
 
-@in_chats
+@in_any_chat
 async def test_a_hand_in_on_another_device_ends_the_essay(ada, staff, run_out, clock, classroom):
     await run_out(-900)
     await ada.say(FIRST)
@@ -171,7 +183,7 @@ async def test_a_number_is_kept_only_right_after_the_end(ada, staff, run_out, se
     assert len(await late_texts(staff)) == kept
 
 
-@in_chats
+@in_any_chat
 async def test_the_question_for_a_missing_text_ends_too(ada, staff, run_out):
     await run_out(3600, is_timed=False)
     await ada.say("/quiz Raft")
@@ -181,7 +193,7 @@ async def test_the_question_for_a_missing_text_ends_too(ada, staff, run_out):
     assert not await late_texts(staff)
 
 
-@in_chats
+@in_any_chat
 async def test_the_essay_goes_on_with_added_time(ada, staff, run_out):
     await run_out(10)
     await ada.say("/grades")

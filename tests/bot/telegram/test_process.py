@@ -6,14 +6,16 @@ import asyncio
 import os
 import signal
 import sys
-from asyncio.subprocess import PIPE, Process
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from asyncio.subprocess import PIPE
+from contextlib import AbstractAsyncContextManager
+from multiprocessing.process import BaseProcess
 from pathlib import Path
 
 import pytest
 
+from bot.__main__ import main
 from lms_cluster.dev_cluster.process import free_ports
+from tests import programs
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import flood
 from tests.bot.telegram.server import TOKEN, BotApiServer
@@ -25,20 +27,21 @@ pytestmark = pytest.mark.slow
 NO_NODE = UNREACHABLE
 
 
-@asynccontextmanager
-async def bot_process(token: str, base_url: str, state: Path, **environment: str) -> AsyncIterator[Process]:
-    process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "bot", "telegram", "--nodes", NO_NODE, "--state", str(state)),
-        env={**os.environ, "TELEGRAM_BOT_TOKEN": token, "TELEGRAM_BASE_URL": base_url, **environment},
-        stdout=PIPE,
-        stderr=PIPE,
-    )
-    try:
-        yield process
-    finally:
-        if process.returncode is None:
-            process.kill()
-            await process.wait()
+def words(folder: Path) -> tuple[str, ...]:
+    return "telegram", "--nodes", NO_NODE, "--state", str(folder / "state")
+
+
+def bot_process(
+    token: str, base_url: str, folder: Path, **variables: str
+) -> AbstractAsyncContextManager[BaseProcess]:
+    """It writes the files `output` and `log` into the folder."""
+    streams = Path(os.devnull), folder / "output", folder / "log"
+    variables |= {"TELEGRAM_BOT_TOKEN": token, "TELEGRAM_BASE_URL": base_url}
+    return programs.running(main, *words(folder), streams=streams, **variables)
+
+
+def printed(folder: Path) -> str:
+    return (folder / "output").read_text() + (folder / "log").read_text()
 
 
 def webhook_places() -> dict[str, str]:
@@ -52,11 +55,19 @@ def webhook_places() -> dict[str, str]:
 async def test_it_answers_and_ends_cleanly_when_told_to(
     server: BotApiServer, ada: Person, tmp_path: Path
 ) -> None:
+    """The only process that is not forked, so that it imports everything itself."""
     ada.say("/start")
-    async with bot_process(TOKEN, server.url, tmp_path) as process:
+    process = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-m", "bot", *words(tmp_path)),
+        env={**os.environ, "TELEGRAM_BOT_TOKEN": TOKEN, "TELEGRAM_BASE_URL": server.url},
+        stdout=PIPE,
+        stderr=PIPE,
+    )
+    try:
         welcome = await ada.hears("Welcome to Homeroom")
         ada.tap(welcome, "Sign in")
         await ada.hears("What is your user name?")
+    finally:
         process.send_signal(signal.SIGTERM)
         output, log = await process.communicate()
     assert process.returncode == 0
@@ -70,13 +81,12 @@ async def test_told_where_to_it_is_sent_updates_and_shows_no_secret(
         await server.until(lambda: server.delivery.webhook)
         ada.say("/start")
         await ada.hears("Welcome to Homeroom")
-        process.send_signal(signal.SIGTERM)
-        output, log = await process.communicate()
-    assert process.returncode == 0
+        process.terminate()
+        assert await programs.exit_status(process) == 0
     assert not server.called("getUpdates")
     told = server.delivery.webhook
     for secret in (TOKEN, told["secret_token"], told["url"].rpartition("/")[2]):
-        assert secret.encode() not in output + log
+        assert secret not in printed(tmp_path)
 
 
 @pytest.mark.parametrize("sent", [False, True], ids=["asking", "sent"])
@@ -90,7 +100,6 @@ async def test_killed_before_it_could_answer_it_answers_when_it_is_back(
     async with bot_process(TOKEN, server.url, tmp_path, **places) as process:
         await server.until(lambda: server.called("sendMessage"))
         process.kill()
-        await process.communicate()
     assert not ada.messages()
     async with bot_process(TOKEN, server.url, tmp_path, **places):
         await ada.hears("Welcome to Homeroom")
@@ -100,8 +109,7 @@ async def test_a_token_that_telegram_does_not_know_is_said_plainly(
     server: BotApiServer, tmp_path: Path
 ) -> None:
     async with bot_process("4242:AAwrong", server.url, tmp_path) as process:
-        output, log = await process.communicate()
-    assert process.returncode == 2
-    assert b"Telegram knows no bot with this token" in log
-    assert b"Traceback" not in log
-    assert b"AAwrong" not in output + log
+        assert await programs.exit_status(process) == 2
+    assert "Telegram knows no bot with this token" in (tmp_path / "log").read_text()
+    assert "Traceback" not in printed(tmp_path)
+    assert "AAwrong" not in printed(tmp_path)

@@ -24,7 +24,6 @@ pytestmark = pytest.mark.slow
 
 IN_EVERY_RUN = {
     "a_course_week",
-    "a_week_in_sentences",
     "auf_deutsch_tutor",
     "by_taps_alone",
     "error_outcome_unknown",

@@ -84,35 +84,48 @@ shared.count; // wrong
 """
 
 
-@pytest.mark.slow
-def test_a_wrong_property_of_a_component_fails_the_type_check_at_its_line(tmp_path):
-    page = shutil.copytree(PAGE, tmp_path / "page")
-    (page / "rows.js").write_text(COMPONENTS)
-    errors = type_errors(page, ["rows.js"])
-    wrong = [str(number) for number, line in enumerate(COMPONENTS.split("\n"), 1) if line.endswith("wrong")]
-    assert re.findall(r"^\S+\((\d+),", errors, re.MULTILINE) == wrong, errors
+MISTAKES = {
+    "field.js": ("readingMinutes", "minutes"),
+    "data.js": ("{})", "{ week: 1 })"),
+    "name.js": ('"tips"', '"hints"'),
+}
+"""Replacements in the script of the worked example."""
 
 
-@pytest.mark.slow
-def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(tmp_path, monkeypatch):
+def worked_example() -> tuple[str, str]:
+    """The page's types with the action of CONTRIBUTING.md, and the script that calls it."""
     example = (ROOT / "CONTRIBUTING.md").read_text("utf-8").partition("### From the contract to the page")[2]
     python, script = re.findall(r"```\w+\n(.*?)```", example, re.DOTALL)[:2]
     tip = make_dataclass("Tip", [(re.search(r"uint32 (\w+)", example)[1], int)])
     module, router = ModuleType("tips"), Router(TOPICS[0])
-    monkeypatch.setitem(sys.modules, "tips", module)
     vars(module).update(dataclass=dataclass, Sequence=Sequence, Chat=Chat, Nothing=Nothing)
     vars(module).update(Tip=tip, router=router, SIGNED_IN=SIGNED_IN)
-    exec(python, vars(module))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setitem(sys.modules, "tips", module)
+        exec(python, vars(module))
+        return page_types([*actions().values(), *router.actions]), script
 
-    page = shutil.copytree(PAGE, tmp_path / "page")
-    (page / TYPES_FILE.name).write_text(page_types([*actions().values(), *router.actions]), "utf-8")
-    wrong = {
-        "field.js": script.replace("readingMinutes", "minutes"),
-        "data.js": script.replace("{})", "{ week: 1 })"),
-        "name.js": script.replace('"tips"', '"hints"'),
-    }
-    for name, text in {"tips.js": script, **wrong}.items():
+
+@pytest.fixture(scope="module")
+def errors(tmp_path_factory: pytest.TempPathFactory) -> str:
+    """One check for all samples, because it takes seconds."""
+    page = shutil.copytree(PAGE, tmp_path_factory.mktemp("types") / "page")
+    types, script = worked_example()
+    (page / TYPES_FILE.name).write_text(types, "utf-8")
+    samples = {"rows.js": COMPONENTS, "tips.js": script}
+    samples |= {name: script.replace(*mistake) for name, mistake in MISTAKES.items()}
+    for name, text in samples.items():
         (page / name).write_text(text)
-    errors = type_errors(page, ["tips.js", *wrong])
-    assert set(re.findall(r"^(\S+)\(\d", errors, re.MULTILINE)) == set(wrong), errors
+    return type_errors(page, list(samples))
+
+
+@pytest.mark.slow
+def test_a_wrong_property_of_a_component_fails_the_type_check_at_its_line(errors: str):
+    wrong = [str(number) for number, line in enumerate(COMPONENTS.split("\n"), 1) if line.endswith("wrong")]
+    assert re.findall(r"^rows\.js\((\d+),", errors, re.MULTILINE) == wrong, errors
+
+
+@pytest.mark.slow
+def test_the_worked_example_passes_the_type_check_and_a_wrong_name_fails_it(errors: str):
+    assert set(re.findall(r"^(\S+)\(\d", errors, re.MULTILINE)) == {*MISTAKES, "rows.js"}, errors
     assert "'minutes' does not exist on type 'Tip'" in errors
