@@ -54,6 +54,8 @@ def test_the_generated_values_are_current() -> None:
 def test_a_value_that_is_sent_back_loses_no_field(name: str) -> None:
     kind = getattr(lms_pb2, name)
     message = filled(kind(), Random(name))
+    if hasattr(message, "dry_run"):
+        message.dry_run = False  # only `LmsClient.previewing` sets it
     assert to_message(kind, from_message(VALUES[name], message)) == message
 
 
