@@ -592,8 +592,8 @@ class Reply:
     argument."""
     line_below: LineBelow = LineBelow.UNRELATED
     next_message: str | None = None
-    """The command that gets the user's next plain message, in the form of `on_reply`. It ends an open dialog.
-    "" removes an earlier such command, and None keeps it."""
+    """The call of the chat's lasting question, in the form of `on_reply`. "" ends that question, and None
+    keeps it. Commands set it with `answered_by` and `ending_question`."""
     on_files: str = ""
     """The command that gets the files of a person's next message, as button data."""
 
@@ -628,6 +628,15 @@ class Reply:
         """No place has the line, so a page shows the whole reply."""
         brief = self.brief and lines(self.brief, line)
         return replace(self, text=lines(self.text, line), brief=brief, place=None)
+
+    def answered_by(self, call: str, *, on_reply: str = "", awaits: Awaited = Awaited.TEXT) -> Reply:
+        """Makes this the chat's lasting question, which ends an open dialog. A plain line becomes the last
+        argument of `call`. So does a reply to this message, unless `on_reply` is another call."""
+        return replace(self, next_message=call, on_reply=on_reply or call, awaits=awaits)
+
+    def ending_question(self) -> Reply:
+        """Ends the chat's lasting question, so that the next line is a new message."""
+        return replace(self, next_message="")
 
     def for_reader(self, username: str) -> Reply:
         return replace(self, delivery=replace(self.delivery, reader=username))

@@ -559,7 +559,7 @@ async def cancel(chat: Chat, values: object) -> Reply:
             _("Stopped. Nothing that you have saved is lost."),
             buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)],
         )
-        return replace(left, next_message="")
+        return left.ending_question()
     return offer_to_delete(chat.drafts) or card(
         _("There is nothing to cancel."), buttons=[menu_button("help")]
     )

@@ -151,8 +151,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         pager=leaving,
         document=_document(chat, submission),
     )
-    typed = work.call(piece.effects_digest)
-    return replace(reply, next_message=typed, on_reply=typed, awaits=Awaited.TEXT)
+    return reply.answered_by(work.call(piece.effects_digest))
 
 
 def _other_result(piece: Piece, work: Work) -> Button:

@@ -22,7 +22,7 @@ async def as_reply(chat: Chat, outcome: Outcome, page: int = 1, *, explain: bool
         await chat.send(outcome.receipt)
     if isinstance(outcome, NoPiece):
         reply, entry = card(outcome.title, *outcome.notes, buttons=outcome.buttons), outcome.entry
-        return replace(reply, next_message="", refused=bool(outcome.refusal), saved=bool(entry), entry=entry)
+        return replace(reply.ending_question(), refused=bool(outcome.refusal), saved=bool(entry), entry=entry)
     reply = await _piece(chat, outcome, page, explain=explain)
     return piece_cards.refused(outcome.refusal, reply) if outcome.refusal else reply
 
@@ -30,7 +30,7 @@ async def as_reply(chat: Chat, outcome: Outcome, page: int = 1, *, explain: bool
 async def _piece(chat: Chat, shown: ShownPiece, page: int, *, explain: bool) -> Reply:
     if chat.incoming.draws_blocks:
         # The desk moves on without a message, so a line in the chat must not reach its first piece.
-        return Reply(lines(await released_desk.block(chat, shown)), next_message="")
+        return Reply(lines(await released_desk.block(chat, shown))).ending_question()
     if shown.is_new:
         await chat.send(without_names(chat, await piece_cards.work_card(chat, shown.piece, shown.work)))
     return await piece_cards.points_card(chat, shown.piece, shown.work, page, explain=explain)

@@ -7,7 +7,6 @@ of its meanings, and Save knows that the card lacks something that the grader ha
 from __future__ import annotations
 
 import hashlib
-from dataclasses import replace
 from urllib.parse import quote, unquote
 
 from bot.chat import Chat
@@ -18,7 +17,7 @@ from bot.commands.grading_queue.work import Work
 from bot.core import phrases
 from bot.core.dispatch.prompts import SHOWN
 from bot.core.i18n import AnyText, _
-from bot.core.messages import Awaited, Reply
+from bot.core.messages import Reply
 from bot.core.previews.effects import digest_in, with_digest
 from bot.core.richtext import plain
 from bot.replies import card
@@ -45,9 +44,7 @@ def shown_digest(chat: Chat, work: Work) -> int:
 
 def _remembering_line(reply: Reply, work: Work, line: str, shown: int) -> Reply:
     call = work.call(shown)
-    return replace(
-        reply, next_message=f"{call}:unapplied={quote(line, safe='')}", on_reply=call, awaits=Awaited.TEXT
-    )
+    return reply.answered_by(f"{call}:unapplied={quote(line, safe='')}", on_reply=call)
 
 
 def refusal(reason: AnyText, work: Work, shown: int) -> Reply:

@@ -24,7 +24,7 @@ from bot.core.declarations.listeners import Listener
 from bot.core.declarations.roles import SIGNED_IN, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
-from bot.core.messages import Awaited, Button, Reply, Role
+from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, lines, plain
 from bot.replies import as_saved, button, card, in_rows
 from protos import lms_pb2 as lms
@@ -133,15 +133,16 @@ async def vote(chat: Chat, values: VoteArgs) -> Reply:
     except LmsError as error:
         if error.reason != "POLL_CLOSED":
             raise
-        return Reply(plain(error.message), notice=True, refused=True, next_message="" if code else None)
+        closed = Reply(plain(error.message), notice=True, refused=True)
+        return closed.ending_question() if code else closed
     own, said = receipt.item.own or OwnVote(), [_own_answer(receipt.item)] if words else []
     if own.needs_code:
         said += [_("That is not the room code.")] if code else []
-        text, call = lines(*said, _("To be marked present, type the room code.")), _TAKES_CODE
-        return Reply(text, on_reply=call, next_message=call, awaits=Awaited.TEXT)
+        return Reply(lines(*said, _("To be marked present, type the room code."))).answered_by(_TAKES_CODE)
     if own.present or not said:
         said.append(_("You are marked present.") if own.present else _("Staff have entered your attendance."))
-    return as_saved(Reply(lines(*said), notice=True, next_message="" if code else None), receipt)
+    saved = as_saved(Reply(lines(*said), notice=True), receipt)
+    return saved.ending_question() if code else saved
 
 
 def _new_vote(chat: Chat, poll: LivePoll, words: str, code: str = "") -> NewVote:

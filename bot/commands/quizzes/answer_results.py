@@ -80,7 +80,7 @@ async def result_card(
     # Other chats still have the messages with the pictures.
     pictured = quiz.questions if quiz.right_answers and chat.incoming.draws_blocks else ()
     return replace(
-        reply, next_message="", files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True)
+        reply.ending_question(), files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True)
     )
 
 

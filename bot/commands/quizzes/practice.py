@@ -24,7 +24,7 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Practice
 from bot.core.declarations.understanding import PracticeWish, Sense
 from bot.core.i18n import _
-from bot.core.messages import Button, Reply
+from bot.core.messages import Awaited, Button, Reply
 from bot.core.richtext import Text, bold, lines
 from bot.replies import button
 from bot.replies.quiz_rules import require_practice
@@ -203,9 +203,7 @@ async def _ask(
         lines(*remarks, "", bold(number), shown),
         (choices, helps) if choices else (helps,),
         files=await picture_files(chat.lms, exercise.source_id, question),
-        on_reply=call,
-        next_message=call,
-    )
+    ).answered_by(call, awaits=Awaited.ANYTHING)
 
 
 def _nothing_on(scope: Scope) -> Reply:
@@ -220,7 +218,7 @@ def _nothing_on(scope: Scope) -> Reply:
 
 
 def _ending(remarks: Sequence[Text | str], buttons: Sequence[Button]) -> Reply:
-    return Reply(lines(*remarks), tuple((each,) for each in buttons), next_message="")
+    return Reply(lines(*remarks), tuple((each,) for each in buttons)).ending_question()
 
 
 def _for_button(topic: str) -> str:

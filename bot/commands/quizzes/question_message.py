@@ -71,10 +71,11 @@ def ask_question(
     return Reply(
         lines(introduction, to_answer(question, quiz.questions)),
         (choices, *ways) if choices else ways,
-        awaits=Awaited.ANYTHING if choices else Awaited.TEXT,
-        on_reply=text_answers.as_draft(answer, question) if question.essay else answer,
-        next_message=text_answers.as_draft(answer, question) if question.takes_text else answer,
         poll=poll and replace(poll, buttons=ways),
+    ).answered_by(
+        text_answers.as_draft(answer, question) if question.takes_text else answer,
+        on_reply=text_answers.as_draft(answer, question) if question.essay else answer,
+        awaits=Awaited.ANYTHING if choices else Awaited.TEXT,
     )
 
 
@@ -83,7 +84,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[
     ways = review.ways_from(assignment, quiz, place, is_chosen=False)
     if ways and review.is_last_answer(quiz):
         reply = reply.with_line(_("Saving it hands in the quiz. To check first, press “Review”."))
-    return replace(reply, buttons=(*reply.buttons, *ways), awaits=Awaited.TEXT)
+    return replace(reply, buttons=(*reply.buttons, *ways))
 
 
 def _poll_of(introduction: Text, question: QuizQuestion) -> Poll | None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.client import Assignment, Event, Quiz, TimedAttempt
@@ -82,7 +81,7 @@ def start_card(
             Button(_("Start"), f"{answer_call(assignment, 0, quiz.attempt)}:step={review.START}").primary
         ],
     )
-    return replace(reply, next_message="")
+    return reply.ending_question()
 
 
 def warning(attempt: TimedAttempt) -> Notice:
@@ -99,7 +98,7 @@ def warning(attempt: TimedAttempt) -> Notice:
 
 def time_up_card(attempt: TimedAttempt, remarks: Sequence[Text | AnyText]) -> Reply:
     notice = warning(attempt)
-    return replace(card(notice.headline, *remarks, notice.details), next_message="")
+    return card(notice.headline, *remarks, notice.details).ending_question()
 
 
 @router.notification(TimedAttempt, lms.EVENT_KIND_TIME_ADDED)

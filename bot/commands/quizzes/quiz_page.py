@@ -116,7 +116,7 @@ def page_card(
         compacted(lines(*(_numbered(at, each) for at, each in enumerate(quiz.questions, start=1)))),
     )
     # A message in the box answers no question.
-    return replace(card(assignment.label, about, *remarks, page, buttons=[again]), next_message="")
+    return card(assignment.label, about, *remarks, page, buttons=[again]).ending_question()
 
 
 @text_cache(1_024)

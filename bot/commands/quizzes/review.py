@@ -99,5 +99,4 @@ def review_card(assignment: Assignment, quiz: Quiz, remarks: Sequence[Text | Any
     return Reply(
         lines(*remarks, *([""] if remarks else []), reply.text),
         (*in_rows(numbers, NUMBERS_IN_A_ROW), *([(hand_in.primary,)] if answers else [])),
-        next_message="",
-    )
+    ).ending_question()

@@ -261,7 +261,7 @@ async def keep_text(
     if receipt.item is not None:
         reply = _held_card(chat, assignment, receipt.item)
         if sent_again:  # tomorrow's question for the tutor must not be added; a reply to the prompt still is
-            reply = replace(reply, buttons=((undecided_texts.again_button(quiz),),), next_message="")
+            reply = replace(reply, buttons=((undecided_texts.again_button(quiz),),)).ending_question()
         return as_saved(reply, receipt)
     return as_saved(await _show_kept_text(chat, assignment, words, version), receipt)
 

@@ -122,8 +122,7 @@ def drafts_card(assignment: Assignment, quiz: Quiz, place: int, others: Mapping[
         ),
     ]
     rows = tuple((each,) for each in buttons)
-    keeps = as_draft(call, quiz.questions[place])
-    return Reply(lines(*shown), rows, on_reply=keeps, next_message=keeps)
+    return Reply(lines(*shown), rows).answered_by(as_draft(call, quiz.questions[place]))
 
 
 async def meanings(chat: Chat, text: str) -> dict[str, Reading]:

@@ -180,8 +180,7 @@ def ask_again(assignment: Assignment, shown: OpenQuestion) -> Reply:
         number=shown.question + 1,
         quiz=assignment.label,
     )
-    call = _call(assignment, shown, AGAIN)
-    return Reply(lines(prompt), on_reply=call, next_message=call)
+    return Reply(lines(prompt)).answered_by(_call(assignment, shown, AGAIN))
 
 
 async def may_be_letter(chat: Chat, text: str, *, is_essay: bool) -> bool:

@@ -1,7 +1,7 @@
 """/rateteam: a student rates each member of their team, and can add a comment for the staff.
 
-This is no dialog, which would save only at its end and expire after ten minutes. Each answer is saved at
-once, and the stored answers decide the next question. So a student can go on later, in any chat.
+It asks lasting questions: each answer is saved at once, and the stored answers decide the next question.
+So a student can go on later, in any chat.
 """
 
 from __future__ import annotations
@@ -19,14 +19,12 @@ from bot.commands.ratings.score_tables import criterion_names, score_table
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import InPlaceOption
-from bot.core.declarations.args import Choice
-from bot.core.declarations.listeners import MayBeAnswer
+from bot.core.declarations.args import Choice, Words
+from bot.core.declarations.listeners import Listener, MayBeAnswer
 from bot.core.declarations.roles import STUDENTS
-from bot.core.declarations.understanding import Sense
-from bot.core.dispatch.plain_messages import SURE
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
-from bot.core.messages import Awaited, Reply
-from bot.core.parsing.vocabulary import cancels
+from bot.core.messages import Reply
 from bot.core.phrases import item_label
 from bot.core.richtext import Content, quote
 from bot.replies import as_saved, button, card
@@ -34,8 +32,6 @@ from protos.shared.team_ratings import COMMENT_CHARACTERS_MAX, CRITERIA_MAX, OTH
 from protos.shared.words import folded, number
 
 _COMMENT, _REMOVE, _DONE = "comment", "remove", "done"
-WRITING_SECONDS = 1800
-"""After a longer break, a message may no longer be meant as the comment."""
 
 
 class Question(NamedTuple):
@@ -66,6 +62,18 @@ async def _only_one_meant(chat: Chat, values: object) -> str | None:
     return owed[0].id if len(owed) == 1 else await arguments.only_choice(_choices)(chat, values)
 
 
+class _CommentListener(Listener):
+    async def doubt_about_text(self, chat: Chat, words: Words) -> MayBeAnswer | None:
+        if words.get("step") != _COMMENT:
+            return None
+        id_, found = words["assignment"], await unless_failed(chat.lms.get_all(TeamRatings))
+        if found is not None and not any(each.id == id_ and each.teams and each.is_open for each in found):
+            return None  # the command says why it takes no comment
+        return MayBeAnswer(
+            _("Is that your comment on your team?"), _("Save it as my comment"), f"rateteam:{id_}"
+        )
+
+
 class RateTeamArgs(TypedDict):
     assignment: str
     about: Question | None
@@ -92,25 +100,21 @@ class RateTeamArgs(TypedDict):
         COMMENT_CHARACTERS_MAX,
         required=False,
     ),
+    listener=_CommentListener(),
     only_shows=lambda chat, values: not values["text"],
     label=N_("Rate your team"),
 )
 async def rate_team(chat: Chat, values: RateTeamArgs) -> Reply:
     id_, question, step, text = values["assignment"], values["about"], values["step"], values["text"]
-    if text and not (await _read(chat, id_)).is_open:
+    ratings = await _read(chat, id_)
+    if text and not ratings.is_open:
         raise BadValue(_("These ratings are closed. To tell the instructors about your team, use /personal."))
     if question and text:
-        return await _save_score(chat, id_, question, _score(text))
-    if text and step == _COMMENT and cancels(text):
-        return _next_card(chat, await _read(chat, id_))
-    if text and step == _COMMENT and await _may_mean_something_else(chat, text):
-        raise MayBeAnswer(
-            _("Is that your comment on your team?"), _("Save it as my comment"), f"rateteam:{id_}"
-        )
+        return await _save_score(chat, ratings, question, _score(text))
     if text or step == _REMOVE:
         receipt = await chat.lms.post(chat.request_id, NewTeamRating(assignment_id=id_, comment=text or ""))
         return as_saved(_next_card(chat, await _read(chat, id_)), receipt)
-    return _next_card(chat, await _read(chat, id_), question, asks_comment=step == _COMMENT)
+    return _next_card(chat, ratings, question, asks_comment=step == _COMMENT)
 
 
 def _score(typed: str) -> int:
@@ -130,33 +134,16 @@ async def _read(chat: Chat, assignment_id: str) -> TeamRatings:
     raise BadValue(_("You have no teammates to rate in {assignment}.", assignment=assignment.label))
 
 
-async def _save_score(chat: Chat, assignment_id: str, question: Question, score: int) -> Reply:
-    was_complete = _own(chat, await _read(chat, assignment_id)).has_rated
+async def _save_score(chat: Chat, before: TeamRatings, question: Question, score: int) -> Reply:
+    was_complete = _own(chat, before).has_rated
     given = TeammateScore(student=question.student, criterion=question.criterion, score=score)
-    receipt = await chat.lms.post(chat.request_id, NewTeamRating(assignment_id=assignment_id, scores=[given]))
-    ratings = await _read(chat, assignment_id)
+    receipt = await chat.lms.post(chat.request_id, NewTeamRating(assignment_id=before.id, scores=[given]))
+    ratings = await _read(chat, before.id)
     following = Question(question.student, question.criterion + 1)
     reply = _next_card(
         chat, ratings, following, asks_comment=not (was_complete or _own(chat, ratings).comment)
     )
     return replace(as_saved(reply, receipt), is_receipt=_own(chat, ratings).has_rated)
-
-
-async def _may_mean_something_else(chat: Chat, text: str) -> bool:
-    """In doubt the student decides, so that a comment never reaches the tutor unasked."""
-    incoming, understanding = chat.incoming, chat.registry.understanding
-    if incoming.reply_to or incoming.press or incoming.chosen_prompt:
-        return False
-    if (
-        incoming.ends_with_question_mark
-        or chat.calendar.now().timestamp() > chat.before.active_at + WRITING_SECONDS
-    ):
-        return True
-    if understanding is None or text.endswith("."):
-        return False
-    reading = await understanding.read(chat, text)
-    is_request = reading is not None and reading.sense in {Sense.COMMAND, Sense.CANCEL, Sense.REMARK}
-    return bool(is_request and reading and reading.probability >= SURE and text not in reading.words.values())
 
 
 def _own(chat: Chat, ratings: TeamRatings) -> RatedMember:
@@ -203,7 +190,8 @@ def _question_card(chat: Chat, ratings: TeamRatings, questions: list[Question], 
         button(str(score), "rateteam", ratings.id, question.option, str(score))
         for score in range(SCORE_MAX + 1)
     )
-    return _awaiting(replace(reply, buttons=(scores, *reply.buttons)), ratings, question.option)
+    reply = replace(reply, buttons=(scores, *reply.buttons))
+    return reply.answered_by(f"rateteam:{ratings.id}:{question.option}")
 
 
 def _comment_card(chat: Chat, ratings: TeamRatings) -> Reply:
@@ -218,7 +206,7 @@ def _comment_card(chat: Chat, ratings: TeamRatings) -> Reply:
         _("If you like, type a comment on your team now. Only the staff read it."),
         buttons=[skip, remove] if comment else [skip],
     )
-    return _awaiting(reply, ratings, f"step={_COMMENT}")
+    return reply.answered_by(f"rateteam:{ratings.id}:step={_COMMENT}")
 
 
 def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
@@ -238,7 +226,7 @@ def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
         _("You can change this until {when}.", when=chat.calendar.deadline(ratings.due)),
         buttons=[*changes, button(label, "rateteam", ratings.id, f"step={_COMMENT}")],
     )
-    return replace(reply, next_message="")
+    return reply.ending_question()
 
 
 def _closed_card(chat: Chat, ratings: TeamRatings) -> Reply:
@@ -250,9 +238,7 @@ def _closed_card(chat: Chat, ratings: TeamRatings) -> Reply:
             when=chat.calendar.deadline(ratings.due),
         )
     headline = _("The ratings for {assignment} are closed", assignment=_title(ratings))
-    return replace(
-        card(headline, why, *_given(chat, ratings), buttons=[menu_button("assignments")]), next_message=""
-    )
+    return card(headline, why, *_given(chat, ratings), buttons=[menu_button("assignments")]).ending_question()
 
 
 def _given(chat: Chat, ratings: TeamRatings) -> list[Content]:
@@ -265,11 +251,6 @@ def _given(chat: Chat, ratings: TeamRatings) -> list[Content]:
             _("In a pair, a calculated grade would reveal your rating. So the staff read it, and decide.")
         )
     return shown
-
-
-def _awaiting(reply: Reply, ratings: TeamRatings, option: str) -> Reply:
-    call = f"rateteam:{ratings.id}:{option}"
-    return replace(reply, next_message=call, on_reply=call, awaits=Awaited.TEXT)
 
 
 def _title(ratings: TeamRatings) -> str:

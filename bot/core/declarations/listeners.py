@@ -37,6 +37,12 @@ class Listener:
         sentence that says so, and the line is handled as a new message. Otherwise returns an empty text."""
         return ""
 
+    async def doubt_about_text(self, chat: AnyChat, words: Words) -> MayBeAnswer | None:
+        """If the lasting question is for an optional free text, returns what to ask about a line that may
+        mean something else. After "no" or "cancel", the core runs its `on_reply` without a text.
+        With None, the command gets every line."""
+        return None
+
     async def claims_line(self, chat: AnyChat, line: str) -> str:
         """Is called for a line without a meaning of its own, such as a number, that nothing waits for.
         Returns the call that gets it, or an empty text."""

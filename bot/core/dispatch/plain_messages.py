@@ -12,6 +12,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from bot.core.bad_values import BadValue
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
@@ -49,6 +50,8 @@ VERY_SURE = 0.9
 """A reading needs this probability if the message may be a part of the user's work."""
 LATE_ANSWER_SECONDS = 3600.0
 """For so long after a dialog expired, a text without a question mark may be meant for it."""
+WRITING_SECONDS = 1800.0
+"""After a longer break, a line may no longer be meant as the free text of a lasting question."""
 WORK_CHARACTERS_MIN = 1_000
 """A longer message may be work to hand in."""
 PROSE_QUESTION_CHARACTERS_MAX = 2_000
@@ -198,10 +201,27 @@ class PlainMessages:
     async def _answer_expected(self, line: str) -> str:
         """Passes the line to the latest Reply.next_message. Returns why it is no answer; empty if it was
         handled."""
-        bad = await self.starter.try_answer(self.conversation.expected, line)
+        call = self.conversation.expected
+        bad: BadValue | None = await self.starter.doubt_about_text(call)
+        if bad is None or not await self._may_mean_something_else(call, line):
+            bad = await self.starter.try_answer(call, line)
         if isinstance(bad, MayBeAnswer):
             await self._ask_whether_answer(bad, line)
         return "" if bad is None or isinstance(bad, MayBeAnswer) else str(bad)
+
+    async def _may_mean_something_else(self, call: str, line: str) -> bool:
+        """Whether a line that the call would take as its free text may be a question or a request.
+        The user then decides, so that a confidential text never reaches the tutor unasked."""
+        chat, incoming, command = self.conversation, self._incoming, self._registry.command_of(call)
+        text = steps.text_arg(command) if command else None
+        if incoming.press or incoming.chosen_prompt or cancels(line) or not (text and text.takes(line)):
+            return False
+        if incoming.ends_with_question_mark or self.now > chat.before.active_at + WRITING_SECONDS:
+            return True
+        reading = None if line.endswith(".") else await self.read(line)
+        if reading is None or reading.sense not in {Sense.COMMAND, Sense.CANCEL, Sense.REMARK}:
+            return False
+        return reading.probability >= SURE and line not in reading.words.values()
 
     async def _awaited_elsewhere(self, reading: Reading) -> str:
         """The call for a text that may be work which this chat has not asked for."""

@@ -10,17 +10,19 @@ from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
-from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener
+from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener, MayBeAnswer
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
+from bot.core.dispatch.prompts import words_of_call
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import _
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, Call
+from bot.core.parsing.vocabulary import cancels
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.deletion import delete_incoming
@@ -60,17 +62,28 @@ class CommandStarter:
 
     async def answer(self, call: str, line: str, expired: Dialog | None = None) -> None:
         """Passes the line to a call in the form of Reply.on_reply."""
-        await self.start(self._with_line(call, line), expired)
+        await self.start(await self._with_line(call, line), expired)
 
-    def _with_line(self, call: str, line: str) -> Call:
-        return parser.parse_reply(call, line, self._conversation.registry.arg_names(call))
+    async def _with_line(self, call: str, line: str) -> Call:
+        names = self._conversation.registry.arg_names(call)
+        if cancels(line) and (doubt := await self.doubt_about_text(call)):
+            return parser.parse_button(doubt.on_reply, names)
+        return parser.parse_reply(call, line, names)
+
+    async def doubt_about_text(self, call: str) -> MayBeAnswer | None:
+        """Returns None unless the call waits for an optional free text."""
+        command = self._conversation.registry.command_of(call)
+        if command is None or command.listener is None:
+            return None
+        return await command.listener.doubt_about_text(self._conversation, words_of_call(command, call))
 
     async def try_answer(self, expected: str, line: str) -> BadValue | None:
         """Run the command of a Reply.next_message. Returns why the line is no answer to it; None if it is
         one."""
+        call = await self._with_line(expected, line)
         self._runner.reports_bad_values = False
         try:
-            await self.start(self._with_line(expected, line), may_keep_text=expected.endswith(KEEPS_TEXT))
+            await self.start(call, may_keep_text=expected.endswith(KEEPS_TEXT))
         except BadValue as bad:
             self._conversation.running = None
             return bad
