@@ -191,7 +191,7 @@ async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:
 
 
 async def test_a_quiz_waits_until_all_nodes_know_it(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
+    monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 1 else [])
     with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
         await publish(chat)
 

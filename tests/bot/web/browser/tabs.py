@@ -119,7 +119,7 @@ class Tab:
     def _note_request(self, request) -> None:
         if not request.url.startswith((self.url, "blob:", "data:")):
             self.problems.append(f"a request to {request.url}")
-        if request.url.startswith(f"{self.url}api/view/"):
+        if "api/view/" in request.url:  # also that of the Mini App
             self._views_draft = bool(_DRAFT.search(request.post_data or ""))
 
     def replies(self, words: str = "") -> Locator:
