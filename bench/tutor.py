@@ -21,7 +21,7 @@ from pathlib import Path
 from random import Random
 
 from bench.cluster import connect, cpu_seconds, percentile
-from bot.client import Answer, LmsClient, NewMaterial, NewUser, Query, TutorWriter
+from bot.client import Answer, LmsClient, NewMaterial, NewUser, Thread, TutorWriter
 from bot.commands.questions.answers import short_answers
 from demo.classroom import COURSE, Account, add_users, first_account, load_accounts, open_or_create
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -56,7 +56,7 @@ async def ask(client: LmsClient, token: str, question: str) -> Asked:
         await client.as_user(token).ask_tutor(uuid.uuid4().hex, question)
         while True:
             item = (await anext(events)).item
-            if isinstance(item, Query) and (answer := item.tutor_answer):
+            if isinstance(item, Thread) and (answer := item.tutor_answer):
                 seconds = time.perf_counter() - start
                 quotes_seconds = quotes_seconds or seconds
                 if not answer.short_answer_pending:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from bot.client import File, LmsClient, Query, Receipt
+from bot.client import File, LmsClient, Receipt
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.types import to_file
+from bot.client.values.questions import Query
 from protos import lms_pb2 as lms
 
 

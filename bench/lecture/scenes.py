@@ -21,9 +21,9 @@ from bot.client import (
     AssignmentRules,
     NewExtension,
     NewInvitation,
-    Query,
     Quiz,
     QuizQuestion,
+    Thread,
     ThreadSelection,
     User,
 )
@@ -164,7 +164,9 @@ async def tutor(hall: Hall) -> Result:
         began = time.monotonic()
         waits = await together(scripts)
         stored = (await _written_answers(hall))[len(hall.lone) :]
-    lines = sum(bool(short_answers(each.text, answer)) for each in stored for answer in each.answers)
+    lines = sum(
+        bool(short_answers(each.question.text, answer)) for each in stored for answer in each.answer_details
+    )
     result = Result(len(scripts), steps_in(scripts) + lines, cost, rows_of(scripts, waits, {ASKING: alone}))
     result.check("questions with one answer", sum(len(each.answers) == 1 for each in stored), len(scripts))
     added = [shown.at - began for each in scripts for shown in each.shown if "In short" in shown.text]
@@ -173,14 +175,14 @@ async def tutor(hall: Hall) -> Result:
     return result
 
 
-async def _written_answers(hall: Hall) -> list[Query]:
+async def _written_answers(hall: Hall) -> list[Thread]:
     """All questions, when the tutor adds nothing more to them. Raises TimeoutError."""
     async with asyncio.timeout(LINES_SECONDS_MAX):
         while True:
             threads = await hall.lms.threads(sys.maxsize, ThreadSelection.TUTOR)
-            stored = [thread.query for thread in reversed(threads) if thread.query]
+            stored = threads[::-1]
             await hall.quiet()
-            if not any(answer.short_answer_pending for each in stored for answer in each.answers):
+            if not any(answer.short_answer_pending for each in stored for answer in each.answer_details):
                 return stored
 
 

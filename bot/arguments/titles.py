@@ -185,5 +185,5 @@ def original_id(submission: Submission) -> str:
 async def _question(lms: LmsClient, thread_id: str) -> str:
     """A group reads its own questions, but no threads."""
     if (thread := await unless_failed(lms.get(Thread, thread_id))) is None:
-        return (await lms.tutor_turn(thread_id)).text
-    return thread.query.text if thread.query else thread.title
+        return (await lms.tutor_turn(thread_id)).naming_text
+    return thread.naming_text

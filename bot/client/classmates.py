@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 
-from bot.client.derived import Citation, Query, Team, Thread
+from bot.client.derived import Citation, Team, Thread
 from bot.client.values import FaqEntry, PeerReview, SearchHit, Submission, TeamRatings
 
 ANYBODY = "*"
@@ -36,10 +36,10 @@ def note_classmates(usernames: Iterable[str]) -> None:
 
 def _has_unknown_authors(item: object) -> bool:
     match item:
-        case Thread():
-            return item.started_for_class or item.excerpt or _has_unknown_authors(item.query)
-        case Query():
+        case Thread(started_in_private=True):
             return not item.own or any(_quotes_thread(each.citations) for each in item.answers)
+        case Thread():
+            return item.started_for_class or item.excerpt
         case SearchHit():
             return item.item_id.startswith("Q")
     return isinstance(item, FaqEntry | PeerReview)

@@ -27,9 +27,11 @@ from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.classmates import classmates_in, note_classmates
 from bot.client.contract import KINDS, POST_FIELDS, Post
+from bot.client.derived import Thread
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
+from bot.client.private_threads import thread_in
 from bot.client.types import (
     FETCHED_PAGES_MAX,
     VALUES,
@@ -728,14 +730,19 @@ def _result_in(response: lms_pb2.PostResponse, post: Any) -> Any:
             return response.item.id
         case ["item", name]:
             is_absent = options[lms_pb2.nullable] and not response.HasField("item")
-            return None if is_absent else item_of(_class_of(lms_pb2.Item, name), response.item)
+            return None if is_absent else item_of(item_class(name), response.item)
         case ["items", name]:
-            return tuple(item_of(_class_of(lms_pb2.Item, name), item) for item in response.items)
+            return tuple(item_of(item_class(name), item) for item in response.items)
         case [name]:
             kind, part = _class_of(lms_pb2.PostResponse, name), getattr(response, name)
             if isinstance(part, Message):
                 return from_message(kind, part)
             return tuple(from_message(kind, each) for each in part)
+
+
+def item_class(field: str) -> Any:
+    """The class in which the client returns this field of Item."""
+    return Thread if field == "query" else _class_of(lms_pb2.Item, field)
 
 
 def _class_of(message: type[Message], field: str) -> Any:
@@ -796,9 +803,14 @@ def window_of(kind: type[T], response: lms_pb2.GetResponse) -> Window[T]:
 
 def item_of(kind: type[T], item: lms_pb2.Item) -> T:
     """Raises LmsError if the item is of another kind."""
-    message = getattr(item, item.WhichOneof("data") or "", item)
-    if message.DESCRIPTOR.name != kind.__name__:
+    field = item.WhichOneof("data") or ""
+    message = getattr(item, field, item)
+    value: object = None
+    if kind is Thread and field in {"thread", "query"}:
+        value = thread_in(item)
+    elif message.DESCRIPTOR.name == kind.__name__:
+        value = from_message(kind, message, id=item.id)
+    if not isinstance(value, kind):
         raise unexpected_answer()
-    value = from_message(kind, message, id=item.id)
     note_classmates(classmates_in(value))
     return value

@@ -6,7 +6,7 @@ such a class.
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 
 from bot.client.values import (
@@ -15,25 +15,24 @@ from bot.client.values import (
     AssignmentFields,
     AssignmentRules,
     CitationFields,
+    Explanation,
     File,
-    FollowUp,
     GradeChangeFields,
     GradeFields,
     GroupTotalFields,
     ProgressFields,
-    QueryFields,
-    QueryState,
     QuizFields,
     QuizQuestionFields,
-    Recipient,
+    Rating,
     RubricScoreFields,
     StatisticsFields,
     TeamFields,
     TeamMember,
     ThreadFields,
-    ThreadPost,
+    ThreadPostFields,
     TimeRequestFields,
     TimeRequestState,
+    Turn,
     UserFields,
 )
 from bot.core.phrases import item_label
@@ -234,66 +233,6 @@ class Progress(ProgressFields):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Query(QueryFields):
-    @property
-    def label(self) -> str:
-        return item_label(self.id, self.text)
-
-    @property
-    def is_about_feedback(self) -> bool:
-        """A question about feedback cannot be passed to the instructors."""
-        return self.about_id.startswith("S")
-
-    @property
-    def is_personal(self) -> bool:
-        return bool(self.student)
-
-    @property
-    def all_files(self) -> list[File]:
-        """The student's files, then those of the answers."""
-        messages: list[Query | FollowUp | Answer] = [self, *self.follow_ups, *self.answers]
-        return [file for message in messages for file in message.files]
-
-    @property
-    def public_text(self) -> str:
-        """The question as the FAQ shows it."""
-        return self.wording or self.text
-
-    def preview_of(self, answer: Answer) -> str:
-        """An instructor can send the tutor's answer as their own. Only the original has the marks."""
-        original = self.tutor_answer
-        return (original if original and original.text.split() == answer.text.split() else answer).preview
-
-    @property
-    def tutor_answer(self) -> Answer | None:
-        return next((answer for answer in self.answers if answer.by_tutor), None)
-
-    @property
-    def with_instructors(self) -> bool:
-        """Whether the instructors were asked, at first or later."""
-        return self.recipient is Recipient.INSTRUCTOR or bool(self.follow_ups)
-
-    @property
-    def can_be_withdrawn(self) -> bool:
-        if self.time_request is not None:
-            return self.time_request.waits
-        return self._lacks_staff_answer and self.state is not QueryState.RESOLVED
-
-    @property
-    def is_withdrawn(self) -> bool:
-        """Whether it was closed before the staff answered."""
-        if self.time_request is not None:
-            return self.time_request.state is TimeRequestState.WITHDRAWN
-        return self._lacks_staff_answer and self.state is QueryState.RESOLVED
-
-    @property
-    def _lacks_staff_answer(self) -> bool:
-        if self.sender:
-            return False
-        return self.with_instructors and all(each.by_tutor and not each.endorsed_by for each in self.answers)
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
 class Quiz(QuizFields):
     @property
     def next_question(self) -> int | None:
@@ -392,32 +331,144 @@ class User(UserFields):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Thread(ThreadFields):
-    @property
-    def is_staff_message(self) -> bool:
-        """Whether staff have begun it with one student."""
-        return self.query is not None and bool(self.query.sender)
+class ThreadPost(ThreadPostFields):
+    details: Answer | None = None
+    """For an answer in a private thread: its edits, and how the tutor has found it."""
 
-    def __post_init__(self) -> None:
-        if self.query is not None:
-            object.__setattr__(self, "query", replace(self.query, id=self.id))
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TutorConversation:
+    """What only a question to the tutor has. protos/lms.proto describes the fields in the message Query."""
+
+    rating: Rating | None = None
+    ahead: int = 0
+    continues: bool = False
+    earlier: tuple[Turn, ...] = ()
+    spelling_corrected: bool = False
+    about_id: str = ""
+    study_ids: tuple[str, ...] = ()
+    explainable: bool = False
+    explanation: Explanation | None = None
+
+    @property
+    def is_about_feedback(self) -> bool:
+        """A question about feedback cannot be passed to the instructors."""
+        return self.about_id.startswith("S")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Thread(ThreadFields):
+    """A question and its replies.
+
+    A private thread from an event, a receipt or `tutor_turn` has what was written in it, but not what the
+    reader may do or has read. Read it with `get` if you need one of these fields, which keep their defaults:
+
+    - of the thread: `title`, `audience`, `subject_id`, `unread`, `active_at`, `unanswered`, `pinned`,
+      `merged_into`, `me_too`, `following`, `own_name`, `may_reply`, `needs_review`, `student_disabled`
+    - of its posts: `own`, `edited`, `endorsed`, `unread`, `reports`, `may_edit`
+    """
+
+    started_in_private: bool = False
+    """It is neither a thread for the class nor an excerpt. The fields below are only set for such a thread,
+    and it has its replies also in a list."""
+    to_tutor: bool = False
+    """The student has asked the tutor first."""
+    tutor: TutorConversation = TutorConversation()
+    awaits_answer: bool = False
+    """From the tutor or the staff. `unanswered` counts only the staff."""
+    is_private: bool = False
+    """The question must stay out of the FAQ."""
+    faq_wording: str = ""
+    """The question in the FAQ, if an instructor has reworded it."""
+    student: str = ""
+    """The username of the student, if this is a personal message."""
+    student_name: str = ""
+
+    @property
+    def question(self) -> ThreadPost:
+        """The first post."""
+        return self.posts[0]
+
+    @property
+    def answers(self) -> list[ThreadPost]:
+        """The replies of the staff and the tutor."""
+        return [each for each in self.posts[1:] if each.by_staff or each.by_tutor]
+
+    @property
+    def follow_ups(self) -> list[ThreadPost]:
+        """The replies of students. One without a text has passed the question to the instructors."""
+        return [each for each in self.posts[1:] if not (each.by_staff or each.by_tutor)]
+
+    @property
+    def answer_details(self) -> list[Answer]:
+        return [each.details for each in self.posts if each.details]
+
+    @property
+    def tutor_answer(self) -> Answer | None:
+        return next((each.details for each in self.posts if each.by_tutor), None)
+
+    @property
+    def naming_text(self) -> str:
+        """The text by whose beginning replies name the thread."""
+        return self.question.text if self.started_in_private else self.title
+
+    @property
+    def label(self) -> str:
+        return item_label(self.id, self.naming_text)
 
     @property
     def public_question(self) -> str:
         """The question that the FAQ would get."""
-        return self.query.public_text if self.query else self.posts[0].text
+        return self.faq_wording or self.question.text
 
     @property
-    def is_private(self) -> bool:
-        """Whether the question must stay out of the FAQ."""
-        return self.query is not None and self.query.private
+    def asker_name(self) -> str:
+        """The name or the pseudonym of the thread's student."""
+        return self.student_name or self.question.author
 
     @property
-    def answers(self) -> list[ThreadPost]:
-        """The replies of the staff and the tutor, in the order of `Query.answers`."""
-        return [each for each in self.posts[1:] if each.by_staff or each.by_tutor]
+    def is_personal(self) -> bool:
+        return bool(self.student)
+
+    @property
+    def is_staff_message(self) -> bool:
+        """Whether staff have begun it with one student."""
+        return self.started_in_private and self.question.by_staff
+
+    @property
+    def with_instructors(self) -> bool:
+        """False for a question that was only put to the tutor."""
+        return not self.to_tutor or bool(self.follow_ups)
 
     @property
     def all_files(self) -> list[File]:
         """In the order of their numbers in /questions."""
-        return self.query.all_files if self.query else [file for post in self.posts for file in post.files]
+        posts = [self.question, *self.follow_ups, *self.answers] if self.started_in_private else self.posts
+        return [file for post in posts for file in post.files]
+
+    def started_after(self, moment: datetime) -> bool:
+        return self.question.posted_at is not None and self.question.posted_at > moment
+
+    def preview_of(self, answer: ThreadPost) -> str:
+        """An instructor can send the tutor's answer as their own. Only the original has the marks."""
+        original = self.tutor_answer
+        return original.preview if original and original.text.split() == answer.text.split() else answer.text
+
+    @property
+    def can_be_withdrawn(self) -> bool:
+        if self.time_request is not None:
+            return self.time_request.waits
+        return self._lacks_staff_answer and not self.closed
+
+    @property
+    def is_withdrawn(self) -> bool:
+        """Whether a private thread was closed before the staff answered."""
+        if self.time_request is not None:
+            return self.time_request.state is TimeRequestState.WITHDRAWN
+        return self._lacks_staff_answer and self.closed
+
+    @property
+    def _lacks_staff_answer(self) -> bool:
+        if self.is_staff_message or not (self.started_in_private and self.with_instructors):
+            return False
+        return not (self.answered_by_staff or any(each.endorsed_by for each in self.answer_details))

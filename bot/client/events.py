@@ -10,8 +10,7 @@ from datetime import UTC, datetime
 
 import grpc
 
-from bot.client.connection import Backoff, Calls, Unreachable, is_transient, item_of, lms_error
-from bot.client.types import VALUES
+from bot.client.connection import Backoff, Calls, Unreachable, is_transient, item_class, item_of, lms_error
 from protos import lms_pb2
 
 CURSOR_SECONDS = 10.0
@@ -96,6 +95,6 @@ class EventCalls(Calls):
 
 def _event(message: lms_pb2.WatchResponse) -> Event:
     data = message.item.WhichOneof("data")
-    kind = VALUES[getattr(message.item, data).DESCRIPTOR.name] if data else None
+    kind = item_class(data) if data else None
     happened_at = message.time.ToDatetime(UTC) if message.HasField("time") else None
     return Event(message.cursor, message.kind, item_of(kind, message.item) if kind else None, happened_at)

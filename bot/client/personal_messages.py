@@ -10,7 +10,7 @@ from datetime import datetime
 import grpc
 
 from bot.client.connection import Calls, Unreachable, exhausted, item_of, post_request, receipt
-from bot.client.derived import Query
+from bot.client.derived import Thread
 from bot.client.types import Receipt, to_timestamp
 from bot.client.values import Extension
 from bot.core.errors import LmsError
@@ -22,7 +22,7 @@ CONTACT_SECONDS = 2.0
 
 @dataclass(frozen=True, slots=True)
 class TimeDecision:
-    query: Query
+    thread: Thread
     extension: Extension | None
     """None if the request was declined, or the student already had the time."""
 
@@ -35,7 +35,7 @@ class PersonalMessageCalls(Calls):
         new = lms_pb2.NewTimeDecision(query_id=query_id, grant=grant, due=to_timestamp(due))
         response = await self._post(post_request(request_id, new))
         extension = item_of(Extension, response.items[0]) if response.items else None
-        return receipt(response, TimeDecision(item_of(Query, response.item), extension))
+        return receipt(response, TimeDecision(item_of(Thread, response.item), extension))
 
     async def support_contact(self) -> str:
         """Whom students in distress can contact; empty if nothing is set, or it cannot be read within

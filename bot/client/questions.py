@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from bot.client.connection import READ_SECONDS, Calls, item_of, window_of
-from bot.client.derived import Query
+from bot.client.derived import Thread
 from bot.client.types import ListSlice, Receipt, Window, from_message
 from bot.client.values import (
     CorrectedWord,
@@ -29,12 +29,12 @@ class Spelling:
 
 
 class QuestionCalls(Calls):
-    async def tutor_turn(self, query_id: str) -> Query:
-        """Returns one of the caller's own questions to the tutor."""
-        return await self._one(Query, lms_pb2.KIND_TUTOR_TURN, query_id)
+    async def tutor_turn(self, query_id: str) -> Thread:
+        """Returns one of the caller's own questions to the tutor. A group can read no other thread."""
+        return await self._one(Thread, lms_pb2.KIND_TUTOR_TURN, query_id)
 
-    async def tutor_turns_part(self, part: ListSlice) -> Window[Query]:
-        return window_of(Query, await self._get_part(lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part))
+    async def tutor_turns_part(self, part: ListSlice) -> Window[Thread]:
+        return window_of(Thread, await self._get_part(lms_pb2.KIND_TUTOR_TURN, lms_pb2.Filter(), part))
 
     async def faq(self, words: str = "", *, limit: int | None = None) -> list[FaqEntry]:
         """The entries of the FAQ. With `words`, the best matches come first."""
@@ -68,7 +68,7 @@ class QuestionCalls(Calls):
         quotes_grade: bool = False,
         study: Study | None = None,
         study_ids: Sequence[str] = (),
-    ) -> Receipt[Query]:
+    ) -> Receipt[Thread]:
         """`text` is as typed. `corrected` is what the tutor gets instead, and `opened_id` what the student
         is looking at. `new_subject` ends the conversation.
         With `quotes_grade`, only the student ever reads the question."""
@@ -83,4 +83,4 @@ class QuestionCalls(Calls):
             study=lms_pb2.Study.Value(f"STUDY_{study.name}") if study else lms_pb2.STUDY_UNSPECIFIED,
             study_ids=study_ids,
         )
-        return await self._write(Query, request_id, new)
+        return await self._write(Thread, request_id, new)

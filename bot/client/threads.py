@@ -22,7 +22,7 @@ class ThreadCalls(Calls):
         words: str = "",
         subject_id: str = "",
     ) -> list[Thread]:
-        """Pinned threads first, then by their newest post. Each has only its question."""
+        """Pinned threads first, then by their newest post. A class thread has only its question."""
         wanted = message_with(
             lms.Filter, threads=selection, words=words, subject_id=subject_id, past_term=PAST_TERM.get()
         )

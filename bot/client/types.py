@@ -97,7 +97,8 @@ def from_message(kind: type[T], message: Message, **given: object) -> T:
     """Convert a protobuf message into the dataclass `kind`.
 
     Fields correspond by name, or by the name in their metadata ("message"). A nested dataclass that the
-    message has no field for is read from the message itself. `given` values take precedence.
+    message has no field for is read from the message itself, unless it is optional or in a tuple. `given`
+    values take precedence.
     """
     result: dict[str, object] = {}
     for name, read in _readers(cast(Any, kind), message.DESCRIPTOR):
@@ -179,6 +180,7 @@ class _Field(NamedTuple):
     type: Any
     """For a tuple, the type of its elements."""
     optional: bool
+    repeated: bool
 
 
 @cache
@@ -190,6 +192,7 @@ def _fields(kind: type) -> tuple[_Field, ...]:
             source=field.metadata.get("message", field.name),
             type=next(iter(get_args(hints[field.name])), hints[field.name]),
             optional=NoneType in get_args(hints[field.name]),
+            repeated=Ellipsis in get_args(hints[field.name]),
         )
         for field in fields(kind)
     )
@@ -229,7 +232,7 @@ def _readers(kind: type, descriptor: Any) -> tuple[tuple[str, Callable[[Any], ob
 def _reader(field: _Field, message: Any) -> Callable[[Any], object] | None:
     descriptor = message.fields_by_name.get(field.source)
     if descriptor is None:
-        return _nested(field.type)
+        return None if field.optional or field.repeated else _nested(field.type)
     get, convert = attrgetter(descriptor.name), _conversion(field, descriptor)
     if descriptor.is_repeated:
         return lambda message: tuple([convert(each) for each in get(message)])

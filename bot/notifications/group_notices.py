@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.client import Announcement, Assignment, Event, Material, Query, Week
+from bot.client import Announcement, Assignment, Event, Material, Thread, Week
 from bot.commands.questions.answers import answer_text, unfinished_answer
 from bot.commands.routing import Notice, menu_button
 from bot.core.blocks import facts
@@ -46,8 +46,8 @@ def group_notice(event: Event, calendar: Calendar) -> Reply | None:
             reply = _due_soon(assignment, calendar)
         case Assignment() if event.kind in _ASSIGNMENT_EVENTS:
             reply = notification(event, calendar)
-        case Query() as query:
-            return _answer(event, query, calendar)
+        case Thread() as thread:
+            return _answer(event, thread, calendar)
         case _:
             return None
     if reply is None:
@@ -66,20 +66,20 @@ def _due_soon(assignment: Assignment, calendar: Calendar) -> Reply | None:
     return as_message(Notice(headline, due, button(_("Hand in"), "submit", assignment.id)))
 
 
-def _answer(event: Event, query: Query, calendar: Calendar) -> Reply | None:
+def _answer(event: Event, thread: Thread, calendar: Calendar) -> Reply | None:
     """The notice with the answer to a question that was asked in the group."""
     match event.kind:
         case lms_pb2.EVENT_KIND_QUERY_ANSWERED:
-            headline = _("{query} was answered", query=query.label)
+            headline = _("{query} was answered", query=thread.label)
         case lms_pb2.EVENT_KIND_ANSWER_REVIEWED | lms_pb2.EVENT_KIND_ANSWER_EDITED:
-            headline = _("The answer to {query} was checked by an instructor", query=query.label)
+            headline = _("The answer to {query} was checked by an instructor", query=thread.label)
         case _:
             return None
-    if not query.answers:
+    if not thread.answers:
         return None
-    text = lines(quote(query.text), answer_text(query.answers[-1], calendar))
+    text = lines(quote(thread.question.text), answer_text(thread.answer_details[-1], calendar))
     return replace(
         as_message(Notice(headline, text)),
-        in_group=InGroup(Topic(query.id)),
-        unfinished=unfinished_answer(query, calendar),
+        in_group=InGroup(Topic(thread.id)),
+        unfinished=unfinished_answer(thread, calendar),
     )

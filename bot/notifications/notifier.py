@@ -28,8 +28,6 @@ from bot.client import (
     LmsClient,
     LmsError,
     Material,
-    Query,
-    Recipient,
     Submission,
     Thread,
     User,
@@ -272,7 +270,7 @@ class ChatStream:
     async def _add(self, event: Event) -> None:
         if isinstance(event.item, User) and event.item.username != self._session.username:
             await self._rename(event.item.username)
-        if isinstance(event.item, Query) and event.kind == lms_pb2.EVENT_KIND_ANSWER_COMPLETED:
+        if isinstance(event.item, Thread) and event.kind == lms_pb2.EVENT_KIND_ANSWER_COMPLETED:
             await self._add_short_answers(event.item)
         is_sent = event.cursor in self._notified.ahead or await self._is_shown(event)
         state = self._store.load(self._chat)
@@ -329,16 +327,16 @@ class ChatStream:
                 return True
         return False
 
-    async def _add_short_answers(self, query: Query) -> None:
+    async def _add_short_answers(self, thread: Thread) -> None:
         """Adds the tutor's short answer to the messages with its quotes, whether they still wait or were
         sent."""
         with using_locale(self._store.load(self._chat)):
             for pending in self._pending:
-                pending.reply = pending.reply and finished(pending.reply, query, self._calendar)
+                pending.reply = pending.reply and finished(pending.reply, thread, self._calendar)
         await self._engine.until_answered(self._chat)
         await _finish(
             add_short_answers(
-                self._notifier.adapter, self._engine, self._store, self._chat, query, self._calendar
+                self._notifier.adapter, self._engine, self._store, self._chat, thread, self._calendar
             )
         )
 
@@ -461,22 +459,20 @@ class ChatStream:
                 log.warning("a chat rejects a notification", chat=self._chat, why=str(refusal))
         return ()
 
-    async def _current_question(self, query: Query) -> Query | None:
-        """A group reads its questions to the tutor, but no threads."""
-        if query.own and query.recipient is Recipient.TUTOR:
-            return await self._lms.tutor_turn(query.id)
-        return (await self._lms.get(Thread, query.id)).query
+    async def _current_thread(self, thread: Thread) -> Thread | None:
+        """A group reads its questions to the tutor, but no other threads."""
+        if thread.own and thread.to_tutor:
+            return await self._lms.tutor_turn(thread.id)
+        with ignoring("NOT_FOUND"):
+            return await self._lms.get(Thread, thread.id)
+        return None
 
     async def _current(self, event: Event) -> Reply | None:
         """The notification with the current item. Raises LmsError: the stream then restarts."""
         if isinstance(event.item, Assignment):
             event = replace(event, item=await self._lms.get(Assignment, event.item.id))
-        elif isinstance(event.item, Query):
-            event = replace(event, item=await self._current_question(event.item))
         elif isinstance(event.item, Thread):
-            thread_id, event = event.item.id, replace(event, item=None)
-            with ignoring("NOT_FOUND"):
-                event = replace(event, item=await self._lms.get(Thread, thread_id))
+            event = replace(event, item=await self._current_thread(event.item))
         with using_locale(self._store.load(self._chat)):
             return self._notice(event, self._calendar)
 
@@ -498,7 +494,7 @@ class ChatStream:
 
     async def _is_shown(self, event: Event) -> bool:
         """Whether the reply to /ask shows this answer already."""
-        if event.happened_at is None or not isinstance(event.item, Query):
+        if event.happened_at is None or not isinstance(event.item, Thread):
             return False
         if event.kind == lms_pb2.EVENT_KIND_EXPLANATION_ENDED:
             key = explanation_key(event.item.id)

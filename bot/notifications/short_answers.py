@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from bot.client import Query
+from bot.client import Thread
 from bot.commands.questions.answers import adds_to_quotes, answer_text, short_answers
 from bot.commands.questions.ask import ASKS_ON
 from bot.commands.routing import Notice
@@ -20,18 +20,18 @@ from protos.shared.logs import Logger
 log = Logger(__name__)
 
 
-def finished(reply: Reply, query: Query, calendar: Calendar) -> Reply:
+def finished(reply: Reply, thread: Thread, calendar: Calendar) -> Reply:
     """The reply with the short answers, if the reply waits for those of this question. `brief` has only
     these, and is empty if they only repeat the quotes."""
-    if reply.unfinished is None or reply.unfinished.item != query.id:
+    if reply.unfinished is None or reply.unfinished.item != thread.id:
         return reply
-    answer = query.tutor_answer
-    if answer is None or answer.outdated or not (written := short_answers(query.text, answer)):
+    answer = thread.tutor_answer
+    if answer is None or answer.outdated or not (written := short_answers(thread.question.text, answer)):
         return replace(reply, unfinished=None)
     text = reply.text.replace(reply.unfinished.text, answer_text(answer, calendar))
-    if not adds_to_quotes(query.text, answer):
+    if not adds_to_quotes(thread.question.text, answer):
         return replace(reply, text=text, unfinished=None)
-    alone = Notice(_("The tutor adds to its answer to {query}", query=query.label), lines(*written))
+    alone = Notice(_("The tutor adds to its answer to {query}", query=thread.label), lines(*written))
     return replace(reply, text=text, unfinished=None, brief=as_message(alone).text)
 
 
@@ -40,7 +40,7 @@ async def add_short_answers(
     notifications: Notifications,
     store: ChatStore,
     chat: str,
-    query: Query,
+    thread: Thread,
     calendar: Calendar,
 ) -> None:
     """Edits the messages. Where that is impossible, the short answers are a notification, unless they only
@@ -48,7 +48,7 @@ async def add_short_answers(
     Refused."""
     for messages, shown in store.unfinished(chat):
         with using_locale(store.load(chat)):
-            reply = resolved(finished(shown, query, calendar))
+            reply = resolved(finished(shown, thread, calendar))
         if reply.unfinished:
             continue
         try:

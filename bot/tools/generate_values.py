@@ -68,8 +68,10 @@ _SCALARS = {
 _CONTENT = frozenset({"title", "instructions", "points", "hundredths", "due", "quiz"})
 _RULES = [each for each in _MESSAGES["NewAssignment"].fields if each.name not in _CONTENT]
 """The fields of AssignmentRules."""
-_LEFT_OUT = {"Assignment": {"due", *(each.name for each in _RULES)}}
+_LEFT_OUT = {"Assignment": {"due", *(each.name for each in _RULES)}, "Thread": {"query"}}
 """Fields that the class in derived.py has in another form."""
+_READ_AS_THREAD = ("Query", "QueryState", "FollowUp")
+"""The client makes a Thread of these, and does not export them."""
 _SET_BY_CLIENT = "dry_run"
 """No request has this field, because `LmsClient.previewing` sets it."""
 
@@ -97,7 +99,8 @@ def value_modules() -> dict[str, str]:
     domains["reads"] = {"Filter": _filter(), "Readable": _readable()}
     homes = {name: f"bot.client.values.{domain}" for domain, classes in domains.items() for name in classes}
     stars = "".join(f"from {module} import *\n" for module in sorted(set(homes.values())))
-    exported = "".join(f'    "{name}",\n' for name in sorted(homes) if not name.endswith("Fields"))
+    public = (name for name in sorted(homes) if not name.endswith("Fields") and name not in _READ_AS_THREAD)
+    exported = "".join(f'    "{name}",\n' for name in public)
     homes |= dict.fromkeys(derived, "bot.client.derived")
     modules = {f"{domain}.py": _module(classes, homes) for domain, classes in domains.items()}
     return modules | {"__init__.py": f"{_DOCSTRING}\n\n{stars}\n__all__ = [\n{exported}]\n"}
@@ -150,7 +153,7 @@ def _reachable(waiting: list[Any], own: set[str]) -> dict[str, Any]:
 
 def _with_id() -> set[str]:
     """The messages that get the id of their Item. One that also occurs outside an Item would have none, but
-    a Thread passes its id on to its Query."""
+    a Query needs it to become a Thread."""
     others = [message for name, message in _MESSAGES.items() if name != "Item"]
     elsewhere = {each.name for message in others for each in _types_of(message.fields)}
     return {each.name for each in _types_of(_MESSAGES["Item"].fields)} - (elsewhere - {"Query"})
@@ -175,6 +178,8 @@ def _result(post: Any) -> str:
     name, _dot, in_item = options.Extensions[lms_pb2.result].partition(".")
     field = _MESSAGES["PostResponse"].fields_by_name[name]
     kind, _default = _type(_MESSAGES["Item"].fields_by_name[in_item] if in_item else field)
+    if kind in _READ_AS_THREAD:
+        return "Thread"
     if field.is_repeated:
         return f"tuple[{kind}, ...]"
     return f"{kind} | None" if options.Extensions[lms_pb2.nullable] else kind

@@ -18,20 +18,20 @@ from bot.client import (
     CorrectedTotals,
     EssayAttempt,
     Event,
-    FollowUp,
     Grade,
     Material,
     Placement,
-    Query,
-    QueryState,
     Recipient,
     Regrade,
     RegradeMessage,
     Submission,
     TextEdit,
+    Thread,
     User,
 )
 from bot.client.coursework import NO_RULES
+from bot.client.private_threads import thread_of
+from bot.client.values.questions import FollowUp, Query, QueryState
 from bot.core.dates import Calendar
 from bot.core.messages import Opens
 from bot.core.previews.score_changes import ScoreChange, ScoreChanges
@@ -66,7 +66,7 @@ RENAMED = AssignmentChange(
 MOVED = AssignmentChange(
     changed_at=NOW, author="Grace", fields=("due", "instructions"), before=CONTENT, after=LATER
 )
-QUERY = Query(
+_ASKED = Query(
     id="Q1",
     text="Why?",
     recipient=Recipient.INSTRUCTOR,
@@ -75,6 +75,7 @@ QUERY = Query(
     answers=(),
     asked_at=NOW,
 )
+QUESTION = thread_of(_ASKED)
 ANSWER = Answer(
     text="Because.", author="grace", by_tutor=False, citations=(), model="", abstained=False, generated=False
 )
@@ -82,6 +83,11 @@ ANSWER_LATER = replace(ANSWER, text="And then.")
 OF_TUTOR = Answer(
     text="Of old.", author="", by_tutor=True, citations=(), model="small", abstained=False, generated=False
 )
+
+
+def question_with(**changes: object) -> Thread:
+    """The thread of an event in which the nodes' Query has these fields."""
+    return thread_of(replace(_ASKED, **changes))
 
 
 @pytest.mark.parametrize(
@@ -238,11 +244,10 @@ OF_TUTOR = Answer(
             ),
             "🔔 Raft was graded: 0 of 2. This attempt does not count, because your best one does. [Grades]",
         ),
-        (lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY, "🔔 Blue Heron asks a question Why? [Answer “Why?”]"),
+        (lms_pb2.EVENT_KIND_QUERY_ASKED, QUESTION, "🔔 Blue Heron asks a question Why? [Answer “Why?”]"),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
-            replace(
-                QUERY,
+            question_with(
                 recipient=Recipient.TUTOR,
                 answers=(replace(OF_TUTOR, abstained=True),),
             ),
@@ -252,53 +257,45 @@ OF_TUTOR = Answer(
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
-            replace(QUERY, recipient=Recipient.TUTOR, answers=(OF_TUTOR,)),
+            question_with(recipient=Recipient.TUTOR, answers=(OF_TUTOR,)),
             "🔔 Your question “Why?” was answered From the tutor, a program that quotes the "
             "course materials: "
             "Of old. [Helpful] [Wrong] [Ask the instructor]",
         ),
         (
             lms_pb2.EVENT_KIND_TUTOR_OFF,
-            QUERY,
+            QUESTION,
             "🔔 The tutor was turned off before it answered “Why?” Your question is saved, in case the "
             "tutor is turned on again. You can also ask an instructor. [Ask the instructor]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
-            Query(
-                id="Q1",
-                text="Why?",
-                recipient=Recipient.INSTRUCTOR,
-                state=QueryState.ANSWERED,
-                pseudonym="Blue Heron",
-                answers=(ANSWER,),
-                asked_at=NOW,
-            ),
+            question_with(state=QueryState.ANSWERED, answers=(ANSWER,)),
             "🔔 Your question “Why?” was answered Because. [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
-            replace(QUERY, follow_ups=(FollowUp(text="And why not?", after_answers=0, asked_at=NOW),)),
+            question_with(follow_ups=(FollowUp(text="And why not?", after_answers=0, asked_at=NOW),)),
             "🔔 Blue Heron has a follow-up to “Why?” And why not? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP,
-            replace(QUERY, follow_ups=(FollowUp(text="", after_answers=0, asked_at=NOW),)),
+            question_with(follow_ups=(FollowUp(text="", after_answers=0, asked_at=NOW),)),
             "🔔 Blue Heron asks for an instructor Why? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_DOUBTED,
-            QUERY,
+            QUESTION,
             "🔔 A student rated the tutor's answer to “Why?” as wrong Why? [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
-            replace(QUERY, answers=(OF_TUTOR, replace(ANSWER, correction=True), ANSWER_LATER)),
+            question_with(answers=(OF_TUTOR, replace(ANSWER, correction=True), ANSWER_LATER)),
             "🔔 Your question “Why?” was reviewed by an instructor Because. [Open “Why?”]",
         ),
         (
             lms_pb2.EVENT_KIND_ANSWER_REVIEWED,
-            replace(QUERY, answers=(OF_TUTOR, ANSWER_LATER)),
+            question_with(answers=(OF_TUTOR, ANSWER_LATER)),
             "🔔 Your question “Why?” was reviewed by an instructor Of old. [Open “Why?”]",
         ),
         (
@@ -383,7 +380,7 @@ OF_TUTOR = Answer(
         ),
         (
             lms_pb2.EVENT_KIND_TUTOR_DELAYED,
-            QUERY,
+            QUESTION,
             "🔔 The tutor is offline and has not answered “Why?” Your question is saved and "
             "will be answered. "
             "You can also ask an instructor. [Ask the instructor]",
@@ -408,7 +405,7 @@ def test_each_kind_of_event_has_its_words(kind: int, item: object, shown: str) -
     ],
 )
 def test_a_notice_says_what_a_reply_to_it_begins(kind: int, begun: str) -> None:
-    told = notification(Event("1", kind, QUERY), CALENDAR)
+    told = notification(Event("1", kind, QUESTION), CALENDAR)
     assert told is not None
     assert told.on_reply == begun
 
@@ -457,8 +454,7 @@ def test_each_notice_of_a_regrade_request_quotes_its_own_message_however_late_it
 
 
 def test_each_notice_of_a_question_quotes_its_own_message_however_late_it_is_read() -> None:
-    thread = replace(
-        QUERY,
+    thread = question_with(
         answers=(replace(ANSWER, answered_at=at(1)), replace(ANSWER_LATER, answered_at=at(4))),
         follow_ups=(
             FollowUp(text="And why not?", after_answers=1, asked_at=at(2)),
@@ -504,9 +500,9 @@ def test_a_group_reads_only_what_is_for_everybody() -> None:
     ]
     for_single_people = {
         lms_pb2.EVENT_KIND_ATTEMPT_ALLOWED: ASSIGNMENT,
-        lms_pb2.EVENT_KIND_QUERY_ASKED: QUERY,
-        lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP: QUERY,
-        lms_pb2.EVENT_KIND_ANSWER_DOUBTED: QUERY,
+        lms_pb2.EVENT_KIND_QUERY_ASKED: QUESTION,
+        lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP: QUESTION,
+        lms_pb2.EVENT_KIND_ANSWER_DOUBTED: QUESTION,
         lms_pb2.EVENT_KIND_USER_RENAMED: User(username="ada", display_name="Ada", role="student"),
     }
     for kind, item in for_single_people.items():

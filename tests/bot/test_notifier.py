@@ -35,7 +35,7 @@ from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
-from tests.bot.test_notifications import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUERY
+from tests.bot.test_notifications import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUESTION, question_with
 from tests.waiting import eventually
 
 ADA = Session("token of ada", "ada", Role.STUDENT)
@@ -352,12 +352,12 @@ async def test_an_answer_that_a_reply_shows_is_not_told_again_and_the_next_one_i
     bot.shown_answers.begin("c1", "Q1", seconds=60)
     if not feed_is_first:
         bot.shown_answers.end("c1", "Q1", [NOW])
-    feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, answers=(OF_TUTOR,)), NOW)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, question_with(answers=(OF_TUTOR,)), NOW)
     if feed_is_first:
         await eventually(lambda: feed.given == 1)
         assert bot.told == []
         bot.shown_answers.end("c1", "Q1", [NOW])
-    later = replace(QUERY, answers=(OF_TUTOR, ANSWER))
+    later = question_with(answers=(OF_TUTOR, ANSWER))
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, later, NOW + timedelta(seconds=1))
     await eventually(lambda: bot.told == ["Because."])
     await bot.has_told_all_of(feed)
@@ -379,11 +379,11 @@ async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_
     bot.store.save("c1", ChatState(ADA))
     bot.notifier.session_changed("c1", ADA)
     await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
-    pending = replace(QUERY, answers=(replace(quotes, short_answer_pending=True),))
+    pending = question_with(answers=(replace(quotes, short_answer_pending=True),))
     feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, pending, NOW)
     if is_sent:
         await bot.has_told_all_of(feed)
-    whole = replace(QUERY, answers=(replace(quotes, text=f"{line}\n\nYes."),))
+    whole = question_with(answers=(replace(quotes, text=f"{line}\n\nYes."),))
     for _ in range(2):
         feed.happen(lms_pb2.EVENT_KIND_ANSWER_COMPLETED, whole, NOW)
     await bot.has_told_all_of(feed)
@@ -395,7 +395,7 @@ async def test_without_edits_a_short_answer_joins_its_waiting_quotes_or_follows_
 async def test_a_reply_to_a_notice_is_known_by_its_message(bot: Bot, feed: Feed) -> None:
     bot.notifier.session_changed("c1", ADA)
     await eventually(lambda: feed.cursors)
-    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUESTION)
     await eventually(lambda: bot.store.on_reply("c1", "1") == "answer:Q1")
 
 
@@ -429,7 +429,7 @@ async def test_a_question_does_not_wait_behind_hundreds_of_submissions(
     await eventually(lambda: bot.store.notified("c1", "ada").cursor == "0")
     for number in range(1, 251):
         hand_in(feed, number)
-    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUERY)
+    feed.happen(lms_pb2.EVENT_KIND_QUERY_ASKED, QUESTION)
     await bot.has_told_all_of(feed)
     told = [reply.text.plain for _, reply in bot.place.said]
     assert "🔔 Blue Heron asks a question\nWhy?" in told[:2]  # the first submission may have been told before

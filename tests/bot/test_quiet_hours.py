@@ -11,7 +11,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Assignment, Extension, LmsClient, Query, Recipient, Thread, ThreadAudience
+from bot.client import Assignment, Extension, LmsClient, Recipient, Thread, ThreadAudience
 from bot.core.chat_state import ChatState, Settings
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -23,7 +23,7 @@ from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified
 from protos import lms_pb2
 from tests.bot.place import Place
-from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUERY
+from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUESTION, question_with
 from tests.bot.test_notifier import ADA, Feed
 from tests.waiting import eventually
 
@@ -148,7 +148,7 @@ async def test_a_reply_to_a_digest_is_meant_for_its_one_question(
     feed.announce("first")
     feed.announce("second")
     for number in range(1, questions + 1):
-        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"))
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, question_with(id=f"Q{number}"))
     await heard_all(feed)
     clock.pass_by(hours=8)
     await eventually(lambda: bot.store.on_reply("c1", "1") == begun)
@@ -158,7 +158,7 @@ async def test_what_reads_the_same_is_told_once(bot: Bot, feed: Feed, clock: Clo
     bot.begin(NIGHT)
     await bot.watches_from("0")
     for _ in range(2):
-        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, QUERY)
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, QUESTION)
     await heard_all(feed)
     clock.pass_by(hours=8)
     await bot.watches_from("2")
@@ -258,7 +258,7 @@ async def test_a_digest_that_was_missed_is_told_at_once_and_as_one(
     bot.begin(EVENING)
     await bot.watches_from("0")
     for number in (1, 2):
-        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, replace(QUERY, id=f"Q{number}"), at=clock.now)
+        feed.happen(lms_pb2.EVENT_KIND_QUERY_ANSWERED, question_with(id=f"Q{number}"), at=clock.now)
     await heard_all(feed)
     await bot.stop()
     feed.taken = 0
@@ -323,10 +323,10 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     async def handed_in(kind: type, assignment_id: str) -> Assignment:
         return replace(ASSIGNMENT, submissions=1)
 
-    question = replace(QUERY, recipient=Recipient.TUTOR, own=True)
+    question = question_with(recipient=Recipient.TUTOR, own=True)
 
-    async def answered(query_id: str) -> Query:
-        return replace(question, answers=(ANSWER,))
+    async def answered(query_id: str) -> Thread:
+        return question_with(recipient=Recipient.TUTOR, own=True, answers=(ANSWER,))
 
     monkeypatch.setattr(feed, "get", handed_in)
     monkeypatch.setattr(feed, "tutor_turn", answered, raising=False)

@@ -128,8 +128,8 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
         threads = await grace.threads(2_000, lms.THREAD_SELECTION_SENT)
         assert await grace.threads(1) == []
     await asyncio.to_thread(cluster.wait_equal_state)
-    assert sorted(thread.query.student for thread in threads) == students
-    expected = sorted((thread.query.student, thread.id) for thread in threads)
+    assert sorted(thread.student for thread in threads) == students
+    expected = sorted((thread.student, thread.id) for thread in threads)
     assert [_notified(state) for state in cluster.folder.rglob(STATE_FILE)] == [expected] * 3
 
 

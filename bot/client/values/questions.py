@@ -13,7 +13,7 @@ from bot.core.i18n import LazyText
 if TYPE_CHECKING:
     from bot.client.derived import Answer
     from bot.client.derived import Citation
-    from bot.client.derived import Query
+    from bot.client.derived import Thread
     from bot.client.derived import TimeRequest
     from bot.client.derived import User
     from bot.client.values.files import File
@@ -138,7 +138,7 @@ class NewModelConsent(Post["None"]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class NewRating(Post["Query"]):
+class NewRating(Post["Thread"]):
     query_id: str
     rating: Rating
     with_earlier: bool = False
@@ -171,7 +171,7 @@ class NewTutoring(Post["Tutoring"]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class NewWording(Post["Query"]):
+class NewWording(Post["str"]):
     query_id: str
     text: str
     publish: bool = False
@@ -184,7 +184,7 @@ class Outdated(Enum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class QueryFields:
+class Query:
     id: str = ""
     text: str = ""
     recipient: Recipient

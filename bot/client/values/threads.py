@@ -12,7 +12,7 @@ from bot.client.contract import Post
 if TYPE_CHECKING:
     from bot.client.derived import Answer
     from bot.client.derived import Citation
-    from bot.client.derived import Query
+    from bot.client.derived import ThreadPost
     from bot.client.derived import TimeRequest
     from bot.client.values.files import File
 
@@ -143,7 +143,7 @@ class PostState(Enum):
 class ThreadFields:
     id: str = ""
     title: str = ""
-    audience: ThreadAudience
+    audience: ThreadAudience | None = None
     subject_id: str = ""
     posts: tuple[ThreadPost, ...] = ()
     reply_count: int = 0
@@ -164,7 +164,6 @@ class ThreadFields:
     needs_review: bool = False
     started_for_class: bool = False
     time_request: TimeRequest | None = None
-    query: Query | None = None
     waiting_since: datetime | None = None
     staff_reply: ThreadPost | None = None
     student_disabled: bool = False
@@ -178,7 +177,7 @@ class ThreadAudience(Enum):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class ThreadPost:
+class ThreadPostFields:
     number: int = 0
     text: str = ""
     author: str = ""

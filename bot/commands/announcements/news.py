@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Query, Thread, ThreadSelection
+from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Thread, ThreadSelection
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -100,18 +100,14 @@ class StaffAnswer:
     """It is the first post of a thread that staff have begun."""
 
 
-def staff_answer(item: Thread | Query) -> StaffAnswer | None:
-    """The newest answer of the staff. The events of a private thread have it as a Query."""
-    if isinstance(item, Query):
-        answer = next((each for each in reversed(item.answers) if not each.by_tutor), None)
-        if answer and answer.answered_at:
-            return StaffAnswer(item.id, item.text, answer.author, item.preview_of(answer), answer.answered_at)
-        if item.sender:
-            return StaffAnswer(item.id, item.text, item.sender, "", item.asked_at, is_message=True)
-    elif item.query:
-        return staff_answer(item.query)
-    elif (post := item.staff_reply) and post.posted_at:
-        return StaffAnswer(item.id, item.title, post.author, post.text, post.posted_at)
+def staff_answer(thread: Thread) -> StaffAnswer | None:
+    """The newest answer of the staff, or else the message with which they have begun the thread."""
+    if (post := thread.staff_reply) and post.posted_at:
+        return StaffAnswer(
+            thread.id, thread.naming_text, post.author, thread.preview_of(post), post.posted_at
+        )
+    if thread.is_staff_message and (post := thread.question).posted_at:
+        return StaffAnswer(thread.id, post.text, post.author, "", post.posted_at, is_message=True)
     return None
 
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import File, Query, Spelling, Thread
+from bot.client import File, Spelling, Thread
 from bot.commands.for_scripts import scripts
 from bot.commands.for_scripts.translations import with_card
 from bot.commands.grading.grades import ResolveArgs, ask_before_reply
@@ -45,14 +45,14 @@ async def _only_entries_of_the_faq(chat: Chat, question: str) -> list[str]:
 
 
 @scripts.instead_of(suggestions.before_handover)
-async def _no_similar_threads_before_handover(chat: Chat, query: Query) -> list[Content]:
+async def _no_similar_threads_before_handover(chat: Chat, thread: Thread) -> list[Content]:
     return []
 
 
 @scripts.instead_of(both_ways)
-async def _tutor_does_not_ask_back(chat: Chat, query: Query) -> Reply | None:
+async def _tutor_does_not_ask_back(chat: Chat, thread: Thread) -> Reply | None:
     """The reply to /ask is the tutor's answer. A sentence may get a choice instead."""
-    return await both_ways.for_people(chat, query) if chat.began_plainly else None
+    return await both_ways.for_people(chat, thread) if chat.began_plainly else None
 
 
 @scripts.instead_of(find_study)
@@ -78,7 +78,7 @@ async def _any_file_may_be_attached(chat: Chat, files: Sequence[FileRef]) -> tup
 
 @scripts.instead_of(replies_per_page)
 def _private_thread_has_one_page(chat: Chat, thread: Thread) -> int:
-    return len(thread.posts) if thread.query else replies_per_page.for_people(chat, thread)
+    return len(thread.posts) if thread.started_in_private else replies_per_page.for_people(chat, thread)
 
 
 @scripts.reply

@@ -17,7 +17,6 @@ from bot.client import (
     Grade,
     ListSlice,
     Material,
-    Query,
     TeamRatings,
     Thread,
     Week,
@@ -115,7 +114,7 @@ class StudentOverview:
             )
         elif isinstance(item, Week):
             parts = self._materials, self._assignments
-        elif isinstance(item, Query):
+        elif isinstance(item, Thread):
             if (answer := staff_answer(item)) is None:
                 return False
             parts = [self._forum]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from bot.chat import Chat
-from bot.client import Announcement, Event, Material, Query, Week
+from bot.client import Announcement, Event, Material, Thread, Week
 from bot.commands.overview.for_staff import StaffOverview
 from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview
 from bot.core.declarations.overview import TOPICS, Overview
@@ -28,7 +28,7 @@ def begin(chat: Chat) -> Overview:
 def topics(event: Event) -> tuple[str, ...]:
     if not event.kind or isinstance(event.item, Announcement):
         return ()
-    if event.kind in ABOUT_THREADS or isinstance(event.item, Query):
+    if event.kind in ABOUT_THREADS or isinstance(event.item, Thread):
         return ("questions",)
     if isinstance(event.item, Week):
         return ("materials", "work")

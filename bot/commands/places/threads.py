@@ -193,24 +193,24 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         raise BadValue(
             _("This thread is private, or does not exist. Staff can make a thread private.")
         ) from error
-    query, is_staff = thread.query, chat.role is Role.INSTRUCTOR
+    is_staff = chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
-    may_reply = thread.may_reply and (is_staff or query is None or query.with_instructors)
+    may_reply = thread.may_reply and (is_staff or thread.with_instructors)
     replaced = {"inbox", "questions", f"questions:{thread.id}:asker=yes"}
     if thread.started_for_class or all(each.may_edit for each in thread.posts if each.by_staff):
         replaced.add(f"edit:{thread.id}")
     replaced |= {threads.reply_call(chat.role, thread.id)} if may_reply else set()
     rows = await threads.command_buttons(chat, thread)
     buttons = [*threads.links(thread), *(each for row in rows for each in row if each.data not in replaced)]
-    if is_staff and query and query.student:
-        buttons.append(button(_("Page of {name}", name=query.pseudonym), "progress", query.student))
+    if is_staff and thread.student:
+        buttons.append(button(_("Page of {name}", name=thread.asker_name), "progress", thread.student))
     entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
         thread_lists.title_of(thread),
         thread_lists.state_badge(thread),
         details(
             threads.state_line(thread),
-            *(earlier_turns(query) if query else ()),
+            *earlier_turns(thread),
             *threads.remarks(thread),
             *entry,
         ),
@@ -223,30 +223,29 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         thread.own_name,
         any(each.own and each.anonymous for each in thread.posts),
         is_staff,
-        is_staff and thread.unanswered and not (query and query.is_personal),
+        is_staff and thread.unanswered and not thread.is_personal,
         TEXT_CHARACTERS_MAX if is_staff else POST_CHARACTERS_MAX,
         str(REPLY_NOT_READ) if thread.student_disabled else "",
     )
 
 
 def _post_view(chat: Chat, thread: Thread, post: ThreadPost) -> PostView:
-    query = thread.query
     text, shown = threads.typed_text(post.text), details(*threads.report_lines(post))
-    if query and query.tutor_answer and post.by_tutor:
+    if post.details and post.by_tutor:
         text, shown = (
             Text(),
-            details(answer_text(query.tutor_answer, chat.calendar), *explanation_lines(query)),
+            details(answer_text(post.details, chat.calendar), *explanation_lines(thread)),
         )
     elif post.by_tutor and any(each.quote for each in post.citations):
         text, shown = Text(), details(*passages(post.citations, chat.calendar))
-    elif query and query.time_request and post.number == 0:
-        text, shown = Text(), details(*message_lines(query, chat.calendar))
-    elif query and not post.text:
+    elif thread.time_request and post.number == 0:
+        text, shown = Text(), details(*message_lines(thread, chat.calendar))
+    elif thread.started_in_private and not post.text:
         shown = details(_("Forwarded to the instructors."))
     elif not post.text:
         shown = details(str(threads.NO_QUESTION))
-    elif query and post in thread.answers:
-        shown = details(*editors_note(query.answers[thread.answers.index(post)]))
+    elif post.details:
+        shown = details(*editors_note(post.details))
     return PostView(
         post.number,
         threads.author_of(post),

@@ -19,7 +19,6 @@ from bot.client import (
     LmsError,
     Material,
     Outdated,
-    Query,
     Study,
     Thread,
 )
@@ -175,9 +174,11 @@ async def _answers(chat: Chat, query_id: str) -> Sequence[Answer]:
     """The answers of the question, or of its FAQ entry."""
     with ignoring("NOT_FOUND"):
         if chat.role is Role.GROUP:
-            return (await chat.lms.tutor_turn(query_id)).answers
-        if chat.role is not Role.ADMINISTRATOR and (query := (await chat.lms.get(Thread, query_id)).query):
-            return query.answers
+            return (await chat.lms.tutor_turn(query_id)).answer_details
+        if chat.role is not Role.ADMINISTRATOR:
+            thread = await chat.lms.get(Thread, query_id)
+            if thread.started_in_private:
+                return thread.answer_details
     return ((await chat.lms.get(FaqEntry, query_id)).answer,)
 
 
@@ -257,10 +258,12 @@ def source_buttons(
     return buttons
 
 
-def handover_button(query: Query) -> Button:
+def handover_button(thread: Thread) -> Button:
     """Hands the question to the instructors, by an empty follow-up."""
-    label = _("Pass this conversation to the instructor") if query.continues else _("Ask the instructor")
-    return button(label, "followup", query.id, "")
+    label = (
+        _("Pass this conversation to the instructor") if thread.tutor.continues else _("Ask the instructor")
+    )
+    return button(label, "followup", thread.id, "")
 
 
 def _short_name(citation: Citation) -> str:
@@ -309,12 +312,12 @@ def _beginning(words: str, characters_max: int) -> str:
     return words[:characters_max].rsplit(" ", 1)[0] + " …"
 
 
-def tutor_draft(query: Query) -> Answer | None:
+def tutor_draft(thread: Thread) -> Answer | None:
     """The tutor's answer, if an instructor can still endorse it: it is complete, and was not corrected."""
-    answer = query.tutor_answer
+    answer = thread.tutor_answer
     if answer is None or not answer.is_complete:
         return None
-    return None if any(each.correction for each in query.answers) else answer
+    return None if any(each.correction for each in thread.answer_details) else answer
 
 
 def _abstention(answer: Answer) -> str:
@@ -365,28 +368,28 @@ def editors_note(answer: Answer) -> list[str]:
     return [_("With changes by {names}.", names=", ".join(editors))] if editors else []
 
 
-def latest_answer(query: Query, calendar: Calendar) -> Text:
-    answer = query.answers[-1]
+def latest_answer(thread: Thread, calendar: Calendar) -> Text:
+    answer = thread.answer_details[-1]
     found_nothing = answer.abstained and answer.model and not (answer.citations or answer.generated)
-    if study_line(answer) or not (found_nothing and (query.continues or query.about_id)):
+    if study_line(answer) or not (found_nothing and (thread.tutor.continues or thread.tutor.about_id)):
         return answer_text(answer, calendar)
-    if answer.text in _NOTHING_TO_SHOW and not query.about_id:
+    if answer.text in _NOTHING_TO_SHOW and not thread.tutor.about_id:
         nothing = str(_NOTHING_TO_SHOW[answer.text])
-    elif query.continues:
+    elif thread.tutor.continues:
         nothing = _("I found nothing more about this in the materials.")
-    elif query.is_about_feedback:
+    elif thread.tutor.is_about_feedback:
         nothing = _("I found nothing about this in your feedback.")
     else:
-        nothing = _("I found nothing about this in {item}.", item=phrases.item_label(query.about_id))
+        nothing = _("I found nothing about this in {item}.", item=phrases.item_label(thread.tutor.about_id))
     return lines(italic(_headline(answer)), bold(nothing))
 
 
-def unfinished_answer(query: Query, calendar: Calendar) -> Unfinished | None:
+def unfinished_answer(thread: Thread, calendar: Calendar) -> Unfinished | None:
     """The tutor's answer as it is shown, while it may still get short answers."""
-    answer = query.tutor_answer
+    answer = thread.tutor_answer
     if answer is None or not answer.short_answer_pending:
         return None
-    return Unfinished(query.id, answer_text(answer, calendar))
+    return Unfinished(thread.id, answer_text(answer, calendar))
 
 
 def short_answers(question: str, answer: Answer) -> list[Text]:
@@ -408,12 +411,12 @@ def adds_to_quotes(question: str, answer: Answer) -> bool:
     return not set(re.findall(r"\w+", written.lower())) <= set(re.findall(r"\w+", known.lower()))
 
 
-def earlier_turns(query: Query) -> list[Text]:
+def earlier_turns(thread: Thread) -> list[Text]:
     """The opened item and the conversation before the question, with the beginning of each reply."""
-    shown = [italic(_("Earlier in this conversation:"))] if query.earlier else []
-    if query.about_id and not query.is_about_feedback:
-        shown.insert(0, italic(_("Asked about {item}", item=phrases.item_label(query.about_id))))
-    for turn in query.earlier:
+    shown = [italic(_("Earlier in this conversation:"))] if thread.tutor.earlier else []
+    if thread.tutor.about_id and not thread.tutor.is_about_feedback:
+        shown.insert(0, italic(_("Asked about {item}", item=phrases.item_label(thread.tutor.about_id))))
+    for turn in thread.tutor.earlier:
         quoted = " ".join(" ".join(_best_parts(turn.answer.citations)).split())
         written = turn.answer.text if turn.answer.generated else ""
         reply = written or quoted or _source_names(turn.answer.citations) or str(_NOTHING_RELATED)

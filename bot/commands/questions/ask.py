@@ -17,7 +17,6 @@ from bot.client import (
     LmsClient,
     LmsError,
     NewThread,
-    Query,
     Rating,
     Receipt,
     Recipient,
@@ -104,7 +103,7 @@ _anon = arguments.translated({True: N_("anon")}, N_("Type anon, or leave it out.
 
 def _tutor_reply(
     chat: Chat,
-    receipt: Receipt[Query],
+    receipt: Receipt[Thread],
     remarks: Sequence[Text | AnyText],
     offers: Sequence[Button],
     explanation_offers: Sequence[Button],
@@ -120,26 +119,26 @@ def _tutor_reply(
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
-    above = [*remarks, *((PRIVATE,) if receipt.item.private else ())]
+    above = [*remarks, *((PRIVATE,) if receipt.item.is_private else ())]
     asked = lines(italic(_("Asking the tutor…")), *above)
     chat.services.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
     async def pieces() -> AsyncIterator[Text]:
-        query, away = receipt.item, False
+        thread, away = receipt.item, False
         try:
             yield asked
             async for look in _poll(chat, receipt.item):
-                query, away = look
-                if not (query.answers or away):
-                    yield lines(asked, "", _queue_line(query.ahead)) if query.ahead else asked
+                thread, away = look
+                if not (thread.answers or away):
+                    yield lines(asked, "", _queue_line(thread.tutor.ahead)) if thread.tutor.ahead else asked
         finally:
-            shown = [answer.answered_at for answer in query.answers if answer.answered_at]
+            shown = [answer.posted_at for answer in thread.answers if answer.posted_at]
             chat.services.shown_answers.end(chat_id, query_id, shown)
-        if query.answers:
-            if query.answers[-1].model != FROM_CLASSROOM:
-                chat.opened_id = query.about_id
+        if thread.answers:
+            if thread.answer_details[-1].model != FROM_CLASSROOM:
+                chat.opened_id = thread.tutor.about_id
             outcome: Text | str = lines(
-                latest_answer(query, chat.calendar), *instructors_offer(query, in_group=in_group)
+                latest_answer(thread, chat.calendar), *instructors_offer(thread, in_group=in_group)
             )
         elif away:
             outcome = _("The tutor is offline. Your question is saved and will be answered when it is back.")
@@ -148,18 +147,18 @@ def _tutor_reply(
                 "The tutor is still working on your question. You will be notified when it is answered."
             )
         shown_reply = partial(
-            Reply, is_receipt=False, on_reply=ASKS_ON, unfinished=unfinished_answer(query, chat.calendar)
+            Reply, is_receipt=False, on_reply=ASKS_ON, unfinished=unfinished_answer(thread, chat.calendar)
         )
         if in_group:
-            sources = in_rows(source_buttons(query.id, query.answers))
-            reply.final = shown_reply(lines(*remarks, outcome), sources, in_group=InGroup(Topic(query.id)))
+            sources = in_rows(source_buttons(thread.id, thread.answer_details))
+            reply.final = shown_reply(lines(*remarks, outcome), sources, in_group=InGroup(Topic(thread.id)))
             return
-        above.extend(if_unsure if all(each.abstained for each in query.answers) else ())
-        is_explained = any(each.generated and not each.abstained for each in query.answers)
-        is_working = not (query.answers or away)
+        above.extend(if_unsure if all(each.abstained for each in thread.answer_details) else ())
+        is_explained = any(each.generated and not each.abstained for each in thread.answer_details)
+        is_working = not (thread.answers or away)
         further = [*(explanation_offers if is_explained or is_working else ()), *offers]
-        buttons = (*answer_buttons(query), *((each,) for each in further))
-        if may_ask_back and (choice := await both_ways(chat, query)):
+        buttons = (*answer_buttons(thread), *((each,) for each in further))
+        if may_ask_back and (choice := await both_ways(chat, thread)):
             outcome, buttons = choice.text, choice.buttons
         reply.final = as_saved(
             shown_reply(lines(*above, *([""] if above else []), outcome), buttons), receipt
@@ -173,25 +172,28 @@ def _queue_line(ahead: int) -> str:
     return ngettext("One question is ahead of yours.", "{count} questions are ahead of yours.", ahead)
 
 
-async def _poll(chat: Chat, query: Query) -> AsyncIterator[tuple[Query, bool]]:
+async def _poll(chat: Chat, thread: Thread) -> AsyncIterator[tuple[Thread, bool]]:
     """Reads the question when its answer is announced, and now and then, until it has an answer, the time is
     up, or the tutor is offline (True)."""
     began = reached_at = time.monotonic()
     pause = PAUSE_SECONDS_MIN
     while time.monotonic() < began + ANSWER_SECONDS:
-        await chat.services.shown_answers.pause(chat.incoming.chat, query.id, pause)
-        seen, now = await unless_failed(chat.lms.tutor_turn(query.id)), time.monotonic()
+        await chat.services.shown_answers.pause(chat.incoming.chat, thread.id, pause)
+        seen, now = await unless_failed(chat.lms.tutor_turn(thread.id)), time.monotonic()
         if seen is None:  # The question is saved anyway.
             return
         # The status is a call to every node, so it is requested only if the queue stands still.
-        is_online = bool(seen.answers) or seen.ahead < query.ahead or await _tutor_reachable(chat)
+        is_online = (
+            bool(seen.answers) or seen.tutor.ahead < thread.tutor.ahead or await _tutor_reachable(chat)
+        )
         if is_online:
             reached_at = now
         away = not is_online and now - reached_at >= AWAY_SECONDS
-        yield seen if is_online else replace(seen, ahead=0), away  # the queue does not move without a tutor
+        # The queue does not move without a tutor.
+        yield seen if is_online else replace(seen, tutor=replace(seen.tutor, ahead=0)), away
         if seen.answers or away:
             return
-        query, pause = seen, min(2 * pause, PAUSE_SECONDS_MAX)
+        thread, pause = seen, min(2 * pause, PAUSE_SECONDS_MAX)
 
 
 async def _tutor_reachable(chat: Chat) -> bool:
@@ -200,29 +202,33 @@ async def _tutor_reachable(chat: Chat) -> bool:
     return not nodes or any(node.tutor_reachable for node in nodes)
 
 
-def answer_buttons(query: Query, withdrawn: Collection[str] | None = None) -> tuple[tuple[Button, ...], ...]:
+def answer_buttons(
+    thread: Thread, withdrawn: Collection[str] | None = None
+) -> tuple[tuple[Button, ...], ...]:
     """The buttons for the student below the tutor's answer, or without one."""
-    rows: list[tuple[Button, ...]] = [(each,) for each in source_buttons(query.id, query.answers, withdrawn)]
-    if query.is_about_feedback:
+    rows: list[tuple[Button, ...]] = [
+        (each,) for each in source_buttons(thread.id, thread.answer_details, withdrawn)
+    ]
+    if thread.tutor.is_about_feedback:
         return (*rows, (button(_("Write to an instructor"), "personal"),))
-    rows += in_rows([*explain_buttons(query), *step_buttons(query)], 2)
-    if (answer := query.tutor_answer) is not None and answer.can_be_rated:
+    rows += in_rows([*explain_buttons(thread), *step_buttons(thread)], 2)
+    if (answer := thread.tutor_answer) is not None and answer.can_be_rated:
         wrong = _("Not helpful") if answer.abstained else _("Wrong")
-        rows.append((_rate(_("Helpful"), query, Rating.HELPFUL), _rate(wrong, query, Rating.WRONG)))
-    if not query.with_instructors:
-        rows.append((handover_button(query),))
+        rows.append((_rate(_("Helpful"), thread, Rating.HELPFUL), _rate(wrong, thread, Rating.WRONG)))
+    if not thread.with_instructors:
+        rows.append((handover_button(thread),))
     return tuple(rows)
 
 
-def instructors_offer(query: Query, *, in_group: bool = False) -> list[str]:
+def instructors_offer(thread: Thread, *, in_group: bool = False) -> list[str]:
     """The next step, if the materials have no sure answer. Other refusals speak for themselves."""
-    answer = query.answers[-1]
+    answer = thread.answer_details[-1]
     has_searched = not answer.generated and answer.model not in {"", FROM_CLASSROOM}
-    if not (answer.is_unsure and has_searched) or query.with_instructors:
+    if not (answer.is_unsure and has_searched) or thread.with_instructors:
         return []
     if in_group:
         return ["", _("You can ask an instructor in the private chat with me.")]
-    if query.is_about_feedback:
+    if thread.tutor.is_about_feedback:
         return ["", _("You can ask an instructor under your name.")]
     has_own_step = answer.study in (Study.UNCLEAR, Study.PRACTICE, Study.HANDING_IN)
     if answer.abstained and (answer.citations or has_own_step):
@@ -235,8 +241,8 @@ def sent_lines(files: Sequence[File]) -> list[AnyText]:
     return [*file_lines(files), _("You will be notified when it is answered.")] if files else [ANONYMOUS]
 
 
-def _rate(label: AnyText, query: Query, rating: Rating) -> Button:
-    return button(label, "rate", query.id, rating.value)
+def _rate(label: AnyText, thread: Thread, rating: Rating) -> Button:
+    return button(label, "rate", thread.id, rating.value)
 
 
 _QUESTION = arguments.bounded(POST_CHARACTERS_MAX)
@@ -475,7 +481,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         new_subject=bool(values["files"]),
     )
     read_as, as_typed = [], []
-    if receipt.item.spelling_corrected:
+    if receipt.item.tutor.spelling_corrected:
         read_as = [italic(_("Searched for: {error}", error=error))] if error else spelling.read_as(read)
         if prepared != _WITH_CODE:  # the button would ask without the code, and not privately
             as_typed = [repeatable.again(chat, _("Ask as typed"), _AS_TYPED)]
@@ -568,7 +574,7 @@ def _error_to_search(findings: Sequence[Finding]) -> str:
     return next(map(search_words, certain), "")
 
 
-async def _is_first(chat: Chat, query: Query) -> bool:
+async def _is_first(chat: Chat, thread: Thread) -> bool:
     """Whether it is the student's first question to the tutor. False if that cannot be read now."""
     oldest = await unless_failed(chat.lms.tutor_turns_part(ListSlice(0, 1)))
-    return oldest is not None and [turn.id for turn in oldest.items] == [query.id]
+    return oldest is not None and [turn.id for turn in oldest.items] == [thread.id]

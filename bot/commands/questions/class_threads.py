@@ -129,7 +129,7 @@ async def _receipt(chat: Chat, receipt: Receipt[str], text: str, *, endorses: bo
         else _("You will be notified of replies."),
         buttons=[
             _open_button(receipt.item),
-            *(withdrawal_buttons(thread.query) if thread and thread.query else ()),
+            *(withdrawal_buttons(thread) if thread else ()),
         ],
     )
     if endorses and own:
@@ -282,11 +282,10 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
         sure = button(_("Delete"), "thread", thread.id, step.value, f"seen={text_digest(thread.posts[0])}")
         question = _("Delete all your posts in this thread? The others' posts stay.")
         return card(question, label_of(thread), buttons=[sure, _open_button(thread.id)])
-    query = thread.query
     if (
         step is ThreadStep.ENDORSE
-        and query
-        and not query.private
+        and thread.started_in_private
+        and not thread.is_private
         and chosen in thread.answers
         and not values["seen"]
     ):

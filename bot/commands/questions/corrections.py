@@ -18,7 +18,6 @@ from bot.client import (
     NewAnnouncementEdit,
     NewPostEdit,
     NewWording,
-    Query,
     Receipt,
     Thread,
     ThreadPost,
@@ -196,21 +195,21 @@ async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
         names = await names_warning(chat, *(("", text) if values["part"] else (text, "")))
         headline = _("Change this text in the FAQ? The thread stays as it is.")
         return Card(card(headline, *marked_changes(before, text), *names), json.dumps([text, False]))
-    query = await _public_question(chat, values["question"])
-    text = corrected(query.public_text, values["text"])
-    if text == query.public_text:
+    thread = await _public_question(chat, values["question"])
+    text = corrected(thread.public_question, values["text"])
+    if text == thread.public_question:
         raise BadValue(_("The FAQ already shows the question like this."))
-    answer = next((each for each in reversed(query.answers) if not each.by_tutor), None)
+    answer = next((each for each in reversed(thread.answer_details) if not each.by_tutor), None)
     shown: list[Text]
-    if not query.published and answer is not None and not answer.outdated:
+    if not thread.endorsed and answer is not None and not answer.outdated:
         publishes = True
         headline = _("Add the question to the FAQ? Everyone in the course will see this:")
         shown = [quote(text), answer_text(answer, chat.calendar)]
     else:
         publishes = False
         headline = _("Show the question in the FAQ like this?")
-        shown = marked_changes(query.public_text, text)
-    names = await names_warning(chat, text, answer.text if answer else _explanation(query))
+        shown = marked_changes(thread.public_question, text)
+    names = await names_warning(chat, text, answer.text if answer else _explanation(thread))
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
 
 
@@ -225,11 +224,11 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion |
         return None
     if before := await _text_in_entry(chat, values["question"], values["part"]):
         return _asking_for_correction(before)
-    query = await _public_question(chat, values["question"])
+    thread = await _public_question(chat, values["question"])
     prompt = _(
         "The question is:\n{text}\n\nHow should it read in the FAQ? To replace only a part of it, type "
         "for example: Ben -> my partner",
-        text=query.public_text,
+        text=thread.public_question,
     )
     return PartQuestion(prompt, str, whole=True)
 
@@ -258,18 +257,18 @@ async def rephrase(chat: Chat, values: RephraseArgs) -> Reply:
         chat.request_id,
         NewWording(query_id=values["question"], text=text, publish=publishes, of_answer=bool(values["part"])),
     )
-    query = receipt.item
-    if await unless_failed(class_thread(chat, query.id)):
-        opens = button(_("Open the thread"), "questions", query.id)
+    thread_id = receipt.item
+    thread = await unless_failed(chat.lms.get(Thread, thread_id))
+    if thread and thread.started_for_class and not thread.excerpt:
+        opens = button(_("Open the thread"), "questions", thread_id)
         return saved_card(receipt, _("In the FAQ, also for later classes:"), quote(text), buttons=[opens])
+    is_in_faq = thread.endorsed if thread else publishes
     return saved_card(
         receipt,
-        _("The question is in the FAQ") if query.published else _("The FAQ will show the question like this"),
+        _("The question is in the FAQ") if is_in_faq else _("The FAQ will show the question like this"),
         quote(text),
         _("The student still sees the original question."),
-        buttons=[
-            button(phrases.open_item(query.id, text), "faq" if query.published else "questions", query.id)
-        ],
+        buttons=[button(phrases.open_item(thread_id, text), "faq" if is_in_faq else "questions", thread_id)],
     )
 
 
@@ -288,7 +287,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     answers = [(place, answer) for place, answer in enumerate(thread.answers) if not answer.by_tutor]
     if not answers:
         raise BadValue(_("No instructor has answered {query} yet.", query=label))
-    if thread.query is None:
+    if not thread.started_in_private:
         answers = [(place, answer) for place, answer in answers if answer.may_edit]
     if not answers:
         raise BadValue(_("Only its author can edit a reply to the class. You can hide it, or add your own."))
@@ -297,15 +296,16 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
     if number is not None and number > len(answers):
         raise BadValue(phrases.out_of_range(str(number), 1, len(answers)))
     place, answer = answers[(number or 1) - 1]
-    return _Published(answer.text, len(thread.query.answers[place].edits) if thread.query else 0, place)
+    return _Published(answer.text, len(answer.details.edits) if answer.details else 0, place)
 
 
-async def _public_question(chat: Chat, query_id: str) -> Query:
-    if (query := (await chat.lms.get(Thread, query_id)).query) is None:
+async def _public_question(chat: Chat, query_id: str) -> Thread:
+    thread = await chat.lms.get(Thread, query_id)
+    if not thread.started_in_private:
         raise BadValue(_("This thread is not in the FAQ. Endorse one of its answers first."))
-    if query.private and not query.wording:
-        raise BadValue(_("{query} is private, so it is never in the FAQ.", query=query.label))
-    return query
+    if thread.is_private and not thread.faq_wording:
+        raise BadValue(_("{query} is private, so it is never in the FAQ.", query=thread.label))
+    return thread
 
 
 def _which_answer(query_id: str, answers: list[ThreadPost]) -> str:
@@ -332,42 +332,44 @@ async def names_warning(chat: Chat, question: str, answer: str) -> list[Text]:
     ]
 
 
-def _explanation(query: Query) -> str:
+def _explanation(thread: Thread) -> str:
     """Returns what a model has written. Of the tutor's other answers, the FAQ has only the quotes."""
-    answer = query.tutor_answer
+    answer = thread.tutor_answer
     return answer.text if answer and answer.generated else ""
 
 
-def rephrase_button(query: Query) -> Button:
-    return button(_("Change the question"), "rephrase", query.id)
+def rephrase_button(thread: Thread) -> Button:
+    return button(_("Change the question"), "rephrase", thread.id)
 
 
 async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
     """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    if (query := (await chat.lms.get(Thread, query_id)).query) is None:
+    thread = await chat.lms.get(Thread, query_id)
+    if not thread.started_in_private:
         return None
-    question, answer = "" if query.published else query.public_text, typed or _explanation(query)
-    if query.private or not (names := await names_warning(chat, question, answer)):
+    question, answer = "" if thread.endorsed else thread.public_question, typed or _explanation(thread)
+    if thread.is_private or not (names := await names_warning(chat, question, answer)):
         return None
     return card(
         _("Add the question to the FAQ? Everyone in the course will see this:"),
-        quote(query.public_text),
+        quote(thread.public_question),
         *names,
-        buttons=[rephrase_button(query)],
+        buttons=[rephrase_button(thread)],
     )
 
 
 async def publication_card(chat: Chat, thread: Thread, answer: ThreadPost, *buttons: Button) -> Reply:
     """Shows the entry before it is published, because a question can reveal its author. The nodes remove the
     names from that of a class thread."""
-    query = thread.query
     return card(
         _("Add the question to the FAQ? Everyone in the course will see this:"),
         quote(thread.public_question),
-        answer_text(query.answers[thread.answers.index(answer)], chat.calendar)
-        if query
-        else signed_post(answer),
+        answer_text(answer.details, chat.calendar) if answer.details else signed_post(answer),
         *([_("The attachments are not added to the FAQ.")] if thread.all_files else []),
-        *(await names_warning(chat, query.public_text, answer.text) if query else ()),
-        buttons=[*buttons, *([rephrase_button(query)] if query else [])],
+        *(
+            await names_warning(chat, thread.public_question, answer.text)
+            if thread.started_in_private
+            else ()
+        ),
+        buttons=[*buttons, *([rephrase_button(thread)] if thread.started_in_private else [])],
     )

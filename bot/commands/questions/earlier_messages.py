@@ -6,7 +6,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import LmsError, Query, Rating
+from bot.client import LmsError, Rating, Thread
 from bot.commands.questions.suggestions import before_handover
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
@@ -19,7 +19,7 @@ ALONE, WITH_CONVERSATION = "alone", "with_conversation"
 """The prepared input of a command that passes a question on."""
 
 
-async def own_question(chat: Chat, query_id: str) -> Query | None:
+async def own_question(chat: Chat, query_id: str) -> Thread | None:
     """Returns None if the student has asked the tutor no such question. The write then explains why."""
     try:
         return await chat.lms.tutor_turn(query_id)
@@ -29,24 +29,24 @@ async def own_question(chat: Chat, query_id: str) -> Query | None:
         return None
 
 
-def earlier_lines(query: Query) -> list[Text]:
+def earlier_lines(thread: Thread) -> list[Text]:
     """Empty if there are no earlier messages, or the instructors have them already or never get them."""
-    is_passed_on = query.with_instructors or query.rating is Rating.WRONG
-    if not query.earlier or is_passed_on or query.is_about_feedback:
+    is_passed_on = thread.with_instructors or thread.tutor.rating is Rating.WRONG
+    if not thread.tutor.earlier or is_passed_on or thread.tutor.is_about_feedback:
         return []
     heading = plain(_("They also get these earlier messages, with the tutor's replies:"))
-    return [heading, *(quote(turn.text) for turn in query.earlier)]
+    return [heading, *(quote(turn.text) for turn in thread.tutor.earlier)]
 
 
 def alone_button(chat: Chat) -> Button:
     return repeatable.again(chat, _("Send without the earlier messages"), ALONE)
 
 
-async def handover_card(chat: Chat, query: Query, added: str = "") -> Card | None:
+async def handover_card(chat: Chat, thread: Thread, added: str = "") -> Card | None:
     """Returns None if there are neither earlier messages nor similar threads."""
-    earlier, similar = earlier_lines(query), await before_handover(chat, query)
+    earlier, similar = earlier_lines(thread), await before_handover(chat, thread)
     headline = _("Send this to the instructors without your name?")
-    details = [*map(quote, filter(None, (query.text, added))), *earlier, *similar]
+    details = [*map(quote, filter(None, (thread.question.text, added))), *earlier, *similar]
     if not earlier:
         return Card(card(headline, *details), ALONE) if similar else None
     alone = alone_button(chat)

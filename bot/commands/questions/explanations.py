@@ -7,7 +7,7 @@ from collections.abc import AsyncIterator
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Event, ExplanationState, LmsError, ModelServer, NewExplanation, Query, Tutoring
+from bot.client import Event, ExplanationState, LmsError, ModelServer, NewExplanation, Thread, Tutoring
 from bot.commands.questions import router
 from bot.commands.questions.answers import handover_button, source_buttons, written_text
 from bot.commands.routing import Notice
@@ -36,8 +36,8 @@ def _question_and_server(word: str) -> tuple[str, str]:
 EXPLAIN = ButtonOption("explain", _question_and_server)
 
 
-def explain_buttons(query: Query) -> list[Button]:
-    return [button(_("Explain"), "ask", "tutor", f"explain={query.id}")] if query.explainable else []
+def explain_buttons(thread: Thread) -> list[Button]:
+    return [button(_("Explain"), "ask", "tutor", f"explain={thread.id}")] if thread.tutor.explainable else []
 
 
 async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | StreamedReply:
@@ -57,10 +57,10 @@ async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | Streamed
         deadline, shown = time.monotonic() + REPLY_SECONDS, []
         try:
             yield italic(_("Asking the language model…"))
-            while query := await unless_failed(chat.lms.tutor_turn(query_id)):
-                if query.explanation and query.explanation.ended_at:
-                    shown.append(query.explanation.ended_at)
-                    reply.final = Reply(_outcome(query), _buttons(query), on_reply="ask")
+            while thread := await unless_failed(chat.lms.tutor_turn(query_id)):
+                if thread.tutor.explanation and thread.tutor.explanation.ended_at:
+                    shown.append(thread.tutor.explanation.ended_at)
+                    reply.final = Reply(_outcome(thread), _buttons(thread), on_reply="ask")
                 if shown or time.monotonic() >= deadline:
                     return
                 await chat.services.shown_answers.pause(chat_id, key, deadline - time.monotonic())
@@ -71,18 +71,18 @@ async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | Streamed
     return reply
 
 
-@router.notification(Query, lms.EVENT_KIND_EXPLANATION_ENDED)
-def ended(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if query.explanation is None or query.explanation.ended_at != event.happened_at:
+@router.notification(Thread, lms.EVENT_KIND_EXPLANATION_ENDED)
+def ended(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if thread.tutor.explanation is None or thread.tutor.explanation.ended_at != event.happened_at:
         return None  # The student has tried again since.
     return Notice(
-        _("About your question {query}", query=query.label), _outcome(query), _buttons(query), "ask"
+        _("About your question {query}", query=thread.label), _outcome(thread), _buttons(thread), "ask"
     )
 
 
-def explanation_lines(query: Query | None) -> list[Text]:
+def explanation_lines(thread: Thread) -> list[Text]:
     """The explanation with its label, or why there is none; nothing if none was requested."""
-    if query is None or (explanation := query.explanation) is None:
+    if (explanation := thread.tutor.explanation) is None:
         return []
     match explanation.state:
         case ExplanationState.WRITTEN:
@@ -104,16 +104,18 @@ def _still_writing() -> Text:
     return plain(_("The explanation will follow in the chat. You can go on meanwhile."))
 
 
-def _outcome(query: Query) -> Text:
-    shown = explanation_lines(query)
-    if query.explanation and query.explanation.text:
-        shown.append(italic(_("Explanations left: {count}", count=query.explanation.left)))
+def _outcome(thread: Thread) -> Text:
+    shown = explanation_lines(thread)
+    if thread.tutor.explanation and thread.tutor.explanation.text:
+        shown.append(italic(_("Explanations left: {count}", count=thread.tutor.explanation.left)))
     return lines(*shown)
 
 
-def _buttons(query: Query) -> tuple[tuple[Button, ...], ...]:
-    to_instructor = [] if query.with_instructors else [handover_button(query)]
-    return in_rows([*explain_buttons(query), *source_buttons(query.id, query.answers), *to_instructor])
+def _buttons(thread: Thread) -> tuple[tuple[Button, ...], ...]:
+    to_instructor = [] if thread.with_instructors else [handover_button(thread)]
+    return in_rows(
+        [*explain_buttons(thread), *source_buttons(thread.id, thread.answer_details), *to_instructor]
+    )
 
 
 def _first_use_card(query_id: str, server: ModelServer) -> Reply:

@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import File, Handover, LmsError, NewReply, Query, Receipt, Thread
+from bot.client import File, Handover, LmsError, NewReply, Receipt, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.ask import WITH_EARLIER, sent_lines
 from bot.commands.questions.attachments import (
@@ -87,7 +87,7 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
     files: list[FileRef] = []
     for kept_id, attached in repeatable.kept_files(chat).items():
         try:
-            query, asked = await asyncio.gather(
+            thread, asked = await asyncio.gather(
                 chat.lms.tutor_turn(values["question"]), chat.lms.tutor_turn(kept_id)
             )
         except LmsError as error:
@@ -95,9 +95,9 @@ async def _files_sent_to_tutor(chat: Chat, values: FollowUpArgs) -> list[FileRef
                 raise
             continue
         # A turn has no id.
-        turns = {(turn.text, turn.answer.answered_at) for turn in query.earlier}
-        is_earlier_turn = any((asked.text, each.answered_at) in turns for each in asked.answers)
-        if (asked.id == query.id or is_earlier_turn) and not (query.follow_ups or asked.follow_ups):
+        turns = {(turn.text, turn.answer.answered_at) for turn in thread.tutor.earlier}
+        is_earlier_turn = any((asked.question.text, each.posted_at) in turns for each in asked.answers)
+        if (asked.id == thread.id or is_earlier_turn) and not (thread.follow_ups or asked.follow_ups):
             files += attached
     files = [file for file in dict.fromkeys(files) if file not in values["files"]]
     excess = len(files) + len(values["files"]) - FILES_MAX
@@ -108,9 +108,9 @@ async def _thread_of_reply(chat: Chat, values: FollowUpArgs) -> Thread | None:
     """Returns None for a question that only the tutor has. Its write says why a thread takes no reply."""
     with ignoring("NOT_FOUND"):
         thread = await chat.lms.get(Thread, values["question"])
-        if thread.query and not (thread.may_reply or thread.query.is_about_feedback):
+        if thread.started_in_private and not (thread.may_reply or thread.tutor.is_about_feedback):
             raise BadValue(_("{item} belongs to a past term and cannot be changed.", item=label_of(thread)))
-        is_reply = thread.query and thread.query.with_instructors and values["text"] and thread.may_reply
+        is_reply = thread.with_instructors and values["text"] and thread.may_reply
         return thread if is_reply or thread.started_for_class else None
     return None
 
@@ -120,14 +120,14 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
     that the tutor was sent."""
     if thread := await _thread_of_reply(chat, values):
         return await preview_reply(chat, thread, values)
-    if (query := await own_question(chat, values["question"])) is None:
+    if (thread := await own_question(chat, values["question"])) is None:
         return None
-    earlier, earlier_files = earlier_lines(query), await _files_sent_to_tutor(chat, values)
+    earlier, earlier_files = earlier_lines(thread), await _files_sent_to_tutor(chat, values)
     # The tutor may yet take it for a later turn, whose earlier messages no card has shown.
-    is_waiting = not (query.answers or query.with_instructors)
+    is_waiting = not (thread.answers or thread.with_instructors)
     if not (values["files"] or earlier_files):
-        return await handover_card(chat, query, values["text"])
-    words = quote(values["text"] or query.text)
+        return await handover_card(chat, thread, values["text"])
+    words = quote(values["text"] or thread.question.text)
     without = _("Send only the new attachments") if values["files"] else _("Send without the attachments")
     with_files, without_files = (
         (_ALONE_WITH_FILES, ALONE) if is_waiting else (_WITH_EARLIER_FILES, _WITHOUT_EARLIER_FILES)
@@ -137,7 +137,7 @@ async def preview_follow_up(chat: Chat, values: FollowUpArgs) -> Card | NoCard |
         words,
         *anonymous_file_lines([*earlier_files, *values["files"]]),
         *earlier,
-        *await before_handover(chat, query),
+        *await before_handover(chat, thread),
         buttons=[
             *([repeatable.again(chat, without, without_files)] if earlier_files else []),
             *([alone_button(chat)] if earlier else []),
@@ -200,26 +200,26 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
 
 async def _handed_over_card(chat: Chat, receipt: Receipt[str], text: str, files: Sequence[File]) -> Reply:
     """The card is shorter if the question cannot be read now."""
-    query = await unless_failed(chat.lms.tutor_turn(receipt.item))
+    thread = await unless_failed(chat.lms.tutor_turn(receipt.item))
     headline = _(
-        "Sent to the instructors: {query}", query=query.label if query else phrases.item_label(receipt.item)
+        "Sent to the instructors: {query}", query=thread.label if thread else phrases.item_label(receipt.item)
     )
     added = [quote(text)] if text else []
     opens = button(phrases.open_item(receipt.item), "questions", receipt.item)
-    if query is None or not query.follow_ups:
+    if thread is None or not thread.follow_ups:
         return saved_card(receipt, headline, *added, *sent_lines(files), buttons=[opens])
     return saved_card(
         receipt,
         headline,
         *added,
-        *((WITH_EARLIER,) if query.continues else ()),
-        *sent_lines(query.follow_ups[-1].files),
-        *((ONLY_TEXT,) if _hands_over_without_files(query) else ()),
-        buttons=[opens, *personal_threads.withdrawal_buttons(query)],
+        *((WITH_EARLIER,) if thread.tutor.continues else ()),
+        *sent_lines(thread.follow_ups[-1].files),
+        *((ONLY_TEXT,) if _hands_over_without_files(thread) else ()),
+        buttons=[opens, *personal_threads.withdrawal_buttons(thread)],
     )
 
 
-def _hands_over_without_files(query: Query) -> bool:
+def _hands_over_without_files(thread: Thread) -> bool:
     """The conversation may have had files that this chat does not know, or has forgotten."""
-    first, *later = query.follow_ups
+    first, *later = thread.follow_ups
     return not (first.files or later)

@@ -8,7 +8,7 @@ from datetime import timedelta
 
 from bot.arguments.assignment_rules import corrections_to_offer
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice, Material, Query, Sheet
+from bot.client import Assignment, ListSlice, Material, Sheet, Thread
 from bot.commands.routing import menu_button
 from bot.content.study.items import has_tasks, is_about_course
 from bot.content.study.tasks import own_words
@@ -28,10 +28,11 @@ RECENT, RECENT_QUESTIONS = timedelta(hours=2), 6
 """For so long, a message may be about the last task."""
 
 
-async def recent_turns(chat: Chat) -> list[Query]:
+async def recent_turns(chat: Chat) -> list[Thread]:
     """Returns the student's recent messages to the tutor, the latest first."""
     latest = await unless_failed(chat.lms.tutor_turns_part(ListSlice(0, RECENT_QUESTIONS, newest_first=True)))
-    return [each for each in (latest.items if latest else ()) if each.asked_at > chat.calendar.now() - RECENT]
+    since = chat.calendar.now() - RECENT
+    return [each for each in (latest.items if latest else ()) if each.started_after(since)]
 
 
 def soonest(assignments: Sequence[Assignment]) -> list[Assignment]:

@@ -17,7 +17,6 @@ from bot.client import (
     NewReply,
     NewReveal,
     PostState,
-    Query,
     Rating,
     Thread,
 )
@@ -175,18 +174,18 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
     thread = await chat.lms.get(Thread, values["question"])
     if not answer_needs_card(chat, thread, values):
         return await names_card(chat, values["question"], values["text"]) if for_faq else None
-    if (query := thread.query) is None:
+    if not thread.started_in_private:
         return None
     return card(
-        _("Send this answer to {query}?", query=personal_threads.list_label(query)),
+        _("Send this answer to {query}?", query=label_of(thread)),
         quote(phrases.excerpt(values["text"], INBOX_EXCERPT_CHARACTERS)),
         *file_lines(values["files"]),
         *([_FILES_STAY] if values["files"] else []),
         *_not_read(thread),
         *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
         *(
-            await names_warning(chat, query.public_text, values["text"])
-            if for_faq and not query.private
+            await names_warning(chat, thread.public_question, values["text"])
+            if for_faq and not thread.is_private
             else ()
         ),
     )
@@ -216,8 +215,8 @@ class AnswerSoFar(TypedDict):
 
 
 async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
-    query = (await chat.lms.get(Thread, values["question"])).query
-    drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if query and tutor_draft(query) else []
+    thread = await chat.lms.get(Thread, values["question"])
+    drafts = [Choice(DRAFT, _("Send the tutor's answer"))] if tutor_draft(thread) else []
     return [*drafts, *await without_text(chat, values)]
 
 
@@ -247,7 +246,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
 async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     query_id, words = values["question"], values["text"]
     thread = await chat.lms.get(Thread, query_id)
-    if (query := thread.query) is None:
+    if not thread.started_in_private:
         return await send_reply(chat, thread, values, endorses=bool(values["faq"]))
     if words == DRAFT:
         # The tutor answers only once, so a retry sends the same text.
@@ -256,21 +255,23 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     receipt = await chat.lms.post(
         chat.request_id, NewReply(thread_id=query_id, text=words, endorse=bool(values["faq"]), files=files)
     )
-    if query.is_personal:
-        decisions = personal_threads.decision_buttons(query)
+    if thread.is_personal:
+        decisions = personal_threads.decision_buttons(thread)
         return saved_card(
             receipt,
-            _("Answered {student}", student=query.pseudonym),
+            _("Answered {student}", student=thread.asker_name),
             quote(words),
             _notice(thread),
             *([_("The request for more time still waits for your decision.")] if decisions else []),
             buttons=[*decisions, menu_button("inbox")],
         )
-    publish = [] if values["faq"] or query.private else [button(_("Add to the FAQ"), "publish", query.id)]
+    publish = (
+        [] if values["faq"] or thread.is_private else [button(_("Add to the FAQ"), "publish", thread.id)]
+    )
     return saved_card(
         receipt,
         _("Sent your answer to this question:"),
-        quote(phrases.excerpt(query.text, INBOX_EXCERPT_CHARACTERS)),
+        quote(phrases.excerpt(thread.question.text, INBOX_EXCERPT_CHARACTERS)),
         # An older answer can already be in the FAQ. This one replaces it only if it is published.
         _IN_FAQ if values["faq"] else _notice(thread),
         buttons=[*publish, menu_button("inbox")],
@@ -287,9 +288,9 @@ async def preview_publication(chat: Chat, values: PublishArgs) -> Card | Reply |
     if values["faq"] is False:
         return None
     thread = await chat.lms.get(Thread, values["question"])
-    if (query := thread.query) is None:
+    if not thread.started_in_private:
         return await _preview_class_answer(chat, thread)
-    if query.private or not thread.staff_reply or query.answers[-1].outdated:
+    if thread.is_private or not thread.staff_reply or thread.answer_details[-1].outdated:
         return None
     return await publication_card(chat, thread, thread.answers[-1])
 
@@ -443,22 +444,22 @@ async def _visibility(chat: Chat, thread: Thread) -> list[AnyText]:
 
 
 def _inbox_card(chat: Chat, thread: Thread) -> Reply:
-    query, question = thread.query, thread.posts[0]
+    question = thread.question
     since = chat.calendar.relative(thread.waiting_since or chat.calendar.now())
-    if query and query.is_personal:
+    if thread.is_personal:
         return card(
-            f"{personal_threads.headline(query)}, {since}",
-            *personal_threads.message_lines(query, chat.calendar, is_preview=True),
-            *_reasons(query),
+            f"{personal_threads.headline(thread)}, {since}",
+            *personal_threads.message_lines(thread, chat.calendar, is_preview=True),
+            *_reasons(thread),
             *_not_read(thread),
-            buttons=[*personal_threads.staff_buttons(query), personal_threads.thread_button(query.id)],
+            buttons=[*personal_threads.staff_buttons(thread), personal_threads.thread_button(thread.id)],
         )
-    has_draft = query and tutor_draft(query)
+    has_draft = tutor_draft(thread)
     return card(
         f"{question.author}, {since}",
         quote(phrases.excerpt(question.text, INBOX_EXCERPT_CHARACTERS)),
-        *file_lines(query.files if query else ()),
-        *(_reasons(query) if query else [italic(readers_of(thread))]),
+        *file_lines(question.files),
+        *(_reasons(thread) if thread.started_in_private else [italic(readers_of(thread))]),
         buttons=[
             button(_("Answer {query}", query=label_of(thread)), "answer", thread.id).primary,
             *([button(_("Send the tutor's answer"), "answer", thread.id, DRAFT)] if has_draft else []),
@@ -468,25 +469,25 @@ def _inbox_card(chat: Chat, thread: Thread) -> Reply:
 
 
 def _draft(thread: Thread) -> str:
-    answer = tutor_draft(thread.query) if thread.query else None
+    answer = tutor_draft(thread)
     if answer is None:
         raise BadValue(_("The tutor has no answer to this question; please write one."))
     return answer.text
 
 
-def _reasons(query: Query) -> Sequence[Text]:
+def _reasons(thread: Thread) -> Sequence[Text]:
     """Why the question waits for an instructor, if that is not obvious."""
     why: list[Text] = []
-    if query.continues:
+    if thread.tutor.continues:
         why.append(italic(_("This continues a conversation with the tutor. Open it to read the beginning.")))
-    if query.rating is Rating.WRONG:
-        why.append(italic(rating_remark(query, query.rating)))
-    if query.follow_ups and query.follow_ups[-1].text:
-        words = phrases.excerpt(query.follow_ups[-1].text, INBOX_EXCERPT_CHARACTERS)
+    if thread.tutor.rating is Rating.WRONG:
+        why.append(italic(rating_remark(thread, thread.tutor.rating)))
+    if thread.follow_ups and thread.follow_ups[-1].text:
+        words = phrases.excerpt(thread.follow_ups[-1].text, INBOX_EXCERPT_CHARACTERS)
         why.append(lines(italic(_("Follow-up:")), quote(words)))
-    elif query.follow_ups:
+    elif thread.follow_ups:
         why.append(italic(_("The tutor was asked first.")))
-    return [*why, *map(plain, file_lines(query.follow_ups[-1].files if query.follow_ups else ()))]
+    return [*why, *map(plain, file_lines(thread.follow_ups[-1].files if thread.follow_ups else ()))]
 
 
 class RevealArgs(TypedDict):

@@ -181,12 +181,11 @@ async def request_time(chat: Chat, values: MoreTimeArgs) -> Reply:
         ),
     )
     thread = await unless_failed(chat.lms.get(Thread, receipt.item))
-    query = thread.query if thread else None
     sent = saved_card(
         receipt,
         _("Sent to the instructors under your name"),
-        *(message_lines(query, chat.calendar) if query else ()),
+        *(message_lines(thread, chat.calendar) if thread else ()),
         _("Your due date stays the same until the request is granted. You will be notified of the decision."),
-        buttons=[thread_button(receipt.item), *(withdrawal_buttons(query) if query else ())],
+        buttons=[thread_button(receipt.item), *(withdrawal_buttons(thread) if thread else ())],
     )
     return replace(sent, on_reply=f"followup:{receipt.item}")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import Event, PostState, Query, Thread
+from bot.client import Event, PostState, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, handover_button, unfinished_answer
 from bot.commands.questions.ask import ASKS_ON, answer_buttons, instructors_offer
@@ -28,152 +28,160 @@ from bot.replies.notices import (
 from protos import lms_pb2 as lms
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_ASKED)
-def asked(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if query.is_withdrawn:
+@router.notification(Thread, lms.EVENT_KIND_QUERY_ASKED)
+def asked(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if thread.is_withdrawn:
         return None
-    to_files = ((Button(_("Open the attachments"), f"questions:{query.id}"),),) if query.files else ()
-    if query.is_personal:
-        details = lines(*personal_threads.message_lines(query, calendar, is_preview=True))
-        buttons = tuple((each,) for each in personal_threads.staff_buttons(query))
-        if len(query.text) > personal_threads.PREVIEW_CHARACTERS:
-            buttons += ((personal_threads.thread_button(query.id),),)
-        return Notice(personal_threads.headline(query), details, (*to_files, *buttons), f"answer:{query.id}")
-    button = Button(_("Answer {query}", query=query.label), f"answer:{query.id}").primary
-    is_cut = len(query.text) > EXCERPT_CHARACTERS_MAX
-    to_rest = ((Button(_("Open the question"), f"questions:{query.id}"),),) if is_cut and not to_files else ()
+    question, opens, answers = thread.question, f"questions:{thread.id}", f"answer:{thread.id}"
+    to_files = ((Button(_("Open the attachments"), opens),),) if question.files else ()
+    if thread.is_personal:
+        details = lines(*personal_threads.message_lines(thread, calendar, is_preview=True))
+        buttons = tuple((each,) for each in personal_threads.staff_buttons(thread))
+        if len(question.text) > personal_threads.PREVIEW_CHARACTERS:
+            buttons += ((personal_threads.thread_button(thread.id),),)
+        return Notice(personal_threads.headline(thread), details, (*to_files, *buttons), answers)
+    button = Button(_("Answer {query}", query=thread.label), answers).primary
+    is_cut = len(question.text) > EXCERPT_CHARACTERS_MAX
+    to_rest = ((Button(_("Open the question"), opens),),) if is_cut and not to_files else ()
     return Notice(
-        _("{pseudonym} asks a question", pseudonym=query.pseudonym),
-        lines(excerpt_of(query.text), *file_lines(query.files)),
+        _("{pseudonym} asks a question", pseudonym=thread.asker_name),
+        lines(excerpt_of(question.text), *file_lines(question.files)),
         (*to_files, (button,), *to_rest),
-        f"answer:{query.id}",
+        answers,
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_MESSAGE_RECEIVED)
-def message_received(event: Event, query: Query, calendar: Calendar) -> Notice:
-    return _in_thread(personal_threads.headline(query), typed_text(query.text), query)
+@router.notification(Thread, lms.EVENT_KIND_MESSAGE_RECEIVED)
+def message_received(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    return _in_thread(personal_threads.headline(thread), typed_text(thread.question.text), thread)
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
-def followed_up(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if query.is_withdrawn:
+@router.notification(Thread, lms.EVENT_KIND_QUERY_FOLLOWED_UP)
+def followed_up(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if thread.is_withdrawn:
         return None
-    follow_up = of_event(event, query.follow_ups, lambda each: each.asked_at)
+    follow_up = of_event(event, thread.follow_ups, lambda each: each.posted_at)
     words = follow_up.text if follow_up else ""
     files = file_lines(follow_up.files if follow_up else ())
     preview = lines(quote(phrases.excerpt(words, personal_threads.PREVIEW_CHARACTERS)), *files)
-    if query.sender:
-        headline = _("{name} has replied to {thread}", name=query.pseudonym, thread=query.label)
-        return _in_thread(headline, preview, query, "answer")
-    if query.is_personal:
-        headline = _("{name} adds to a personal message", name=query.pseudonym)
-        return _in_thread(headline, preview, query, "answer")
+    if thread.is_staff_message:
+        headline = _("{name} has replied to {thread}", name=thread.asker_name, thread=thread.label)
+        return _in_thread(headline, preview, thread, "answer")
+    if thread.is_personal:
+        headline = _("{name} adds to a personal message", name=thread.asker_name)
+        return _in_thread(headline, preview, thread, "answer")
     if words:
-        headline = _("{pseudonym} has a follow-up to {query}", pseudonym=query.pseudonym, query=query.label)
+        headline = _(
+            "{pseudonym} has a follow-up to {query}", pseudonym=thread.asker_name, query=thread.label
+        )
     else:
-        headline = _("{pseudonym} asks for an instructor", pseudonym=query.pseudonym)
+        headline = _("{pseudonym} asks for an instructor", pseudonym=thread.asker_name)
     return _in_thread(
-        headline, lines(*earlier_turns(query), excerpt_of(words or query.text), *files), query, "answer"
+        headline,
+        lines(*earlier_turns(thread), excerpt_of(words or thread.question.text), *files),
+        thread,
+        "answer",
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_DOUBTED)
-def doubted(event: Event, query: Query, calendar: Calendar) -> Notice:
-    details = lines(*earlier_turns(query), excerpt_of(query.text))
-    return _in_thread(_doubted(query), details, query, "answer")
+@router.notification(Thread, lms.EVENT_KIND_ANSWER_DOUBTED)
+def doubted(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    details = lines(*earlier_turns(thread), excerpt_of(thread.question.text))
+    return _in_thread(_doubted(thread), details, thread, "answer")
 
 
-def _doubted(query: Query) -> str:
-    if query.tutor_answer is not None and query.tutor_answer.abstained:
-        return _("The tutor's passages did not help with {query}", query=query.label)
-    return _("A student rated the tutor's answer to {query} as wrong", query=query.label)
+def _doubted(thread: Thread) -> str:
+    if thread.tutor_answer is not None and thread.tutor_answer.abstained:
+        return _("The tutor's passages did not help with {query}", query=thread.label)
+    return _("A student rated the tutor's answer to {query} as wrong", query=thread.label)
 
 
-@router.notification(Query, lms.EVENT_KIND_QUERY_ANSWERED)
-def answered(event: Event, query: Query, calendar: Calendar) -> Notice:
-    answer = of_event(event, query.answers, lambda each: each.answered_at)
+@router.notification(Thread, lms.EVENT_KIND_QUERY_ANSWERED)
+def answered(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    answer = of_event(event, thread.answers, lambda each: each.posted_at)
     files = file_lines(answer.files if answer else ())
-    if query.sender and answer is not None:
+    if thread.is_staff_message and answer is not None:
         headline = _("Personal message from {name}", name=answer.author)
-        return _in_thread(headline, lines(quote(answer.text), *files), query)
-    if query.is_personal and answer is not None:
+        return _in_thread(headline, lines(quote(answer.text), *files), thread)
+    if thread.is_personal and answer is not None:
         return _in_thread(
             _("{name} has answered your personal message", name=answer.author),
             lines(quote(answer.text), *files),
-            query,
+            thread,
         )
-    headline = _("Your question {query} was answered", query=query.label)
-    if answer is None or not answer.by_tutor:
-        excerpt = lines(excerpt_of(query.preview_of(answer) if answer else ""), *files)
-        return _in_thread(headline, excerpt, query)
-    if answer.abstained and answer.citations:
-        headline = _("The tutor is not sure about {query}", query=query.label)
-    elif answer.abstained:
-        headline = _("The tutor has no answer to {query}", query=query.label)
-    details = lines(answer_text(answer, calendar), *instructors_offer(query))
-    return Notice(headline, details, answer_buttons(query), ASKS_ON, unfinished_answer(query, calendar))
+    headline = _("Your question {query} was answered", query=thread.label)
+    if answer is None or answer.details is None or not answer.by_tutor:
+        excerpt = lines(excerpt_of(thread.preview_of(answer) if answer else ""), *files)
+        return _in_thread(headline, excerpt, thread)
+    if answer.details.abstained and answer.citations:
+        headline = _("The tutor is not sure about {query}", query=thread.label)
+    elif answer.details.abstained:
+        headline = _("The tutor has no answer to {query}", query=thread.label)
+    details = lines(answer_text(answer.details, calendar), *instructors_offer(thread))
+    return Notice(headline, details, answer_buttons(thread), ASKS_ON, unfinished_answer(thread, calendar))
 
 
-@router.notification(Query, lms.EVENT_KIND_TIME_REQUEST_DECIDED)
-def decided(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if (request := query.time_request) is None:
+@router.notification(Thread, lms.EVENT_KIND_TIME_REQUEST_DECIDED)
+def decided(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if (request := thread.time_request) is None:
         return None
     due = facts((_("Due"), calendar.due(request.current_due)))
     return _in_thread(
-        personal_threads.headline(query), lines(personal_threads.outcome(request, calendar), due), query
+        personal_threads.headline(thread), lines(personal_threads.outcome(request, calendar), due), thread
     )
 
 
-def _in_thread(headline: str, details: Text | str, query: Query, on_reply: str = "followup") -> Notice:
+def _in_thread(headline: str, details: Text | str, thread: Thread, on_reply: str = "followup") -> Notice:
     """A notice with a button that opens the question. A reply to it begins the command `on_reply`."""
     opens = (
-        personal_threads.thread_button(query.id)
-        if query.is_personal
-        else open_item_button("questions", query.id, query.text)
+        personal_threads.thread_button(thread.id)
+        if thread.is_personal
+        else open_item_button("questions", thread.id, thread.question.text)
     )
-    return Notice(headline, details, opens, f"{on_reply}:{query.id}", invites_reply=on_reply == "followup")
+    return Notice(headline, details, opens, f"{on_reply}:{thread.id}", invites_reply=on_reply == "followup")
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_EDITED)
-def edited(event: Event, query: Query, calendar: Calendar) -> Notice:
-    edited = next((each for each in query.answers if edit_of_event(event, each.edits)), None)
+@router.notification(Thread, lms.EVENT_KIND_ANSWER_EDITED)
+def edited(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    edited = next((each for each in thread.answer_details if edit_of_event(event, each.edits)), None)
     words = new_sentences(event, edited.edits, edited.text) if edited else ""
-    if query.is_personal:
-        return _in_thread(_("An answer to your personal message was corrected"), words, query)
-    return _in_thread(_("An answer to your question {query} was corrected", query=query.label), words, query)
+    if thread.is_personal:
+        return _in_thread(_("An answer to your personal message was corrected"), words, thread)
+    return _in_thread(
+        _("An answer to your question {query} was corrected", query=thread.label), words, thread
+    )
 
 
-@router.notification(Query, lms.EVENT_KIND_ANSWER_REVIEWED)
-def reviewed(event: Event, query: Query, calendar: Calendar) -> Notice:
-    corrections = [each for each in query.answers if each.correction]
-    valid = corrections[-1] if corrections else query.tutor_answer
-    headline = _("Your question {query} was reviewed by an instructor", query=query.label)
+@router.notification(Thread, lms.EVENT_KIND_ANSWER_REVIEWED)
+def reviewed(event: Event, thread: Thread, calendar: Calendar) -> Notice:
+    corrections = [each for each in thread.answer_details if each.correction]
+    valid = corrections[-1] if corrections else thread.tutor_answer
+    headline = _("Your question {query} was reviewed by an instructor", query=thread.label)
     return _in_thread(
         headline,
         lines(excerpt_of(valid.preview if valid else ""), *file_lines(valid.files if valid else ())),
-        query,
+        thread,
     )
 
 
-@router.notification(Query, lms.EVENT_KIND_TUTOR_DELAYED)
-def tutor_delayed(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if query.answers:
+@router.notification(Thread, lms.EVENT_KIND_TUTOR_DELAYED)
+def tutor_delayed(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if thread.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor is offline and has not answered {query}", query=query.label)
+    headline = _("The tutor is offline and has not answered {query}", query=thread.label)
     details = _("Your question is saved and will be answered. You can also ask an instructor.")
-    return Notice(headline, details, handover_button(query))
+    return Notice(headline, details, handover_button(thread))
 
 
-@router.notification(Query, lms.EVENT_KIND_TUTOR_OFF)
-def tutor_off(event: Event, query: Query, calendar: Calendar) -> Notice | None:
-    if query.answers:
+@router.notification(Thread, lms.EVENT_KIND_TUTOR_OFF)
+def tutor_off(event: Event, thread: Thread, calendar: Calendar) -> Notice | None:
+    if thread.answers:
         return None  # The answer has its own notification.
-    headline = _("The tutor was turned off before it answered {query}", query=query.label)
+    headline = _("The tutor was turned off before it answered {query}", query=thread.label)
     details = _(
         "Your question is saved, in case the tutor is turned on again. You can also ask an instructor."
     )
-    return Notice(headline, details, handover_button(query))
+    return Notice(headline, details, handover_button(thread))
 
 
 @router.notification(Thread, lms.EVENT_KIND_THREAD_STARTED)

@@ -56,11 +56,11 @@ async def _open_items(chat: Chat, values: object) -> list[Choice]:
 
 async def _rateable_choices(chat: Chat, values: object) -> list[Choice]:
     latest = await chat.lms.tutor_turns_part(ListSlice(0, PAGE_SIZE, newest_first=True))
-    answered = [query for query in latest.items if query.tutor_answer and query.tutor_answer.can_be_rated]
+    answered = [thread for thread in latest.items if thread.tutor_answer and thread.tutor_answer.can_be_rated]
     if not answered:
         raise BadValue(_("The tutor has not answered any of your questions yet."))
-    unrated = [query for query in answered if not query.rating]
-    return [Choice(query.id, query.label) for query in unrated or answered]
+    unrated = [thread for thread in answered if not thread.tutor.rating]
+    return [Choice(thread.id, thread.label) for thread in unrated or answered]
 
 
 class RateArgs(Prepared):
@@ -69,10 +69,10 @@ class RateArgs(Prepared):
 
 
 async def _preview_rating(chat: Chat, values: RateArgs) -> Card | None:
-    query = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
-    if query is None or not earlier_lines(query):
+    thread = await own_question(chat, values["question"]) if values["rating"] is Rating.WRONG else None
+    if thread is None or not earlier_lines(thread):
         return None
-    return await handover_card(chat, query)
+    return await handover_card(chat, thread)
 
 
 @router.command(
@@ -114,7 +114,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
         receipt,
         _("Saved your rating of {query}", query=receipt.item.label),
         _("The instructors are notified and will check it.") if wrong else _("Thank you for your feedback."),
-        *((WITH_EARLIER,) if wrong and receipt.item.continues else ()),
+        *((WITH_EARLIER,) if wrong and receipt.item.tutor.continues else ()),
         buttons=[
             *([handover_button(receipt.item)] if wrong and not receipt.item.with_instructors else []),
             button(phrases.open_item(receipt.item.id), "questions", receipt.item.id),
@@ -158,17 +158,17 @@ async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
     async with explaining_not_own(chat, values["item"]):
         receipt = await chat.lms.post(chat.request_id, NewResolution(query_id=values["item"]))
     thread = await unless_failed(chat.lms.get(Thread, receipt.item))
-    query, buttons = thread.query if thread else None, [menu_button("inbox" if instructor else "questions")]
-    if thread and query and query.is_personal:
-        request = query.time_request
+    buttons = [menu_button("inbox" if instructor else "questions")]
+    if thread and thread.is_personal:
+        request = thread.time_request
         closed = personal_threads.outcome(request, chat.calendar) if request else closed_word(thread)
-        return saved_card(receipt, personal_threads.headline(query), closed, buttons=buttons)
+        return saved_card(receipt, personal_threads.headline(thread), closed, buttons=buttons)
     label = label_of(thread) if thread else phrases.item_label(receipt.item)
     is_locked = instructor and thread and thread.started_for_class
     return saved_card(
         receipt,
         _("Withdrew {query}", query=label)
-        if query and query.is_withdrawn
+        if thread and thread.is_withdrawn
         else _("Resolved {query}", query=label),
         *([_("Students cannot reply until you reopen it.")] if is_locked else []),
         *([] if instructor else [_("A follow-up reopens it.")]),

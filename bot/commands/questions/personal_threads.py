@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import Query, TimeRequest, TimeRequestState
+from bot.client import Thread, TimeRequest, TimeRequestState
 from bot.commands.questions.attachments import file_lines
 from bot.core import phrases
 from bot.core.blocks import facts
@@ -44,43 +44,31 @@ def message_readers(student: str, *, with_assistants: bool) -> str:
     return _("Only {student} and the instructors can read the thread.", student=student)
 
 
-def headline(query: Query) -> str:
+def headline(thread: Thread) -> str:
     """Who has written, and what kind of message it is."""
-    if query.sender and query.own:
-        return _("Personal message from {name}", name=query.sender)
-    if query.sender:
-        return _("{sender} to {student}", sender=query.sender, student=query.pseudonym)
-    if (request := query.time_request) is None:
+    if thread.is_staff_message and thread.own:
+        return _("Personal message from {name}", name=thread.question.author)
+    if thread.is_staff_message:
+        return _("{sender} to {student}", sender=thread.question.author, student=thread.asker_name)
+    if (request := thread.time_request) is None:
         return (
             _("Your personal message")
-            if query.own
-            else _("Personal message from {name}", name=query.pseudonym)
+            if thread.own
+            else _("Personal message from {name}", name=thread.asker_name)
         )
     title = phrases.quoted(request.assignment_title)
-    if query.own:
+    if thread.own:
         return _("Your request for more time for {assignment}", assignment=title)
-    return _("{name} asks for more time for {assignment}", name=query.pseudonym, assignment=title)
+    return _("{name} asks for more time for {assignment}", name=thread.asker_name, assignment=title)
 
 
-def list_label(query: Query) -> str:
-    """One short line for any question. A personal message has the student's name."""
-    if not query.is_personal:
-        return query.label
-    subject = query.text
-    if query.time_request is not None:
-        subject = _(
-            "More time for {assignment}", assignment=phrases.quoted(query.time_request.assignment_title)
-        )
-    return phrases.shorten(subject if query.own else f"{query.pseudonym}: {subject}")
-
-
-def message_lines(query: Query, calendar: Calendar, *, is_preview: bool = False) -> list[Content]:
+def message_lines(thread: Thread, calendar: Calendar, *, is_preview: bool = False) -> list[Content]:
     """The student's text, and the dates and the state of a request. A preview cuts a very long text."""
-    text = query.time_request.text if query.time_request else query.text
+    text = thread.time_request.text if thread.time_request else thread.question.text
     if is_preview:
         text = phrases.excerpt(text, PREVIEW_CHARACTERS)
-    if (request := query.time_request) is None:
-        return [quote(text), *file_lines(query.files)]
+    if (request := thread.time_request) is None:
+        return [quote(text), *file_lines(thread.question.files)]
     requested = _("Requested"), calendar.deadline(request.requested_due)
     words = [quote(text)] if text else []
     if not request.waits:
@@ -108,36 +96,36 @@ def outcome(request: TimeRequest, calendar: Calendar) -> str:
     return _("The request is no longer open: the assignment was withdrawn, or its term has ended.")
 
 
-def decision_buttons(query: Query) -> list[Button]:
+def decision_buttons(thread: Thread) -> list[Button]:
     """The buttons with which staff decide; none unless a request waits."""
-    if query.time_request is None or not query.time_request.waits:
+    if thread.time_request is None or not thread.time_request.waits:
         return []
     return [
-        button(_("Grant"), "decide", query.id, GRANT).primary,
-        another_date_button(query),
-        button(_("Decline"), "decide", query.id, DECLINE),
+        button(_("Grant"), "decide", thread.id, GRANT).primary,
+        another_date_button(thread),
+        button(_("Decline"), "decide", thread.id, DECLINE),
     ]
 
 
-def another_date_button(query: Query) -> Button:
-    return button(_("Another date"), "decide", query.id)
+def another_date_button(thread: Thread) -> Button:
+    return button(_("Another date"), "decide", thread.id)
 
 
-def staff_buttons(query: Query) -> list[Button]:
+def staff_buttons(thread: Thread) -> list[Button]:
     """The decisions on a request, and the button for an answer in words."""
-    replaced = query.time_request.replaces if query.time_request else ""
+    replaced = thread.time_request.replaces if thread.time_request else ""
     return [
-        *decision_buttons(query),
-        button(_("Answer"), "answer", query.id),
+        *decision_buttons(thread),
+        button(_("Answer"), "answer", thread.id),
         *([button(_("The earlier request"), "questions", replaced)] if replaced else []),
     ]
 
 
-def withdrawal_buttons(query: Query) -> list[Button]:
+def withdrawal_buttons(thread: Thread) -> list[Button]:
     """For the student, until the staff has answered or decided."""
-    label = _("Withdraw the message") if query.is_personal else _("Withdraw the question")
-    label = _("Withdraw the request") if query.time_request else label
-    return [button(label, "resolve", query.id).dangerous] if query.can_be_withdrawn else []
+    label = _("Withdraw the message") if thread.is_personal else _("Withdraw the question")
+    label = _("Withdraw the request") if thread.time_request else label
+    return [button(label, "resolve", thread.id).dangerous] if thread.can_be_withdrawn else []
 
 
 def thread_button(thread_id: str) -> Button:

@@ -135,12 +135,11 @@ async def _is_answered(chat: Chat) -> str:
     if not own:
         return ""
     thread = max(own, key=lambda each: int(each.id[1:]))
-    query = thread.query
-    if query and (request := query.time_request):
-        asked = chat.calendar.relative(query.asked_at)
+    if (request := thread.time_request) and thread.question.posted_at:
+        asked = chat.calendar.relative(thread.question.posted_at)
         return f"{label_of(thread)} ({asked}, {personal_threads.STATES[request.state]})"
     label = phrases.item_label(thread.id, thread.title)
-    is_endorsed = thread.endorsed or (query and any(each.endorsed_by for each in query.answers))
+    is_endorsed = thread.endorsed or any(each.endorsed_by for each in thread.answer_details)
     if (thread.answered_by_staff or is_endorsed) and not thread.unanswered:
         return phrases.yes_or_no(True, _("An instructor has answered {query}.", query=label))
     if thread.closed:

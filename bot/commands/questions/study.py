@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.client import Assignment, ListSlice, Material, Query, SearchHit, Study
+from bot.client import Assignment, ListSlice, Material, SearchHit, Study, Thread
 from bot.commands.questions.homework import (
     policy_ids,
     recent_turns,
@@ -130,15 +130,16 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
 
 
 @Replaceable
-async def both_ways(chat: Chat, query: Query) -> Reply | None:
+async def both_ways(chat: Chat, thread: Thread) -> Reply | None:
     """Replaces unsure lecture notes if the message may be about handing in. Rules have no next steps."""
-    answer, models = query.tutor_answer, chat.registry.understanding
+    answer, models = thread.tutor_answer, chat.registry.understanding
     if not (models and answer and answer.abstained and answer.citations and answer.next_steps):
         return None
-    is_on_own_work = ONESELF.search(query.text) or HANDS_IN.search(query.text) or mentions_work(query.text)
-    if not is_on_own_work or not (await models.study_in(query.text)).may_be_on_handing_in:
+    text = thread.question.text
+    is_on_own_work = ONESELF.search(text) or HANDS_IN.search(text) or mentions_work(text)
+    if not is_on_own_work or not (await models.study_in(text)).may_be_on_handing_in:
         return None
-    passages = button(_("No, show the closest notes"), "questions", query.id)
+    passages = button(_("No, show the closest notes"), "questions", thread.id)
     return card(_("Is this about handing in?"), buttons=[*handing_in_buttons(), passages])
 
 

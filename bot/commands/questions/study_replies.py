@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from itertools import groupby
 
-from bot.client import Answer, Query, Study
+from bot.client import Answer, Study, Thread
 from bot.commands.quizzes.practice import PRACTICE
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -73,16 +73,16 @@ def handing_in_buttons() -> list[Button]:
     return [button(_("Hand in"), "submit"), menu_button("submissions"), to_instructor]
 
 
-def step_buttons(query: Query) -> list[Button]:
+def step_buttons(thread: Thread) -> list[Button]:
     """Only the asker can take a step."""
-    if (answer := query.tutor_answer) is None or not query.own:
+    if (answer := thread.tutor_answer) is None or not thread.own:
         return []
     if answer.study is Study.HANDING_IN:
         return handing_in_buttons()
     return [
-        button(label, "quiz", PRACTICE, query.id)
+        button(label, "quiz", PRACTICE, thread.id)
         if study is Study.PRACTICE
-        else button(label, "ask", "tutor", f"step={query.id}/{study.value}")
+        else button(label, "ask", "tutor", f"step={thread.id}/{study.value}")
         for study in answer.next_steps
         if (label := step_label(study, answer))
     ]

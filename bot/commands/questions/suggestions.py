@@ -9,7 +9,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from bot.chat import Chat
-from bot.client import Citation, PostState, Query, Thread, TutorPassage
+from bot.client import Citation, PostState, Thread, TutorPassage
 from bot.client.threads import TUTOR_SECONDS
 from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
@@ -52,8 +52,7 @@ async def _similar_ids(chat: Chat, question: str) -> list[str]:
     """Those of the class, then the student's own with an answer."""
     own = await in_time(chat.lms.similar_own_threads(abridged(question))) or []
     public = await similar_ids_of_class(chat, question)
-    queries = (thread.query for thread in own if thread.query)
-    answered = (query.id for query in queries if any(answer.is_complete for answer in query.answers))
+    answered = (each.id for each in own if any(answer.is_complete for answer in each.answer_details))
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
 
 
@@ -68,15 +67,15 @@ async def similar_rows(chat: Chat, question: str) -> list[Row]:
 
 
 @Replaceable
-async def before_handover(chat: Chat, query: Query) -> list[Content]:
+async def before_handover(chat: Chat, thread: Thread) -> list[Content]:
     """The similar threads of the class, without those that the tutor has quoted to the student."""
-    if query.with_instructors or query.is_about_feedback:
+    if thread.with_instructors or thread.tutor.is_about_feedback:
         return []
     # A later turn, such as "Why?", may not name its subject.
-    question = "\n".join([query.text, *(turn.text for turn in query.earlier[:1])])
+    question = "\n".join([thread.question.text, *(turn.text for turn in thread.tutor.earlier[:1])])
     seen = {
-        query.id,
-        *(each.material_id for answer in query.answers for each in answer.citations if each.quote),
+        thread.id,
+        *(each.material_id for answer in thread.answers for each in answer.citations if each.quote),
     }
     rows = await _rows(
         chat, [each.id for each in await similar_threads(chat, question) if each.id not in seen]

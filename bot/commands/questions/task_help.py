@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from bot.arguments.titles import id_of
 from bot.chat import Chat
-from bot.client import Assignment, Query, Sheet, Study
+from bot.client import Assignment, Sheet, Study, Thread
 from bot.commands.questions.homework import (
     recent_turns,
     search_sheet,
@@ -36,9 +36,9 @@ _ON_SUBJECT = (StudyKind.QUESTION, StudyKind.UNCLEAR, StudyKind.BELIEF)
 _ASKS_HOW_TO = re.compile(r"\b(?:how|where) (?:to|\w+ (?:i|we))\b", re.IGNORECASE)
 
 
-def current_id(chat: Chat, turns: Sequence[Query]) -> str:
+def current_id(chat: Chat, turns: Sequence[Thread]) -> str:
     """The item that the student works on. An opened material or quiz has its own "question 2"."""
-    asked = (id_ for each in turns for id_ in each.study_ids if id_.startswith("A"))
+    asked = (id_ for each in turns for id_ in each.tutor.study_ids if id_.startswith("A"))
     return chat.opened_id or next(asked, "")
 
 
@@ -114,7 +114,7 @@ async def _in_any_sheet(
 
 
 async def _in_sheet(
-    chat: Chat, id_: str, message: str, reading: StudyReading, turns: Sequence[Query], *, is_named: bool
+    chat: Chat, id_: str, message: str, reading: StudyReading, turns: Sequence[Thread], *, is_named: bool
 ) -> StudyQuestion | Reply | None:
     """A message that clearly means no other task stays with the last one. Raises LmsError."""
     is_numbered = bool(TASK_NUMBER.search(message))
@@ -140,11 +140,11 @@ async def _in_sheet(
     return _with_quote(sheet, message, reading)
 
 
-async def _with_earlier_task(chat: Chat, sheet: Sheet, message: str, turns: Sequence[Query]) -> Sheet:
+async def _with_earlier_task(chat: Chat, sheet: Sheet, message: str, turns: Sequence[Thread]) -> Sheet:
     """Searches for the latest task of this assignment, or else for the one that the last message fits."""
-    asked = [each for each in turns if sheet.id in each.study_ids]
+    asked = [each for each in turns if sheet.id in each.tutor.study_ids]
     for turn in (asked or turns)[:1]:
-        text = turn.text.removeprefix(sheet.title)
+        text = turn.question.text.removeprefix(sheet.title)
         earlier = await search_sheet(chat, sheet.id, f"{message} {text}", task_named(text) if asked else "")
         if earlier.meant and (asked or earlier.shared_words > sheet.shared_words + 1):
             return replace(sheet, meant=earlier.meant)

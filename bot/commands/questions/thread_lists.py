@@ -11,9 +11,6 @@ from bot.client import (
     ForumMode,
     ListSlice,
     PostState,
-    Query,
-    QueryState,
-    Recipient,
     Thread,
     ThreadAudience,
     ThreadSelection,
@@ -21,7 +18,7 @@ from bot.client import (
     Window,
 )
 from bot.commands.questions import personal_threads
-from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES, list_label
+from bot.commands.questions.personal_threads import ROW_CHARACTERS, STATES
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
@@ -105,7 +102,11 @@ def as_choices(threads: Iterable[Thread]) -> list[Choice]:
 
 
 def label_of(thread: Thread) -> str:
-    return list_label(thread.query) if thread.query else phrases.item_label(thread.id, thread.title)
+    """One short line. A personal message has the student's name."""
+    if not thread.is_personal:
+        return thread.label
+    subject = title_of(thread) if thread.time_request else thread.question.text
+    return phrases.shorten(subject if thread.own else f"{thread.asker_name}: {subject}")
 
 
 def title_of(thread: Thread) -> str:
@@ -128,27 +129,28 @@ def state_badge(thread: Thread) -> Badge | None:
         (thread.closed, Badge(closed_word(thread))),
         (thread.answered_by_staff, Badge(_("Staff answer"), Tone.GOOD)),
     )
-    return next((badge for applies, badge in states if applies), _tutor_badge(thread.query))
+    return next((badge for applies, badge in states if applies), _tutor_badge(thread))
 
 
-def _tutor_badge(query: Query | None) -> Badge | None:
-    if query is None or query.sender or _tutor_doubt(query):
+def _tutor_badge(thread: Thread) -> Badge | None:
+    if not thread.started_in_private or thread.is_staff_message or _tutor_doubt(thread):
         return None
-    if query.state is QueryState.PENDING:
+    if thread.awaits_answer:
         return Badge(phrases.capitalize(_("waiting")), Tone.WARNING)
     return Badge(phrases.capitalize(_("answered")), Tone.GOOD)
 
 
-def _tutor_doubt(query: Query) -> str:
-    is_answered = query.time_request is None and query.state is QueryState.ANSWERED
-    if not (is_answered and query.answers and all(each.is_unsure for each in query.answers)):
+def _tutor_doubt(thread: Thread) -> str:
+    is_answered = not (thread.time_request or thread.awaits_answer or thread.closed)
+    answers = thread.answer_details
+    if not (is_answered and answers and all(each.is_unsure for each in answers)):
         return ""
-    has_quotes = any(each.citations for each in query.answers)
+    has_quotes = any(each.citations for each in answers)
     return _("the tutor is not sure") if has_quotes else _("the tutor found no answer")
 
 
 def closed_word(thread: Thread) -> str:
-    return _("Withdrawn") if thread.query and thread.query.is_withdrawn else _("Resolved")
+    return _("Withdrawn") if thread.is_withdrawn else _("Resolved")
 
 
 def me_too_count(thread: Thread) -> str:
@@ -157,24 +159,22 @@ def me_too_count(thread: Thread) -> str:
 
 def _readers(thread: Thread) -> str:
     """A question that staff may still publish is not called private."""
-    if (query := thread.query) is None:
+    if not thread.started_in_private:
         return "" if thread.audience is ThreadAudience.CLASS else _("Private")
-    if query.private:
+    if thread.is_private:
         return _("Private")
-    return "" if query.published or query.recipient is Recipient.TUTOR else _("Only the staff")
+    return "" if thread.endorsed or thread.to_tutor else _("Only the staff")
 
 
 def _people(thread: Thread) -> str:
-    query = thread.query
-    if query and query.sender:
-        return query.sender if query.own else personal_threads.headline(query)
-    return "" if query and query.own else thread.posts[0].author
+    if thread.is_staff_message:
+        return thread.question.author if thread.own else personal_threads.headline(thread)
+    return "" if thread.started_in_private and thread.own else thread.question.author
 
 
 def thread_row(chat: Chat, thread: Thread) -> Row:
-    query = thread.query
     details = (
-        _tutor_doubt(query) if query else "",
+        _tutor_doubt(thread),
         _("Unread") if thread.unread else "",
         _("Pinned") if thread.pinned else "",
         _readers(thread),

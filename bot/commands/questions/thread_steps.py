@@ -69,7 +69,7 @@ def steps_of_thread(role: Role, thread: Thread) -> list[StepOffer]:
     may_merge = is_staff and not thread.merged_into and thread.audience is not ThreadAudience.INSTRUCTORS
     may_delete = not is_staff and is_public and any(each.own for each in thread.posts)
     follow = _("Follow") if is_staff or thread.own or thread.posts[0].by_staff else _("Me too")
-    is_withdrawn = bool(thread.query and thread.query.is_withdrawn) and not thread.merged_into
+    is_withdrawn = thread.is_withdrawn and not thread.merged_into
     reopen = _("Undo the merge") if thread.merged_into else _("Reopen")
     return _offered(
         (may_follow and not thread.following, ThreadStep.FOLLOW, follow),

@@ -9,9 +9,7 @@ from bot.chat import Chat
 from bot.client import (
     FaqEntry,
     PostState,
-    Query,
     Rating,
-    Recipient,
     Thread,
     ThreadAudience,
     ThreadPost,
@@ -133,9 +131,9 @@ def signed_post(post: ThreadPost) -> Text:
 def readers_of(thread: Thread) -> str:
     if thread.excerpt:
         return _("From the FAQ")
-    if thread.query and thread.is_staff_message:
+    if thread.is_staff_message:
         return personal_threads.message_readers(
-            thread.query.pseudonym, with_assistants=thread.audience is ThreadAudience.STAFF
+            thread.asker_name, with_assistants=thread.audience is ThreadAudience.STAFF
         )
     if thread.audience is ThreadAudience.INSTRUCTORS:
         return personal_threads.readers(asks_for_time=thread.time_request is not None)
@@ -153,7 +151,7 @@ def readers_of(thread: Thread) -> str:
 
 def state_line(thread: Thread) -> str:
     why = ""
-    if thread.closed and not (thread.may_reply or thread.query):
+    if thread.closed and not (thread.may_reply or thread.started_in_private):
         why = _("The thread is closed.")
     elif thread.started_for_class and not thread.may_reply:
         why = _("Replies are not possible: posts to the class are turned off, or the term has ended.")
@@ -206,23 +204,19 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
     """It begins at the page with `post`, or with the first unread reply, or else at the last."""
     if thread.excerpt:
         return await entry_card(chat, thread.id)
-    (question, *replies), query, request = thread.posts, thread.query, thread.time_request
+    (question, *replies), request = thread.posts, thread.time_request
     size = replies_per_page(chat, thread)
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
     first = unread if post is None else sum(reply.number < post for reply in replies)
     listed = paginate(replies, page or first // size + 1, "questions", thread.id, size=size)
     entry, changes = await faq_entry(chat, thread)
     is_unanswered = not (thread.answers or request or thread.is_staff_message) and (
-        thread.unanswered or query
+        thread.unanswered or thread.started_in_private
     )
     shown = listed.card(
         _with_badges(_thread_headline(chat, thread), question),
-        *(earlier_turns(query) if query else ()),
-        *(
-            personal_threads.message_lines(query, chat.calendar)
-            if query and request
-            else _body(thread, question)
-        ),
+        *earlier_turns(thread),
+        *(personal_threads.message_lines(thread, chat.calendar) if request else _body(thread, question)),
         *(_reply_text(chat, thread, each) for each in listed.items),
         *([_("Not decided yet.")] if request and request.waits else []),
         *([_("Not answered yet.")] if is_unanswered else []),
@@ -234,10 +228,9 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
     )
     is_answered = thread.own and thread.may_reply and thread.posts[-1].by_staff and thread.posts[-1].unread
     is_in_chat = not chat.incoming.draws_blocks
-    has_readers = query is None or query.with_instructors
     if is_answered:
         line_below = LineBelow.INVITED
-    elif chat.role is Role.STUDENT and is_in_chat and has_readers and thread.may_reply:
+    elif chat.role is Role.STUDENT and is_in_chat and thread.with_instructors and thread.may_reply:
         line_below = LineBelow.ALLOWED
     else:
         line_below = LineBelow.UNRELATED
@@ -250,9 +243,9 @@ async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | 
 
 
 def _readers_lines(thread: Thread) -> list[Text]:
-    if thread.query is None or thread.query.is_personal:
+    if thread.is_personal or not thread.started_in_private:
         return [italic(state_line(thread))]
-    return [italic(PRIVATE)] if thread.query.private else []
+    return [italic(PRIVATE)] if thread.is_private else []
 
 
 def _with_badges(heading: str, post: ThreadPost) -> str:
@@ -266,10 +259,9 @@ def _body(thread: Thread, post: ThreadPost) -> list[Content]:
 
 
 def _reply_text(chat: Chat, thread: Thread, post: ThreadPost) -> Text:
-    answers = zip(thread.answers, thread.query.answers if thread.query else (), strict=False)
-    answer = next((given for each, given in answers if each is post), None)
+    answer = post.details
     if answer and post.by_tutor:
-        return lines(answer_text(answer, chat.calendar), *explanation_lines(thread.query))
+        return lines(answer_text(answer, chat.calendar), *explanation_lines(thread))
     if thread.started_for_class:
         return lines("", signed_post(post))
     if answer is None:
@@ -307,75 +299,73 @@ async def command_buttons(chat: Chat, thread: Thread) -> Buttons:
     """The buttons that begin a command of the chat. Scripts rely on their labels and their order."""
     if thread.excerpt:
         return ()
-    withdrawn = await withdrawn_sources(chat.lms, thread.query.answers if thread.query else ())
+    withdrawn = await withdrawn_sources(chat.lms, thread.answer_details)
     return (_staff_buttons if chat.role is Role.INSTRUCTOR else _student_buttons)(thread, withdrawn)
 
 
 def _student_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
-    query = thread.query
-    rows = answer_buttons(query, withdrawn) if query and query.recipient is Recipient.TUTOR else ()
+    rows = answer_buttons(thread, withdrawn) if thread.to_tutor else ()
     label = _("Follow up") if thread.own and not thread.is_staff_message else _("Write a reply")
     last = [button(label, "followup", thread.id)] if thread.may_reply else []
     if thread.own and not (thread.closed or thread.is_staff_message):
-        withdrawals = personal_threads.withdrawal_buttons(query) if query else []
-        last += withdrawals or [button(_("Resolved"), "resolve", thread.id)]
+        last += personal_threads.withdrawal_buttons(thread) or [button(_("Resolved"), "resolve", thread.id)]
     return (*rows, *([tuple(last)] if last else []), (menu_button("questions"),))
 
 
 def _staff_buttons(thread: Thread, withdrawn: set[str]) -> Buttons:
-    query, request = thread.query, thread.time_request
+    request = thread.time_request
     answer = button(_("Answer"), "answer", thread.id)
-    if query and query.is_personal:
-        rows = personal_threads.staff_buttons(query)
+    if thread.is_personal:
+        rows = personal_threads.staff_buttons(thread)
     else:
         rows = [answer.primary if thread.unanswered else answer] if thread.may_reply else []
-        rows += _review_buttons(query) if query else []
-    if thread.answered_by_staff if query else any(each.may_edit for each in thread.answers):
+        rows += _review_buttons(thread) if thread.started_in_private else []
+    may_edit = any(each.may_edit for each in thread.answers)
+    if thread.answered_by_staff if thread.started_in_private else may_edit:
         rows.append(button(_("Edit the answer"), "edit", thread.id))
     may_resolve = (
         thread.answers or thread.started_for_class or (thread.is_staff_message and thread.unanswered)
     )
     if not thread.closed and (not request.waits if request else may_resolve):
         rows.append(button(_("Resolve"), "resolve", thread.id))
-    rows += source_buttons(thread.id, query.answers if query else (), withdrawn)
+    rows += source_buttons(thread.id, thread.answer_details, withdrawn)
     asker = (
         [button(_("Who asked?"), "questions", thread.id, "asker=yes")] if thread.posts[0].anonymous else []
     )
     return (*in_rows(rows), (menu_button("inbox"), *asker))
 
 
-def _review_buttons(query: Query) -> list[Button]:
+def _review_buttons(thread: Thread) -> list[Button]:
     """The buttons that judge the tutor's answer, and that add a question to the FAQ or remove it."""
-    rows, by_instructor = [], any(not answer.by_tutor for answer in query.answers)
-    if (draft := tutor_draft(query)) is not None:
+    rows, by_instructor = [], thread.answered_by_staff
+    if (draft := tutor_draft(thread)) is not None:
         if not by_instructor:
-            rows.append(button(_("Send the tutor's answer"), "answer", query.id, DRAFT))
+            rows.append(button(_("Send the tutor's answer"), "answer", thread.id, DRAFT))
         if not draft.endorsed_by:
-            rows.append(button(_("Endorse the tutor's answer"), "endorse", query.id))
-        rows.append(button(_("Correct it"), "correct", query.id))
-    if by_instructor and not (query.private or query.published):
-        rows.append(button(_("Add to the FAQ"), "publish", query.id))
-    if query.published:
-        rows += [withdraw_button(query.id), button(_("Change the question"), "rephrase", query.id)]
+            rows.append(button(_("Endorse the tutor's answer"), "endorse", thread.id))
+        rows.append(button(_("Correct it"), "correct", thread.id))
+    if by_instructor and not (thread.is_private or thread.endorsed):
+        rows.append(button(_("Add to the FAQ"), "publish", thread.id))
+    if thread.endorsed:
+        rows += [withdraw_button(thread.id), button(_("Change the question"), "rephrase", thread.id)]
     return rows
 
 
 def remarks(thread: Thread) -> list[Text]:
-    query = thread.query
     found: list[AnyText] = []
     if thread.endorsed and not thread.excerpt:
-        wording = query.wording if query else ""
+        wording = thread.faq_wording
         found.append(_("In the FAQ as: “{question}”", question=wording) if wording else _("In the FAQ."))
     if thread.closed and not (thread.time_request or thread.merged_into):
         found.append(closed_word(thread))
-    if query and query.rating is not None:
-        found.append(rating_remark(query, query.rating))
+    if thread.tutor.rating is not None:
+        found.append(rating_remark(thread, thread.tutor.rating))
     return [italic(each) for each in found]
 
 
-def rating_remark(query: Query, rating: Rating) -> AnyText:
-    unhelpful = rating is Rating.WRONG and query.tutor_answer is not None and query.tutor_answer.abstained
-    return (_OWN_RATINGS if query.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
+def rating_remark(thread: Thread, rating: Rating) -> AnyText:
+    unhelpful = rating is Rating.WRONG and thread.tutor_answer is not None and thread.tutor_answer.abstained
+    return (_OWN_RATINGS if thread.own else _RATINGS)["unhelpful" if unhelpful else rating.value]
 
 
 def withdraw_button(query_id: str) -> Button:
@@ -383,17 +373,17 @@ def withdraw_button(query_id: str) -> Button:
 
 
 def _thread_headline(chat: Chat, thread: Thread) -> str:
-    query, question = thread.query, thread.posts[0]
+    question = thread.question
     when = _posted_at(chat, question)
-    if query is None:
+    if not thread.started_in_private:
         name = author_of(question)
         return _("{pseudonym} to the class, {when}", pseudonym=name, when=when) if when else name
-    if query.is_personal:
-        return f"{personal_threads.headline(query)}, {when}"
-    if query.own:
-        if query.recipient is Recipient.TUTOR:
+    if thread.is_personal:
+        return f"{personal_threads.headline(thread)}, {when}"
+    if thread.own:
+        if thread.to_tutor:
             return _("You asked the tutor, {when}", when=when)
         return _("You asked the instructors, {when}", when=when)
-    if query.recipient is Recipient.TUTOR:
-        return _("{pseudonym} to the tutor, {when}", pseudonym=query.pseudonym, when=when)
-    return _("{pseudonym} to the instructors, {when}", pseudonym=query.pseudonym, when=when)
+    if thread.to_tutor:
+        return _("{pseudonym} to the tutor, {when}", pseudonym=thread.asker_name, when=when)
+    return _("{pseudonym} to the instructors, {when}", pseudonym=thread.asker_name, when=when)

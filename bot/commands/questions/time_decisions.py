@@ -8,7 +8,7 @@ from functools import partial
 from typing import TypedDict
 
 from bot.chat import Chat
-from bot.client import Assignment, Query, Team, Thread, TimeRequest
+from bot.client import Assignment, Team, Thread, TimeRequest
 from bot.commands.assignments.extensions import extension_effects, extension_warnings, preview_extension
 from bot.commands.questions import router
 from bot.commands.questions.more_time import later_dates
@@ -45,14 +45,14 @@ def _decision(calendar: Calendar, words: str) -> datetime | str:
     return next((value for value, names in _WORDS.items() if typed in names), "") or calendar.parse_any(words)
 
 
-async def _waiting(chat: Chat, query_id: str) -> tuple[Query, TimeRequest]:
+async def _waiting(chat: Chat, query_id: str) -> tuple[Thread, TimeRequest]:
     """Raises BadValue unless the question has a request that waits."""
-    query = (await chat.lms.get(Thread, query_id)).query
-    if query is None or query.time_request is None:
+    thread = await chat.lms.get(Thread, query_id)
+    if thread.time_request is None:
         raise BadValue(_("This is not a request for more time."))
-    if not query.time_request.waits:
-        raise BadValue(outcome(query.time_request, chat.calendar))
-    return query, query.time_request
+    if not thread.time_request.waits:
+        raise BadValue(outcome(thread.time_request, chat.calendar))
+    return thread, thread.time_request
 
 
 async def _request_choices(chat: Chat, values: object) -> list[Choice]:
@@ -67,7 +67,7 @@ class DecideSoFar(TypedDict):
 
 
 async def _decision_choices(chat: Chat, values: DecideSoFar) -> list[Choice]:
-    _query, request = await _waiting(chat, values["request"])
+    _thread, request = await _waiting(chat, values["request"])
     return [
         *later_dates(chat.calendar, request.current_due),
         Choice(GRANT, _("As requested: {when}", when=chat.calendar.deadline(request.requested_due))),
@@ -82,21 +82,21 @@ class DecideArgs(TypedDict):
 
 async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
     """The buttons below a request need no card, unless there is a warning or a team gets the time too."""
-    query, request = await _waiting(chat, values["request"])
+    thread, request = await _waiting(chat, values["request"])
     decision = values["decision"]
     is_other_date = isinstance(decision, datetime)
     due = decision if isinstance(decision, datetime) else request.requested_due
     if is_other_date and due <= request.current_due:
         when = chat.calendar.deadline(request.current_due)
         raise BadArgument(
-            "decision", _("{student} already has until {when}.", student=query.pseudonym, when=when)
+            "decision", _("{student} already has until {when}.", student=thread.asker_name, when=when)
         )
     extends = decision != DECLINE and due > request.current_due
     warnings = extends and await extension_warnings(
-        chat, await chat.lms.get(Assignment, request.assignment_id), query.student, due
+        chat, await chat.lms.get(Assignment, request.assignment_id), thread.student, due
     )
     teams = (
-        await chat.lms.get_for(Team, [query.student], assignment_id=request.assignment_id)
+        await chat.lms.get_for(Team, [thread.student], assignment_id=request.assignment_id)
         if extends and chat.incoming.press
         else []
     )
@@ -104,11 +104,11 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
         return NoCard("")
     if not extends:
         question = _("Decline this request?") if decision == DECLINE else _("Grant this request?")
-        return card(question, headline(query), *message_lines(query, chat.calendar))
+        return card(question, headline(thread), *message_lines(thread, chat.calendar))
     shown = await preview_extension(
-        chat, {"assignment": request.assignment_id, "student": query.student, "due": due}
+        chat, {"assignment": request.assignment_id, "student": thread.student, "due": due}
     )
-    return replace(shown, buttons=((another_date_button(query),),))
+    return replace(shown, buttons=((another_date_button(thread),),))
 
 
 @router.command(
@@ -140,15 +140,15 @@ async def decide(chat: Chat, values: DecideArgs) -> Reply:
         grant=decision != DECLINE,
         due=decision if isinstance(decision, datetime) else None,
     )
-    query, extension = receipt.item.query, receipt.item.extension
-    request = query.time_request
+    thread, extension = receipt.item.thread, receipt.item.extension
+    request = thread.time_request
     assert request is not None  # noqa: S101 -- the nodes decide nothing else
     named = {
-        "student": query.pseudonym,
+        "student": thread.asker_name,
         "assignment": phrases.quoted(request.assignment_title),
         "when": chat.calendar.deadline(request.current_due),
     }
-    details = [_("{student} is notified.", student=query.pseudonym)]
+    details = [_("{student} is notified.", student=thread.asker_name)]
     buttons: list[Button] = []
     if decision == DECLINE:
         result = _("Declined: {assignment} stays due {when} for {student}", **named)
@@ -159,4 +159,4 @@ async def decide(chat: Chat, values: DecideArgs) -> Reply:
         result = _("Granted: {student} has until {when} for {assignment}", **named)
         details, buttons = await extension_effects(chat, extension)
     saved = saved_card(receipt, result, *details, buttons=[*buttons, menu_button("inbox")])
-    return replace(saved, on_reply=f"answer:{query.id}")
+    return replace(saved, on_reply=f"answer:{thread.id}")

@@ -13,7 +13,7 @@ from random import Random
 from bot import arguments
 from bot.arguments import spelling
 from bot.chat import Chat
-from bot.client import Citation, ListSlice, Material, PracticeSet, Query, Study, Thread
+from bot.client import Citation, ListSlice, Material, PracticeSet, Study, Thread
 from bot.content.practice.exercises import Exercise, exercises_in, source_of, stems
 from bot.content.practice.generated import exercises_of
 from bot.content.practice.rounds import Scope, on_topic
@@ -67,9 +67,9 @@ class Sources:
         )
         Random(chat.request_id).shuffle(shuffled := list(self.listed))  # noqa: S311
         shuffled.sort(key=lambda each: (each.id not in missed, is_about_course(each), asked.count(each.id)))
-        query, words = None, _NO_TOPIC.sub("", topic)
+        thread, words = None, _NO_TOPIC.sub("", topic)
         if arguments.is_item_id(item_id, "Q"):
-            query = (await chat.lms.get(Thread, item_id)).query
+            thread = await chat.lms.get(Thread, item_id)
         elif (named := materials_named(topic, self.listed, now)) is not None:
             named = [each for each in named if not is_about_course(each)] or named
             return Scope([each for each in shuffled if each in named])
@@ -78,9 +78,9 @@ class Sources:
         elif words.strip() and (opened := [each for each in shuffled if each.id == chat.opened_id]):
             return Scope(opened)
         elif words == topic and (topic or not missed):
-            query = await _recent_question(chat)
+            thread = await _recent_question(chat)
         lessons = [each for each in shuffled if not is_about_course(each)] or shuffled
-        quoted = _last_quotes(query) if query else ()
+        quoted = _last_quotes(thread) if thread else ()
         if cited := [each for each in lessons if any(one.material_id == each.id for one in quoted)]:
             return Scope(cited, quoted=quoted)
         return Scope(taught(lessons, now) or lessons, is_whole_course=True)
@@ -153,18 +153,17 @@ class Sources:
         return self._with_text[material_id]
 
 
-async def _recent_question(chat: Chat) -> Query | None:
+async def _recent_question(chat: Chat) -> Thread | None:
     if chat.role is not Role.STUDENT:
         return None
     latest = (await chat.lms.tutor_turns_part(ListSlice(0, TURNS_READ, newest_first=True))).items
-    return next(
-        (each for each in latest if each.asked_at > chat.calendar.now() - RECENT and _last_quotes(each)), None
-    )
+    since = chat.calendar.now() - RECENT
+    return next((each for each in latest if each.started_after(since) and _last_quotes(each)), None)
 
 
-def _last_quotes(query: Query) -> Sequence[Citation]:
+def _last_quotes(thread: Thread) -> Sequence[Citation]:
     """Of passages that only may help, the first counts."""
-    for answer in (query.tutor_answer, *(turn.answer for turn in query.earlier)):
+    for answer in (thread.tutor_answer, *(turn.answer for turn in thread.tutor.earlier)):
         if answer and answer.citations and answer.study is not Study.EXAM:
             return answer.citations if answer.study is Study.OUTLINE else answer.citations[:1]
     return ()

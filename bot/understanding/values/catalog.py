@@ -79,7 +79,7 @@ async def _submissions(slot: Slot) -> list[Entry]:
 
 def _thread(thread: Thread) -> Entry:
     first, request = thread.posts[0], thread.time_request
-    person = thread.query.pseudonym if thread.query else first.author
+    person = thread.asker_name
     if request:
         return Entry(thread.id, first.text, first.posted_at, person, request.assignment_id, "time")
     return Entry(thread.id, first.text, first.posted_at, person, thread.subject_id, "answer")
@@ -88,9 +88,8 @@ def _thread(thread: Thread) -> Entry:
 async def _threads(slot: Slot) -> list[Entry]:
     client = slot.chat.lms
     if slot.chat.role is Role.GROUP:
-        return [
-            Entry(each.id, each.text, each.asked_at) for each in (await client.tutor_turns_part(NEWEST)).items
-        ]
+        asked = (await client.tutor_turns_part(NEWEST)).items
+        return [Entry(each.id, each.question.text, each.question.posted_at) for each in asked]
     threads = [
         *await client.threads(ITEMS_READ),
         *await client.threads(ITEMS_READ, ThreadSelection.TUTOR),

@@ -28,11 +28,11 @@ from bot.client import (
     NewReading,
     NewUser,
     Progress,
-    QueryState,
     Submission,
     User,
 )
 from bot.client.uploads import STUDENT_BYTES_DEFAULT
+from bot.client.values.questions import QueryState
 from protos import lms_pb2
 from tests.bot.client.contract_of_grading import GradingContract
 from tests.released_client import Released

@@ -17,10 +17,10 @@ from bot.client import (
     NewAnnouncement,
     NewResolution,
     NewReveal,
-    Query,
-    QueryState,
     Spelling,
+    Thread,
 )
+from bot.client.values.questions import QueryState
 from protos import lms_pb2
 from tests.released_client import Released
 from tests.world import sign_in
@@ -169,7 +169,7 @@ class QuestionsContract:
         assert (await anext(watch)).kind == 0
         await Released(client.as_user(ada)).follow_up(fresh_id(), query_id, "And why not even?")
         async for event in watch:
-            if isinstance(event.item, Query) and event.item.id == query_id:
+            if isinstance(event.item, Thread) and event.item.id == query_id:
                 assert event.kind == lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP
                 assert not event.item.own
                 break

@@ -24,6 +24,7 @@ REPLACED = {
     "NewEndorsement": "NewModeration",
     "NewWithdrawal": "NewModeration",
 }
+_IMPORT = re.compile(r"from bot\.client\S* import (\([^)]*\)|.*)")
 
 
 def test_the_bot_makes_no_call_that_a_call_for_threads_has_replaced() -> None:
@@ -35,3 +36,13 @@ def test_the_bot_makes_no_call_that_a_call_for_threads_has_replaced() -> None:
         if source.count("NewQuery(") != len(re.findall(r"recipient=\w+\.RECIPIENT_TUTOR", source)):
             uses.append(f"{file}: NewQuery is only for the tutor")
     assert uses == []
+
+
+def test_only_the_client_reads_a_query() -> None:
+    root, named = Path(bot.__file__).parent, re.compile(r"\b(?:Query|QueryState|FollowUp)\b")
+    importing = [
+        file.relative_to(root).as_posix()
+        for file in root.rglob("*.py")
+        if any(map(named.search, _IMPORT.findall(file.read_text(encoding="utf-8"))))
+    ]
+    assert importing == ["client/private_threads.py"], "use Thread"

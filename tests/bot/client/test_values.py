@@ -7,9 +7,10 @@ from random import Random
 
 import pytest
 
-from bot.client import AssignmentRules, JoinMatch, JoinRequest, Query, QueryState
+from bot.client import AssignmentRules, JoinMatch, JoinRequest
 from bot.client.contract import POST_FIELDS
 from bot.client.types import VALUES, file_from, from_message, to_message
+from bot.client.values.questions import Query, QueryState
 from bot.tools import generate_values
 from protos import lms_pb2
 

@@ -10,7 +10,7 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import Answer, Citation, LmsError, Query, Recipient
+from bot.client import Answer, Citation, LmsError, Recipient, Thread
 from bot.commands.questions import ask
 from bot.commands.questions.answers import answer_text
 from bot.core.dates import Calendar
@@ -178,7 +178,7 @@ async def test_a_slow_tutor_is_not_waited_for_without_end(
 async def test_a_question_is_never_lost_to_a_failure_of_looking(
     chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    async def no_quorum(query_id: str) -> Query:
+    async def no_quorum(query_id: str) -> Thread:
         raise LmsError("UNAVAILABLE", "NO_QUORUM", "Electing a leader.")
 
     monkeypatch.setattr(classroom.client, "tutor_turn", no_quorum)

@@ -19,7 +19,6 @@ from bot.core.richtext import code, quote, split
 from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.questions.test_answers import Chats, marked
-from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.solo.marked_quotes import marked_answer, unmarked
 
@@ -45,9 +44,9 @@ async def test_a_thread_has_the_marks_and_the_source_has_only_their_paragraph(
     assert f"{CLOCKS}\n…\n{CLOCKS}" in render(reply.text, styled=False)
     source = await ada.run("source", question="Q1", number=None)
     assert (marked(source), source.text.plain) == (["They are set anew."], f"Clocks\n{unmarked(CLOCKS)}")
-    query = await Released(classroom.client.as_user(ada.token)).query("Q1")
-    sent_by_instructor = replace(query.answers[0], by_tutor=False, citations=())
-    assert query.preview_of(sent_by_instructor) == "They are set anew. … They are set anew."
+    thread = await classroom.client.as_user(ada.token).tutor_turn("Q1")
+    sent_by_instructor = replace(thread.answers[0], by_tutor=False, citations=(), details=None)
+    assert thread.preview_of(sent_by_instructor) == "They are set anew. … They are set anew."
 
 
 async def test_an_answer_has_no_marks_while_a_node_cannot_store_them(

@@ -144,7 +144,7 @@ async def test_a_question_about_feedback_leads_to_a_personal_message(
         await everybody.say("ada", "Why was my oven too cold?")
         await everybody.say("ada", "yes")
         sent = await Released(alan).query("Q3")
-        assert (sent.text, sent.is_personal) == ("Why was my oven too cold?", True)
+        assert (sent.text, bool(sent.student)) == ("Why was my oven too cold?", True)
 
 
 async def test_a_turn_that_is_passed_on_meanwhile_repeats_no_earlier_turn_on_feedback(tmp_path: Path) -> None:
