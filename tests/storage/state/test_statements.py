@@ -1,11 +1,12 @@
-"""Homeroom translates columns and INSERTs itself, because Peewee takes long for them. Both must agree."""
+"""Homeroom translates parts of queries itself, because Peewee takes long for them. Both must agree."""
 
-from peewee import SqliteDatabase, Tuple
+from peewee import SqliteDatabase, Tuple, fn
 
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
 from storage.state.models.course import Announcement
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
+from storage.state.sets import among
 
 
 def translated(query) -> tuple[str, list[object]]:
@@ -23,6 +24,10 @@ def test_queries_are_translated_as_by_peewee(database):
         User.delete().where(User.username.in_(["ada", "bob"])),
         User.select().where(User.username.in_([]) | User.role.not_in(number.where(Submission.attempt > 1))),
         User.select().where(User.role.in_(number.where(Submission.number.in_(Tuple())))),
+        User.select().where(User.disabled == 1, User.username == 7, User.role.coerce(False) == "1"),
+        User.select(fn.MAX(User.role > 1), fn.IIF((User.role < 3) & (User.role != User.left_term), 1, 0)),
+        User.select().where(User.username.contains("a") & among(User.username, ["ada"])),
+        Submission.select().join(User, on=Submission.student == User.username).where(User.role.is_null()),
         User.insert(username="ada", display_name="Ada", role=1, password_hash="", created_ms=1),
     ]
     for query in queries:
