@@ -20,6 +20,9 @@ BUSY_SECONDS: Final = 10
 """How long a statement waits for another connection's lock."""
 CACHED_STATEMENTS: Final = 512
 """For each connection. With Python's 128, SQLite would compile the same statements again and again."""
+_DEFINITIONS: Final = "SELECT type, name, tbl_name, CAST(sql AS BLOB) FROM sqlite_master"
+_VIRTUAL_TABLES: Final = "SELECT name FROM sqlite_master WHERE type = 'table' AND rootpage = 0"
+_digests: dict[tuple[object, ...], str] = {}
 
 Migration = Callable[[Database], None]
 """Written in SQL, not with models: they describe the newest schema, and a released migration never
@@ -141,8 +144,21 @@ class Schema:
 
 
 def tables_digest(database: Database) -> str:
-    """Changes with any table, column, reference or index."""
-    return sha256("\n".join(sorted(map(ascii, _shape(database)))).encode()).hexdigest()
+    """Changes with any table, column, reference or index. It takes two statements for each table, so it is
+    computed once for files with the same definitions."""
+    definitions = tuple(database.execute_sql(_DEFINITIONS).fetchall())
+    if definitions not in _digests:
+        shape = "\n".join(sorted(map(ascii, _shape(database))))
+        _digests[definitions] = sha256(shape.encode()).hexdigest()
+    else:
+        _open_virtual_tables(database)
+    return _digests[definitions]
+
+
+def _open_virtual_tables(database: Database) -> None:
+    """Raises DatabaseError if the settings of a full-text index are corrupted, as `_shape` does."""
+    for (name,) in database.execute_sql(_VIRTUAL_TABLES).fetchall():
+        database.execute_sql(f'PRAGMA table_info("{name}")').fetchall()
 
 
 @cache
