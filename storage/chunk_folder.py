@@ -60,6 +60,14 @@ class ChunkFolder:
             return None
         return data if hashlib.sha256(data).digest() == key else None
 
+    def shards(self) -> list[int]:
+        """Those that have a subfolder."""
+        try:
+            names = set(os.listdir(self.path))  # noqa: PTH208 -- several times as fast
+        except FileNotFoundError:
+            return []
+        return [shard for shard in SHARDS if f"{shard:02x}" in names]
+
     def keys(self, shard: int) -> set[bytes]:
         """The chunks in a subfolder. Deletes what an interrupted write has left there."""
         folder, names = self._folder_of(shard), []

@@ -331,7 +331,7 @@ class Classroom:
         if it must be repeated. Raises OSError, StorageFailed."""
         with self._deleting:
             unneeded: set[bytes] = set()
-            for shard in SHARDS:
+            for shard in self.files.shards():
                 if not (keys := self.files.keys(shard)):
                     continue
                 with self._log_lock:  # apply writes a file before its row
