@@ -1,9 +1,8 @@
-"""Backups of a running cluster with files: made, verified and restored with the command line."""
+"""Backups of a running cluster whose files, disks or calls change meanwhile."""
 
 from __future__ import annotations
 
 import asyncio
-import errno
 import hashlib
 import os
 import random
@@ -11,153 +10,28 @@ import shutil
 import signal
 import sys
 from collections.abc import AsyncIterator, Sequence
-from contextlib import closing
-from dataclasses import dataclass, field
 from pathlib import Path
-from tempfile import mkdtemp
 
 import pytest
 
-from lms_cluster.classroom.state_machine import apply_command
-from lms_cluster.config import write_config
-from lms_cluster.lmsctl.backups import receive
 from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import RESERVE_BYTES, RESUME_BYTES
-from lms_cluster.operator_client import OperationRefused, OperatorClient, operator_client
+from lms_cluster.operator_client import OperationRefused
 from protos import lms_pb2 as lms
 from storage.backups import incremental
-from storage.backups.packs import INDEX_FILE
 from storage.backups.workspace import workspace
-from storage.files import LOG_FILE, STATE_FILE
-from storage.state.blobs import read_file
-from storage.state.classroom import Classroom
-from storage.state.models.files import StoredFile
-from tests.lms_cluster.cluster import Person, RunningCluster, refusal
-from tests.lms_cluster.test_lmsctl import run
+from tests.lms_cluster.backup_site import LATER, SCAN, SLIDES, Site, new_site, rot, running_course
+from tests.lms_cluster.cluster import refusal
 from tests.waiting import eventually_in_thread
 
 pytestmark = pytest.mark.slow
 both_kinds = pytest.mark.parametrize("kind", [(), ("--incremental",)], ids=["file", "incremental"])
 
-SCAN, SLIDES, LATER = (random.Random(seed).randbytes(600_000) for seed in range(3))
-
-
-@dataclass
-class Site:
-    cluster: RunningCluster
-    people: dict[str, Person]
-    folder: Path
-    monkeypatch: pytest.MonkeyPatch
-    fetched: list[bytes] = field(default_factory=list)
-
-    @property
-    def backups(self) -> list[Path]:
-        return sorted((self.folder / "daily").iterdir())
-
-    async def lmsctl(self, *words: str | Path) -> None:
-        await run(self.monkeypatch, self.folder / "cluster.toml", *map(str, words))
-
-    async def back_up(self, *options: str) -> Path:
-        self.fetched.clear()
-        await self.lmsctl("backup", self.folder / "daily", *options)
-        return self.backups[-1]
-
-    async def restore(self, backup: Path, *options: str) -> Path:
-        """Restores a copy, away from all other backups. Returns the data folder."""
-        drill = Path(mkdtemp(prefix="drill", dir=self.folder))
-        (shutil.copytree if await asyncio.to_thread(backup.is_dir) else shutil.copy)(backup, drill / "copy")
-        write_config(config := drill / "cluster.toml", "T", ["127.0.0.1:1"], "secret", {"n1": "127.0.0.1:2"})
-        await run(self.monkeypatch, config, "restore", str(drill / "copy"), "--node", "n1", *options)
-        return drill / "n1"
-
-    async def files_in(self, backup: Path) -> set[bytes]:
-        await self.lmsctl("verify", backup)
-        state = await self.restore(backup) / STATE_FILE
-        with closing(Classroom(state, apply_command)) as classroom, classroom.reading():
-            return {b"".join(read_file(each.sha256)) for each in StoredFile.select()}
-
-    def copies_of(self, content: bytes) -> int:
-        files = self.folder.glob("daily/*/*")
-        return len({each.stat().st_ino for each in files if content[:100] in each.read_bytes()})
-
-    async def publish(self, content: bytes) -> None:
-        file = await self.people["grace"].upload(content, name="data.bin")
-        await self.people["grace"].post(material=lms.NewMaterial(title=file.sha256[:8], file=file))
-
-    async def erase_ada(self) -> None:
-        root = self.people["root"]
-        (shown,) = (await root.get(kind=lms.KIND_ERASURE, filter=lms.Filter(person="ada"))).items
-        await root.post(erasure=shown.erasure.request)
-
-    async def save(self, seconds: float = 60) -> lms.SaveBackupResponse:
-        metadata = self.people["root"].metadata
-        return await self.cluster.admin("n1").SaveBackup(
-            lms.SaveBackupRequest(), metadata=metadata, timeout=seconds
-        )
-
-    async def stream(self, *, database_only: bool = False) -> Path:
-        parts = operator_client(self.cluster.config).backup("n1", 60, database_only=database_only)
-        await asyncio.to_thread(receive, parts, self.folder / "streamed")
-        return self.folder / "streamed"
-
-    def stall_reads(self) -> asyncio.Event:
-        """The event is set when a node has begun to read contents."""
-        began = asyncio.Event()
-
-        async def stall(*_: object) -> None:
-            began.set()
-            await asyncio.Event().wait()
-
-        self.monkeypatch.setattr(Contents, "copies", stall)
-        return began
-
 
 @pytest.fixture
 async def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Site]:
-    """Ada has uploaded SCAN, and SLIDES are a material."""
-    cluster, read_chunks = RunningCluster(tmp_path), OperatorClient.read_chunks
-    config = cluster.config
-    write_config(tmp_path / "cluster.toml", "T", config.tutors, "cluster.secret", config.addresses)
-    (tmp_path / "daily").mkdir()
-
-    def counted(client: OperatorClient, node_id: str, keys: Sequence[bytes]) -> object:
-        site.fetched += keys
-        return read_chunks(client, node_id, keys)
-
-    monkeypatch.setattr(OperatorClient, "read_chunks", counted)
-    await cluster.start()
-    try:
-        site = Site(cluster, await cluster.populate(), tmp_path, monkeypatch)
-        await site.publish(SLIDES)
-        await site.people["ada"].upload(SCAN)
-        yield site
-    finally:
-        await cluster.stop()
-
-
-def rot(path: Path) -> None:
-    """Changes a byte as a bad disk does, which keeps the file's time."""
-    before, data = path.stat(), bytearray(path.read_bytes())
-    data[len(data) // 2] ^= 1
-    path.write_bytes(data)
-    os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
-
-
-async def test_every_single_file_has_all_contents(site: Site) -> None:
-    for backup in (await site.back_up(), Path((await site.save()).path), await site.stream()):
-        assert await site.files_in(backup) == {SCAN, SLIDES}
-
-
-async def test_missing_contents_are_restored_only_on_request(site: Site) -> None:
-    database = await site.stream(database_only=True)
-    with pytest.raises(SystemExit, match="contents of 2 of its files are missing"):
-        await site.restore(database)
-    assert not list(site.folder.glob("drill*/n1/*.db*"))
-    data = await site.restore(database, "--accept-missing-files")
-    assert (data / LOG_FILE).exists()
-    with pytest.raises(SystemExit, match="files/ is damaged"):
-        await site.lmsctl("inspect", data)
-    await site.lmsctl("inspect", await site.restore(await site.back_up("--incremental")))
+    async with running_course(tmp_path) as (cluster, people):
+        yield new_site(cluster, people, tmp_path, monkeypatch)
 
 
 async def test_backups_share_files_and_an_erased_one_leaves_with_the_last(site: Site) -> None:
@@ -175,47 +49,6 @@ async def test_backups_share_files_and_an_erased_one_leaves_with_the_last(site: 
     assert await site.files_in(second) == {SCAN, SLIDES, LATER}
     assert await site.files_in(await site.back_up(*daily)) == {SLIDES, LATER}
     assert [site.copies_of(each) for each in (SCAN, SLIDES, LATER)] == [0, 1, 1]
-
-
-async def test_without_hard_links_each_backup_is_a_full_copy(site: Site) -> None:
-    def refuse(*_: object) -> None:
-        raise OSError(errno.EPERM, "not permitted")
-
-    site.monkeypatch.setattr(Path, "hardlink_to", refuse)
-    await site.back_up("--incremental")
-    assert await site.files_in(await site.back_up("--incremental")) == {SCAN, SLIDES}
-
-
-@pytest.mark.parametrize("found_by", ["its turn", "its age", "verify", "its size", "its absence"])
-async def test_a_damaged_pack_is_repaired_in_all_backups(
-    site: Site, found_by: str, capsys: pytest.CaptureFixture[str]
-) -> None:
-    await site.back_up("--incremental")
-    (pack,) = (await site.back_up("--incremental")).glob("*.pack")
-    rot(pack)
-    site.monkeypatch.setattr(incremental, "REREAD_BYTES", int(found_by == "its turn"))
-    match found_by:
-        case "its age":
-            site.monkeypatch.setattr(incremental, "REREAD_SECONDS", 0)
-        case "verify":
-            with pytest.raises(SystemExit, match="1 of its files"):
-                await site.lmsctl("verify", site.backups[0])
-        case "its size":
-            os.truncate(pack, 10)
-        case "its absence":
-            pack.unlink()
-    await site.back_up("--incremental")
-    assert "repaired 1 of the shared files" in capsys.readouterr().err
-    for backup in site.backups:
-        assert await site.files_in(backup) == {SCAN, SLIDES}
-
-
-@pytest.mark.parametrize("name", [INDEX_FILE, STATE_FILE])
-async def test_other_damage_stays_in_its_backup(site: Site, name: str) -> None:
-    rot((first := await site.back_up("--incremental")) / name)
-    assert await site.files_in(await site.back_up("--incremental")) == {SCAN, SLIDES}
-    with pytest.raises(SystemExit, match="cannot be restored"):
-        await site.lmsctl("verify", first)
 
 
 @both_kinds

@@ -20,6 +20,7 @@ from protos.command_pb2 import Command, Outcome
 from raft import Entry, EntryKind
 from storage.state.classroom import Classroom
 from tests.lms_cluster.course import token
+from tests.storage.copies import with_tables
 
 # In the checkout of a release, the package `tests` does not have this folder.
 read_everything = runpy.run_path(str(Path(__file__).with_name("story.py")))["read_everything"]
@@ -38,7 +39,7 @@ class Recording:
         return Classroom(path, apply_command)
 
     def replayed(self, path: Path) -> Classroom:
-        classroom = Classroom(path, apply_command)
+        classroom = Classroom(with_tables(path), apply_command)
         commands = map(bytes.fromhex, self.unpacked("log.hex").decode().split())
         classroom.apply([Entry(1, index, EntryKind.COMMAND, data) for index, data in enumerate(commands, 1)])
         return classroom

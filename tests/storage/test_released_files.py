@@ -38,6 +38,7 @@ from storage.state.models.threads import Thread
 from storage.state.models.tutor import DismissedGap
 from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
+from tests.storage.copies import with_tables
 
 pytestmark = pytest.mark.slow
 
@@ -88,7 +89,7 @@ def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) 
     with (
         closing(SqliteLogStore(folder / "raft.db")) as log,
         closing(Classroom(folder / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(folder / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(folder / "replayed.db"), apply_command)) as replayed,
     ):
         assert (log.hard_state(), log.base()) == (HardState(3, "n2"), Snapshot(0, 0, FOUNDERS))
         assert classroom.applied() == Snapshot(LAST - 1, 3, FOUNDERS)
@@ -143,7 +144,7 @@ def test_the_second_release_has_the_same_state_as_its_migrated_files_and_its_rep
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(tmp_path / "replayed.db"), apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == SECOND_STATE_HASH
@@ -160,7 +161,7 @@ def test_the_third_release_has_the_same_state_as_its_migrated_files_and_its_repl
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(tmp_path / "replayed.db"), apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == THIRD_STATE_HASH
@@ -176,7 +177,7 @@ def test_the_fourth_release_has_the_same_state_as_its_migrated_files_and_its_rep
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(tmp_path / "replayed.db"), apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == FOURTH_STATE_HASH
@@ -191,7 +192,7 @@ def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_repl
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(tmp_path / "replayed.db"), apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == FIFTH_STATE_HASH
@@ -211,7 +212,7 @@ def test_a_later_release_has_the_same_state_as_its_migrated_files_and_its_replay
     with (
         closing(SqliteLogStore(tmp_path / "raft.db")) as log,
         closing(Classroom(tmp_path / "classroom.db", apply_command)) as classroom,
-        closing(Classroom(tmp_path / "replayed.db", apply_command)) as replayed,
+        closing(Classroom(with_tables(tmp_path / "replayed.db"), apply_command)) as replayed,
     ):
         replayed.apply(log.entries(1, log.last_index() + 1, 1 << 30))
         assert classroom.state_hash() == replayed.state_hash() == state_hash

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import sqlite3
 import threading
 from collections.abc import Iterator
@@ -145,10 +146,11 @@ def test_a_file_that_is_not_what_was_written_is_refused(
 def test_any_bit_flipped_anywhere_breaks_the_seal(classroom: Classroom, copy: Path) -> None:
     classroom.write_snapshot(copy)
     whole = copy.read_bytes()
-    for offset in [*range(120), *range(120, len(whole), 997)]:
-        copy.write_bytes(whole[:offset] + bytes([whole[offset] ^ 0x20]) + whole[offset + 1 :])
-        assert not has_valid_checksum(copy), offset
-    copy.write_bytes(whole)
+    with copy.open("r+b") as file:
+        for offset in [*range(120), *range(120, len(whole), 997)]:
+            os.pwrite(file.fileno(), bytes([whole[offset] ^ 0x20]), offset)
+            assert not has_valid_checksum(copy), offset
+            os.pwrite(file.fileno(), whole[offset : offset + 1], offset)
     assert has_valid_checksum(copy)
 
 

@@ -10,6 +10,7 @@ import pytest
 
 from lms_cluster.classroom.state_machine import apply_command
 from raft import SnapshotDamaged, StorageFailed
+from storage.snapshots import read_snapshot
 from storage.state.classroom import Classroom
 from tests.storage.faults.course_log import CourseLog
 from tests.storage.faults.disk import Disk
@@ -77,15 +78,15 @@ def test_a_snapshot_is_whole_once_it_is_written_and_before_that_no_snapshot(
         if not (left.folder / "snapshot").exists():
             assert left.promises < 2
             continue
+        try:
+            read_snapshot(left.folder / "snapshot")
+        except SnapshotDamaged:
+            assert left.promises < 2
+            damaged += 1
+            continue
         with opened(written(empty_state(), tmp_path / "follower")) as follower:
-            try:
-                follower.read_snapshot(left.folder / "snapshot")
-            except SnapshotDamaged:
-                assert left.promises < 2
-                damaged += 1
-            else:
-                follower.install(left.folder / "snapshot")
-                assert follower.state_hash() == course.hashes[-1]
+            follower.install(left.folder / "snapshot")
+            assert follower.state_hash() == course.hashes[-1]
     assert damaged
 
 
