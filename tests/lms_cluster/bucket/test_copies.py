@@ -141,7 +141,7 @@ async def test_a_copy_keeps_the_uploads_and_drafts_that_were_handed_in_during_an
         await course.lms("n1").ChangeDraft(request, metadata=ada.metadata)
 
     await course.move("bucket")
-    monkeypatch.setattr(upload_cleaner, "POLL_SECONDS", 0.1)
+    monkeypatch.setattr(upload_cleaner, "POLL_SECONDS", 0.5)
     await restart(course, course.folder, tmp_path / "earlier")
     ada, contents = course.people["ada"], (b"unused", b"in a draft", os.urandom(600_000))
     files = [await ada.upload(each, name=each.decode()) for each in contents[:2]]

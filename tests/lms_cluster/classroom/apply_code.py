@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ast
 import re
+from collections import deque
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -53,7 +54,7 @@ class Source:
         )
 
     def _read(self, module: str, tree: ast.Module) -> None:
-        for node in ast.walk(tree):
+        for node in _without_expressions(tree):
             if isinstance(node, ast.Import | ast.ImportFrom):
                 prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
                 for alias in node.names:
@@ -117,6 +118,14 @@ class Source:
 
 def _module_of(path: Path) -> str:
     return ".".join(path.with_suffix("").parts).removesuffix(".__init__")
+
+
+def _without_expressions(tree: ast.Module) -> Iterator[ast.AST]:
+    """Like `ast.walk`. Most nodes are expressions, and none of them contains an import."""
+    waiting = deque[ast.AST]([tree])
+    while waiting:
+        yield (node := waiting.popleft())
+        waiting += (child for child in ast.iter_child_nodes(node) if not isinstance(child, ast.expr))
 
 
 def _defined_by(statement: ast.stmt) -> list[str]:

@@ -32,7 +32,10 @@ def cell(course: Course, student: str = "ann") -> lms.GridCell:
 
 
 def edit(course: Course, value: int, student: str = "ann") -> lms.ScoreEdit:
-    seen = cell(course, student)
+    return edit_of(cell(course, student), value, student)
+
+
+def edit_of(seen: lms.GridCell, value: int, student: str = "ann") -> lms.ScoreEdit:
     return lms.ScoreEdit(
         assignment_id="A1",
         student=student,
@@ -213,9 +216,11 @@ def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(
     assign(course, best_attempt=best)
     for _attempt in range(5):
         steps, released = [], course.one("ann", lms.KIND_PROGRESS, "ann")
+        shown = cell(course)
         for value in random.choices([EXCUSED, 0, 500, 1000, 1500], k=4):
-            steps.append((cell(course), enter(course, edit(course, value))))
-            assert cell(course).value == value
+            steps.append((shown, enter(course, edit_of(shown, value))))
+            shown = cell(course)
+            assert shown.value == value
         for before, undo in reversed(steps[random.randrange(3) :]):
             enter(course, *undo)
             assert cell(course) == before
