@@ -297,11 +297,10 @@ def _unmarked(tree: ast.Module) -> Iterator[tuple[int, str]]:
                 passed_over.add(node.value)
             case ast.Call(func=ast.Name(id="_" | "N_" | "ngettext" | "unless_zero")):
                 passed_over.update(node.args)
-            case ast.Call(func=ast.Attribute(value=ast.Name(id="log"))):
-                passed_over.update(node.args)
             case ast.Call(
                 func=ast.Name(id="ValueError" | "RuntimeError" | "TypeError" | "any_of")
                 | ast.Attribute(value=ast.Name(id="re"), attr="compile")
+                | ast.Attribute(value=ast.Name(id="log"))
                 | ast.Attribute(attr="xpath")
             ):
                 passed_over.update(part for arg in node.args for part in ast.walk(arg))
