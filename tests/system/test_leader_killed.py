@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, LmsError, NewStaffMessage, RosterRow
+from bot.client import LmsClient, LmsError, NewStaffMessage, RosterRow, ThreadSelection
 from bot.client.long_work import long_work
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from protos import lms_pb2 as lms
@@ -125,7 +125,7 @@ async def test_a_message_to_500_students_arrives_once_each(cluster: LocalCluster
         assert await grace.post("the-message", NewStaffMessage(usernames=students, text=text)) == receipt
         cluster.node(leader).start()
         await asyncio.to_thread(cluster.wait_ready, [cluster.node(leader)], [cluster.address(leader)])
-        threads = await grace.threads(2_000, lms.THREAD_SELECTION_SENT)
+        threads = await grace.threads(2_000, ThreadSelection.SENT)
         assert await grace.threads(1) == []
     await asyncio.to_thread(cluster.wait_equal_state)
     assert sorted(thread.student for thread in threads) == students
