@@ -26,8 +26,8 @@ from bot.state.store import BotStore
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
-from storage.files import STATE_FILE
 from storage.state.blobs import read_file
+from storage.state.connection import bound_database
 from storage.state.models import REPLICATED
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.syllabus import CourseRules
@@ -105,6 +105,13 @@ _COUNTERS |= {"removed_index", "key", "card"}  # a draft has random ids for its 
 _prepared = []
 
 
+def answers(reply):
+    """The buttons that answer a question of the reply."""
+    return [
+        each for row in reply.buttons for each in row if each.data.startswith(("confirm:", "pick:", "done:"))
+    ]
+
+
 class _Place(Place):
     async def fetch(self, file):
         return FILES[file.name]
@@ -172,12 +179,13 @@ class Course:
     def rows(self):
         """All rows that people decide about, by table and key."""
         found = {}
-        with closing(sqlite3.connect(self.classroom.folder / STATE_FILE)) as database:
-            database.row_factory = sqlite3.Row
+        with self.classroom.reading():
             for model in REPLICATED:
                 if (table := model._meta.table_name) not in _NOT_DECIDED:
                     keys = [each.column_name for each in model._meta.get_primary_keys()]
-                    for row in database.execute(f'SELECT * FROM "{table}"'):
+                    cursor = bound_database().execute_sql(f'SELECT * FROM "{table}"')
+                    cursor.row_factory = sqlite3.Row
+                    for row in cursor:
                         found[model, *(row[key] for key in keys)] = dict(row)
         # A file under a pseudonym is stored as a copy with random blanks at its end.
         for key, row in found.items():
@@ -195,6 +203,8 @@ class Course:
         after, change = self.rows(), Counter()
         for key in before.keys() | after.keys():
             old, new = before.get(key, {}), after.get(key, {})
+            if old == new:
+                continue
             if key[0] in {GradeVersion, RubricScore} and not old:  # it replaces the version before it
                 model, submission, version, *place = key
                 old = before.get((model, submission, version - 1, *place), {})

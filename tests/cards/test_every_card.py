@@ -14,7 +14,7 @@ from bot.commands.routing import actions
 from bot.core.dispatch.action_runner import ActionCall
 from bot.core.richtext import plain
 from tests.cards.action_scenes import ACTION_SCENES, CONFIRM_NOTHING
-from tests.cards.course import mid_term
+from tests.cards.course import answers, mid_term
 from tests.cards.scenes import ONLY_UNRELATED, UNRELATED, scenes
 from tests.seeds import seeds
 
@@ -68,10 +68,17 @@ def without_dealt_work(change):
 
 
 async def shown_change(name):
+    """What the press stores when nobody writes in between. One press is enough for that."""
     if name not in _shown_changes:
         async with mid_term() as course:
-            _shown_changes[name], reply = await pressed(course, *await shown(course, name))
+            chat, button = await shown(course, name)
+            _, card = course.place.said[-1]
+            change, reply = await pressed(course, chat, button)
         assert not asks_again(reply), reply.text.plain
+        if SCENES[name].button == "confirm:" and not SCENES[name].action:
+            assert answers(card)[0] == button
+            assert not answers(reply), reply.text.plain
+        _shown_changes[name] = change
     return _shown_changes[name]
 
 

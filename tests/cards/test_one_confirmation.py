@@ -9,13 +9,13 @@ import pytest
 from bot.core.dialogs.cards import Cards
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_steps import INSTEAD
-from tests.cards.course import mid_term
+from tests.cards.course import answers, mid_term
 from tests.cards.scenes import scenes
 
 pytestmark = pytest.mark.slow
 
 GRADED = "ada: /submit A7 Mine. | [Hand in]\ngrace: /grade S6 4\nalan: /pending"
-SCRIPTS = {name: each.script for name, each in scenes().items() if each.button == "confirm:"} | {
+OWN_SCRIPTS = {
     "grade, own": "grace: /grade S5 1",
     "grade, colleague's": "alan: /grade S5 1",
     "grade, with a warning": "alan: marked.tex /grade S5 1 See. | [Done]",
@@ -27,16 +27,17 @@ SCRIPTS = {name: each.script for name, each in scenes().items() if each.button =
     "upload, solution": 'grace: final.txt /upload "Proofs: solutions"',
     "newassignment, with a file": "grace: final.txt /newassignment Report 10 +7d Write it.",
 }
+SCRIPTS = {name: each.script for name, each in scenes().items() if each.button == "confirm:"} | OWN_SCRIPTS
+"""test_every_card.py checks the scenes as they are typed."""
 
 
-def answers(reply):
-    return [
-        each for row in reply.buttons for each in row if each.data.startswith(("confirm:", "pick:", "done:"))
-    ]
-
-
-@pytest.mark.parametrize("is_sentence", [False, True], ids=["typed", "sentence"])
-@pytest.mark.parametrize("name", SCRIPTS)
+@pytest.mark.parametrize(
+    ("name", "is_sentence"),
+    [
+        *(pytest.param(name, False, id=f"{name}-typed") for name in OWN_SCRIPTS),
+        *(pytest.param(name, True, id=f"{name}-sentence") for name in SCRIPTS),
+    ],
+)
 async def test_no_command_asks_again_after_a_press(name, is_sentence, monkeypatch):
     """Many commands have no sentence, so the last command gets the intent that a sentence would give it."""
     new_dialog, last_call = ChatConversation.new_dialog, SCRIPTS[name].rpartition(" /")[2].partition(" | ")[0]
