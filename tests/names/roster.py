@@ -1,4 +1,4 @@
-"""A class of 500 with made-up names as rosters have them, and the ways in which people type them."""
+"""A class with made-up names as rosters have them, and the ways in which people type them."""
 
 from __future__ import annotations
 
@@ -79,16 +79,16 @@ _OTHERS = [
     )
 ]
 _STAFF = {"root": "administrator", "grace": "instructor"}
-_states: list[bytes] = []
+_states: dict[int, bytes] = {}
 
 
 @asynccontextmanager
-async def large_class(folder: Path) -> AsyncIterator[Course]:
+async def class_of(size: int, folder: Path) -> AsyncIterator[Course]:
     clock = Clock(NOW)
-    async with SoloClassroom(clock, state=b"".join(_states), hourly=_NO_LIMITS) as classroom:
-        if not _states:
-            await _fill(classroom)
-            _states.append(classroom.state())
+    async with SoloClassroom(clock, state=_states.get(size, b""), hourly=_NO_LIMITS) as classroom:
+        if size not in _states:
+            await _fill(classroom, size)
+            _states[size] = classroom.state()
         course = Course(classroom, clock, folder)
         try:
             yield course
@@ -96,12 +96,12 @@ async def large_class(folder: Path) -> AsyncIterator[Course]:
             course.store.close()
 
 
-async def _fill(classroom: SoloClassroom) -> None:
+async def _fill(classroom: SoloClassroom, size: int) -> None:
     for username, role in _STAFF.items():
         classroom.seat(username, username.title(), role, password_of(username))
     classroom.seat("tutor1", "Åsa Öberg", "instructor", password_of("tutor1"))
     students = {username: name for name, username in USERNAMES.items()} | ALIKE
-    students |= {f"x{number}x": name for number, name in enumerate(_OTHERS[: 500 - len(students)])}
+    students |= {f"x{number}x": name for number, name in enumerate(_OTHERS[: size - len(students)])}
     for username, name in students.items():
         classroom.seat(username, name, "student", password_of("ben"))
     grace = classroom.client.as_user((await classroom.client.login("grace", password_of("grace"))).token)

@@ -104,7 +104,9 @@ async def test_completion_finds_every_spelling_of_every_name(course: Course) -> 
 
 
 @pytest.mark.parametrize("seed", seeds(6))
+@pytest.mark.parametrize("class_size", [60])
 async def test_every_argument_and_its_completion_find_the_same(course: Course, seed: int) -> None:
+    """All arguments share the search, which the other tests try in a class of 500."""
     random, wrong = Random(seed), []
     chats = {role: await course.sign_in(name) for role, name in _USERS.items()}
     accept_everything(course)
