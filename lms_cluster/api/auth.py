@@ -10,6 +10,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from hashlib import sha256
 from typing import TypeVar
 from unicodedata import normalize
@@ -100,6 +101,11 @@ def _header(context: Context, name: str) -> str:
     return next((value for key, value in metadata if key == name and isinstance(value, str)), "")
 
 
+@cache
+def _dummy_hash(hasher: PasswordHasher) -> str:
+    return hasher.hash("nobody has this password")
+
+
 class Passwords:
     """Hashes passwords with argon2id, in threads, a few at a time. Every password passes here, with the
     roles of its user, so this is where `administrators_only` holds.
@@ -112,7 +118,7 @@ class Passwords:
         self._hasher = hasher
         self._threads = ThreadPoolExecutor(HASHES_AT_ONCE, thread_name_prefix="passwords")
         self._admission = Admission(HASHES_WAITING_MAX, "TOO_MANY_LOGINS")
-        self._dummy = self._hasher.hash("nobody has this password")
+        self._dummy = _dummy_hash(hasher)
 
     def allowed_for(self, roles: Roles) -> bool:
         return not self._administrators_only or bool(roles & ADMINISTRATOR)

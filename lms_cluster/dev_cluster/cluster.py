@@ -60,6 +60,9 @@ class ClusterError(Exception):
 class LocalCluster:
     """The cluster with its configuration, data and logs in `folder`."""
 
+    poll_seconds = POLL_SECONDS
+    """The pause between two questions to the nodes while it waits for them."""
+
     def __init__(self, folder: Path, config: ClusterConfig) -> None:
         self.folder = folder
         self.config = config
@@ -294,7 +297,7 @@ class LocalCluster:
             self.check_alive(needed)
             if time.monotonic() > deadline:
                 raise ClusterError(f"{failure} within {seconds:.0f} s. See {COMMAND} logs.")
-            time.sleep(POLL_SECONDS)
+            time.sleep(self.poll_seconds)
         return result
 
     def wait_for_leader(self, seconds: float = READY_SECONDS) -> str:
@@ -343,7 +346,7 @@ class LocalCluster:
                 return known.pop()[1]
             if time.monotonic() > deadline:
                 raise ClusterError(f"The nodes have different states: {known}")
-            time.sleep(POLL_SECONDS)
+            time.sleep(self.poll_seconds)
 
     def _node_process(self, node_id: str, *more: str) -> Process:
         path = str(self.folder / CLUSTER_FILE)

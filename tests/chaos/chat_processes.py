@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import os
 import shutil
 import time
 from collections.abc import Mapping
@@ -11,10 +10,11 @@ from pathlib import Path
 
 from aiohttp import web
 
-from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
+from lms_cluster.dev_cluster.process import free_ports, is_listening
 from tests.bot.telegram.server import TOKEN, BotApiServer
 from tests.chaos import timed_bot
 from tests.chaos.bot_turns import Request
+from tests.system.forked import ForkedBot
 from tests.waiting import eventually
 
 BOTS = ("bot1", "bot2")
@@ -55,7 +55,7 @@ class ChatProcesses:
         kinds = dict.fromkeys(BOTS, ("telegram",))
         kinds |= {name: ("web", "--url", ORIGIN, "--listen", at) for name, at in self.addresses.items()}
         self.all = {
-            name: Process(
+            name: ForkedBot(
                 name,
                 timed_bot.__name__ if name in BOTS else "bot",
                 (*kind, "--nodes", ",".join(nodes.values()), "--state", str(folder / name)),
@@ -67,7 +67,7 @@ class ChatProcesses:
     def start(self, name: str) -> None:
         url = f"http://127.0.0.1:{self._telegram.ports[name]}" if name in BOTS else ""
         variables = {"TELEGRAM_BOT_TOKEN": TOKEN, "TELEGRAM_BASE_URL": url, "TELEGRAM_STANDBY": "1"}
-        self.all[name].start({**os.environ, **variables, "TELEGRAM_WEBHOOK_URL": ""})
+        self.all[name].start({**variables, "TELEGRAM_WEBHOOK_URL": ""})
 
     async def until_listening(self, name: str, seconds: float) -> None:
         await eventually(lambda: is_listening(self.addresses[name]), seconds)

@@ -78,7 +78,7 @@ class Chats:
         await self._open.enter_async_context(self._telegram)
         await self._telegram.listen_for_each()
         for name in self._processes.all:
-            self._processes.start(name)
+            await asyncio.to_thread(self._processes.start, name)  # the first waits for the fork server
         urls = [f"http://{address}/" for address in self._processes.addresses.values()]
         async with asyncio.timeout(SECONDS_MAX):
             await asyncio.gather(*(self._processes.until_listening(name, SECONDS_MAX) for name in WEBS))

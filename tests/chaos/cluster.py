@@ -15,13 +15,14 @@ from typing import Any, TypeVar
 
 from lms_cluster.config import CLUSTER_FILE, add_node_table
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
-from lms_cluster.dev_cluster.process import Process, free_ports
+from lms_cluster.dev_cluster.process import free_ports
 from protos.lms_pb2 import NODE_ROLE_LEADER, GetClusterStatusResponse
 from raft import NodeId
 from tests.chaos.mesh import Mesh
 from tests.chaos.record import Record
 from tests.classday.node import SimulatedClock
 from tests.storage.faults.forgetful_disk import ForgetfulDisk
+from tests.system.forked import ForkedCluster, ForkedNode
 
 T = TypeVar("T")
 
@@ -69,7 +70,7 @@ class ChaosCluster:
         spare = f"n{node_count + 1}"
         (port,) = free_ports(1)
         add_node_table(folder / CLUSTER_FILE, spare, f"127.0.0.1:{port}")
-        cluster = cls(LocalCluster.open(folder), record)
+        cluster = cls(ForkedCluster.open(folder), record)
         cluster.voters = [frozenset(founders)]
         cluster.set_aside(spare)
         return cluster
@@ -149,7 +150,7 @@ class ChaosCluster:
         """Start the node without waiting."""
         path = self.local.folder / f"{node_id}.toml"
         arguments = (str(self._clock_file(node_id)), "--config", str(path), "--node", node_id, *options)
-        process = Process(node_id, "tests.chaos.node", arguments, self.local.folder / "run")
+        process = ForkedNode(node_id, "tests.chaos.node", arguments, self.local.folder / "run")
         self.local.nodes[node_id] = process
         self.states[node_id] = State.STARTING
         process.start()

@@ -8,7 +8,7 @@ import signal
 import sys
 from pathlib import Path
 
-from lms_cluster.__main__ import main
+from lms_cluster.__main__ import main as run_node
 from storage.files import FILES_FOLDER
 from tests.classday.node import use_clock
 from tests.storage.faults.forgetful_disk import ForgetfulDisk
@@ -18,7 +18,9 @@ DIES_BEFORE_ROW = ".dies-before-row"
 FULL = ".full"
 
 
-def run(clock: Path) -> None:
+def main() -> None:
+    clock = Path(sys.argv.pop(1))
+
     def on_step(path: Path) -> None:
         moment = DIES_BEFORE_ROW if path.name == FILES_FOLDER else DIES_BEFORE_SYNC
         if clock.with_suffix(moment).exists() and path.exists():
@@ -28,8 +30,8 @@ def run(clock: Path) -> None:
     with ForgetfulDisk(clock.with_suffix(".syncs")).mounted(
         on_step, lambda _: clock.with_suffix(FULL).exists()
     ):
-        main()
+        run_node()
 
 
 if __name__ == "__main__":
-    run(Path(sys.argv.pop(1)))
+    main()

@@ -7,7 +7,7 @@ from unittest.mock import patch
 
 from telegram.request import RequestData
 
-from bot.__main__ import main
+from bot.__main__ import main as run_bot
 from bot.adapters.telegram import http_client
 
 BEGUN_AT = "X-Begun-At"
@@ -21,6 +21,10 @@ def _encoded_with_time(data: RequestData | None) -> tuple[dict[str, str], bytes]
     return headers | {BEGUN_AT: str(time.monotonic())}, body
 
 
-if __name__ == "__main__":
+def main() -> None:
     with patch.object(http_client, "_encoded", _encoded_with_time):
-        main()
+        run_bot()
+
+
+if __name__ == "__main__":
+    main()

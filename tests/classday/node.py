@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
-from lms_cluster.__main__ import main
+from lms_cluster.__main__ import main as run_node
 from lms_cluster.node import node, replication, scheduler
 
 POLL_SECONDS = 0.25
@@ -59,6 +59,10 @@ def use_clock(path: Path) -> None:
     scheduler.POLL_SECONDS = POLL_SECONDS
 
 
-if __name__ == "__main__":
+def main() -> None:
     use_clock(Path(sys.argv.pop(1)))
+    run_node()
+
+
+if __name__ == "__main__":
     main()

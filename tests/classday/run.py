@@ -32,7 +32,6 @@ from tests.classday.projects import Practice, Project
 from tests.classday.quizzes import WeeklyQuiz
 from tests.classday.sections import SECTIONS, Labs
 from tests.classday.syllabus import CourseRules, rule_differences
-from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedNode
 
 NODES = 3
@@ -66,8 +65,8 @@ class SimulatedCluster(LocalCluster):
 
     def _node_process(self, node_id: str, *more: str) -> Process:
         arguments = ("--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
-        with_clock = (CLOCK, str(self._clock_file), *arguments)
-        return ForkedNode(node_id, MODULE, (node_id,), self.folder / "run", with_clock)
+        with_clock = (str(self._clock_file), *arguments)
+        return ForkedNode(node_id, "tests.classday.node", with_clock, self.folder / "run")
 
 
 class Simulation:

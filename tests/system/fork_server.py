@@ -1,7 +1,7 @@
-"""`python -m tests.system.fork_server NODE`: forks nodes off a process that has loaded their modules.
+"""`python -m tests.system.fork_server NAME`: forks nodes and bots off a process that has their modules.
 
-Loading them takes a node longer than everything else that it does until it serves. The server opens no data
-of a node: one that is forked off it has just begun, with memory, files and an end of its own.
+Loading them takes longer than everything else that they do until they serve. The server opens none of their
+data: a process that is forked off it has just begun, with memory, files and an end of its own.
 """
 
 from __future__ import annotations
@@ -12,56 +12,60 @@ import json
 import os
 import subprocess
 import sys
-from contextlib import closing, suppress
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from importlib import import_module
 from pathlib import Path
-from tempfile import TemporaryDirectory
 from threading import Lock
 
-from lms_cluster.__main__ import main
-from lms_cluster.classroom.state_machine import apply_command
-from storage.files import STATE_FILE
-from storage.state.classroom import Classroom
-from tests.classday.node import use_clock
-
 MODULE = "tests.system.fork_server"
-CLOCK = "--clock"
-"""Before the arguments of a node that has a simulated clock, followed by the clock's file."""
+FOR_BOTS = "bots"
+"""The name of the server for bots. The others are for nodes."""
+_PRELOADED_FOR_BOTS = ("bot.adapters.telegram", "bot.adapters.web.server", "tests.preloaded")
+_PRELOADED_FOR_NODES = ("tests.system.preloaded_for_nodes",)
 
 
 class ForkServer:
     """The handle of one that runs; it ends with this process."""
 
-    def __init__(self, node_id: str) -> None:
+    def __init__(self, name: str) -> None:
         self._process = subprocess.Popen(
-            [sys.executable, "-m", MODULE, node_id], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+            [sys.executable, "-m", MODULE, name], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
         )
         self._one_at_a_time = Lock()
         atexit.register(self._process.communicate)
 
-    def fork(self, log: str, *arguments: str) -> int:
-        """The pid of a node with these arguments, which writes to `log`."""
+    def fork(self, module: str, arguments: Sequence[str], log: Path, environment: Mapping[str, str]) -> int:
+        """The pid of a process that calls the module's `main`, and writes to `log`."""
         assert self._process.stdin is not None
         assert self._process.stdout is not None
         with self._one_at_a_time:
-            self._process.stdin.write(json.dumps([log, *arguments]) + "\n")
+            self._process.stdin.write(json.dumps([module, arguments, str(log), environment]) + "\n")
             self._process.stdin.flush()
             return int(self._process.stdout.readline())
 
 
-def serve() -> None:
-    with (
-        TemporaryDirectory() as folder,
-        closing(Classroom(Path(folder, STATE_FILE), apply_command)) as classroom,
-    ):
-        list(classroom.verification())
-    gc.freeze()  # a collection in a child would copy every page
+def serve(name: str) -> None:
+    for module in _PRELOADED_FOR_BOTS if name == FOR_BOTS else _PRELOADED_FOR_NODES:
+        import_module(module)
     for line in sys.stdin:
         _forget_the_dead()
-        log, *arguments = json.loads(line)
+        module, arguments, log, environment = json.loads(line)
+        main = _main_of(module)
+        gc.freeze()  # a collection in a child would copy every page
         if pid := os.fork():
             print(pid, flush=True)
         else:
-            _be_a_node(log, arguments)
+            _detach(log)
+            os.environ.update(environment)
+            sys.argv[1:] = arguments
+            sys.exit(main())
+
+
+def _main_of(name: str) -> Callable[[], None]:
+    module = import_module(name)
+    is_package = hasattr(module, "__path__")
+    return (import_module(f"{name}.__main__") if is_package else module).main
 
 
 def _forget_the_dead() -> None:
@@ -70,18 +74,12 @@ def _forget_the_dead() -> None:
             pass
 
 
-def _be_a_node(log: str, arguments: list[str]) -> None:
-    """Does not return."""
+def _detach(log: str) -> None:
     os.setsid()
     os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
     os.dup2(os.open(log, os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600), 1)
     os.dup2(1, 2)
-    if arguments[0] == CLOCK:
-        use_clock(Path(arguments[1]))
-        arguments = arguments[2:]
-    sys.argv[1:] = arguments
-    main()
 
 
 if __name__ == "__main__":
-    serve()
+    serve(sys.argv[1])

@@ -1,16 +1,17 @@
-"""A cluster of real nodes, each forked from a process that has already imported what nodes need."""
+"""Real nodes and bots, each forked from a process that has already imported what it needs."""
 
 from __future__ import annotations
 
 import asyncio
+import re
 import shutil
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Self
+from unittest.mock import patch
 
 from lms_cluster.config import CLUSTER_FILE
 from lms_cluster.dev_cluster.cluster import LocalCluster
@@ -19,43 +20,60 @@ from lms_cluster.lmsctl.backups import receive
 from lms_cluster.node.data_dir import restore_node
 from lms_cluster.operator_client import OperatorClient
 from raft.runtime.secret import ClusterSecret
+from storage.sqlite import Schema
 from tests.solo.classroom import seated
 from tests.solo.raft_node import NODE_ID
-from tests.system.fork_server import MODULE, ForkServer
+from tests.system.fork_server import FOR_BOTS, MODULE, ForkServer
 
 BACKUP_SECONDS = 60.0
+NODE_SERVERS = 3
+"""n1, n2 and n3 each have their own: as in processes that were not forked, the order of a set differs."""
 
 
 @cache
-def server_of(node_id: str) -> ForkServer:
-    """One for each node: as in processes that were not forked, the order of a set differs between nodes."""
-    return ForkServer(node_id)
+def _server(name: str) -> ForkServer:
+    return ForkServer(name)
 
 
-@dataclass(frozen=True, slots=True)
 class ForkedNode(Process):
-    """Identified by the command line of its fork server; `node_arguments` are the node's own."""
+    """`command` still gives the command line for a node that is not forked."""
 
-    node_arguments: tuple[str, ...]
+    @property
+    def server_name(self) -> str:
+        return f"nodes{ord(self.name[-1]) % NODE_SERVERS}"
 
     def start(self, environment: Mapping[str, str] | None = None) -> None:
-        assert environment is None
         if self.pid() is None:
             self.folder.mkdir(parents=True, exist_ok=True)
-            pid = server_of(self.name).fork(str(self.log), *self.node_arguments)
+            pid = _server(self.server_name).fork(self.module, self.arguments, self.log, environment or {})
             self._pid_file.write_text(f"{pid}\n")
+
+    def _pattern(self) -> str:
+        """A forked process has the command line of its server."""
+        return re.escape(f" -m {MODULE} {self.server_name}")
+
+
+class ForkedBot(ForkedNode):
+    @property
+    def server_name(self) -> str:
+        return FOR_BOTS
 
 
 class ForkedCluster(LocalCluster):
+    poll_seconds = 0.15
+    """Each question opens a connection, and costs a node more than its other work while it starts."""
+
     @classmethod
     def with_people(cls, folder: Path) -> Self:
         """Three nodes, not started, whose classroom has the people of tests/world.py."""
         cluster = cls.create(folder, node_count=3, submissions_per_hour=1_000_000)
         backup = folder / "people.backup"
         backup.write_bytes(_backup_with_people())
-        for node in cluster.config.nodes:
-            shutil.rmtree(node.data)
-            restore_node(cluster.config, node.id, backup)
+        # The backup has the tables of this very code, and comparing them takes half of the time.
+        with patch.object(Schema, "matches", return_value=True):
+            for node in cluster.config.nodes:
+                shutil.rmtree(node.data)
+                restore_node(cluster.config, node.id, backup)
         return cluster
 
     def kill(self) -> None:
@@ -64,7 +82,7 @@ class ForkedCluster(LocalCluster):
 
     def _node_process(self, node_id: str, *more: str) -> Process:
         arguments = ("--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
-        return ForkedNode(node_id, MODULE, (node_id,), self.folder / "run", arguments)
+        return ForkedNode(node_id, "lms_cluster", arguments, self.folder / "run")
 
 
 @cache

@@ -15,7 +15,6 @@ from lms_cluster.dev_cluster.process import Process
 from lms_cluster.lmsctl import main
 from protos.lms_pb2 import GetClusterStatusResponse
 from tests.system.conftest import connect, status_of
-from tests.system.fork_server import CLOCK, MODULE
 from tests.system.forked import ForkedCluster, ForkedNode
 from tests.waiting import eventually
 from tests.world import sign_in
@@ -37,8 +36,8 @@ class ClusterWithClocks(ForkedCluster):
 
     def _node_process(self, node_id: str, *more: str) -> Process:
         clock = str(self._clock_file(node_id))
-        arguments = (CLOCK, clock, "--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
-        return ForkedNode(node_id, MODULE, (node_id,), self.folder / "run", arguments)
+        arguments = (clock, "--config", str(self.folder / CLUSTER_FILE), "--node", node_id, *more)
+        return ForkedNode(node_id, "tests.classday.node", arguments, self.folder / "run")
 
 
 @pytest.fixture

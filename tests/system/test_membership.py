@@ -17,6 +17,7 @@ from lms_cluster.dev_cluster.cluster import LocalCluster, add_node, remove_node
 from protos.lms_pb2 import ChangeMembershipRequest
 from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect, status_of
+from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
 from tests.waiting import eventually, eventually_in_thread
 from tests.world import sign_in
@@ -135,7 +136,7 @@ def damage(path: Path) -> None:
 
 
 def test_a_lone_node_with_a_damaged_log_refuses_to_start_and_names_the_way_out(tmp_path: Path) -> None:
-    cluster = LocalCluster.create(tmp_path / "classroom", node_count=1)
+    cluster = ForkedCluster.create(tmp_path / "classroom", node_count=1)
     try:
         cluster.start(with_tutor=False)
         cluster.node("n1").stop()
@@ -155,7 +156,7 @@ async def test_a_node_that_was_removed_while_it_was_away_ends_with_success_when_
     cluster.node(away).kill()
     change = ChangeMembershipRequest(remove=[away])
     await asyncio.to_thread(cluster.operator().change_membership, change)
-    command = LocalCluster.open(cluster.folder).node(away).command()
+    command = cluster.node(away).command()
     process = await asyncio.create_subprocess_exec(*command, stderr=asyncio.subprocess.PIPE)
     async with asyncio.timeout(60):
         _, said = await process.communicate()

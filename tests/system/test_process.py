@@ -65,7 +65,7 @@ async def test_joining_does_no_harm_to_a_member(tmp_path: Path) -> None:
 
 
 async def test_a_node_with_another_secret_is_not_taken_in(tmp_path: Path) -> None:
-    cluster = LocalCluster.create(tmp_path / "classroom", node_count=1)
+    cluster = ForkedCluster.create(tmp_path / "classroom", node_count=1)
     stranger = LocalCluster.create(tmp_path / "stranger", node_count=2)
     own = stranger.config.node("n2")
     secret = tmp_path / "other.secret"
@@ -98,7 +98,7 @@ async def test_a_node_with_another_secret_is_not_taken_in(tmp_path: Path) -> Non
 
 
 def test_a_node_without_data_waits_and_says_for_what(tmp_path: Path) -> None:
-    cluster = LocalCluster.create(tmp_path / "classroom", node_count=1)
+    cluster = ForkedCluster.create(tmp_path / "classroom", node_count=1)
     data = cluster.config.node("n1").data
     (data / LOG_FILE).unlink()
     try:

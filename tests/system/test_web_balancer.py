@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import os
 from collections.abc import AsyncIterator
 from contextlib import suppress
 from pathlib import Path
@@ -14,9 +13,10 @@ from playwright.async_api import expect
 
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
-from lms_cluster.dev_cluster.process import Process, free_ports, is_listening
+from lms_cluster.dev_cluster.process import free_ports, is_listening
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, chromium, opened
 from tests.bot.web.room import handed_in
+from tests.system.forked import ForkedBot
 from tests.system.handing_in import new_assignment
 from tests.waiting import eventually
 
@@ -35,7 +35,7 @@ class Balancer:
         self.url = f"http://127.0.0.1:{self.port}/"
         common = ("web", "--url", self.url, "--nodes", nodes)
         self.processes = [
-            Process(
+            ForkedBot(
                 name,
                 "bot",
                 (*common, "--listen", f"127.0.0.1:{port}", "--state", str(folder / name)),
@@ -46,7 +46,7 @@ class Balancer:
         self._connections: list[asyncio.StreamWriter] = []
 
     async def start(self, place: int) -> None:
-        self.processes[place].start(dict(os.environ))
+        self.processes[place].start()
         await eventually(lambda: is_listening(f"127.0.0.1:{self._ports[place]}"), 2 * SECONDS_MAX)
         self.disconnect()
 
