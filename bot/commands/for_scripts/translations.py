@@ -83,5 +83,5 @@ def with_card(command: Command, card: Confirm) -> Command:
 
 def _with_changed_arg(command: Command, name: str, change: ChangeArg) -> Command:
     if command.arg(name) is None:
-        raise KeyError(f"/{command.name} has no argument {name}")
+        raise ValueError(f"/{command.name} has no argument {name}")
     return replace(command, args=tuple(change(arg) if arg.name == name else arg for arg in command.args))

@@ -37,5 +37,5 @@ def test_every_replaceable_function_is_replaced(sources: dict[str, str]) -> None
 def test_a_translation_of_an_argument_that_is_gone_is_an_error() -> None:
     translations = Translations()
     translations.always_ask("release", "gone")
-    with pytest.raises(KeyError, match="/release has no argument gone"):
+    with pytest.raises(ValueError, match="/release has no argument gone"):
         translations.registry(full_registry())
