@@ -27,6 +27,7 @@ _IMPORTED_FROM = {
     "dataclass": "dataclasses",
     "datetime": "datetime",
     "Enum": "enum",
+    "Literal": "typing",
     "TYPE_CHECKING": "typing",
     "TypeAlias": "typing",
     "TypedDict": "typing",
@@ -230,8 +231,10 @@ def _request_field(field: Any) -> str:
 
 
 def _request_type(field: Any) -> str:
-    """A field with the value None is not sent."""
+    """A field with the value None is not sent. An optional enum with the value "" is sent as UNSPECIFIED."""
     kind, default = _type(field)
+    if field.enum_type and field.has_presence:
+        return f'{kind} | Literal[""] | None'
     if field.is_repeated:
         return f"Sequence[{kind}]"
     return kind if _is_mandatory(field) or (default and not field.has_presence) else f"{kind} | None"

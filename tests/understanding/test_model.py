@@ -108,7 +108,7 @@ def test_every_intent_fits_its_command() -> None:
         for template in intent.templates:
             args = {arg.name: arg for arg in commands[template.command].args}
             for name, word in template.words.items():
-                assert not (args[name].secret or args[name].files)
+                assert args[name].is_word
                 assert word in {"{message}", ""} or args[name].takes(word), intent.name
             assert all(args.keys() >= set(group) for group in intent.asks), intent.name
         if intent.templates:

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum
+from typing import Literal
 from typing import TYPE_CHECKING
 from bot.client.contract import Post
 
@@ -34,7 +35,7 @@ class AttendanceColumn:
 class AttendanceStatus:
     student: str = ""
     presence: Presence | None = None
-    seen: Presence | None = None
+    seen: Presence | Literal[""] | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -35,8 +35,9 @@ def status_of(attendee: Attendee) -> Presence | None:
 
 
 async def save_ticks(chat: Chat, lecture_id: str, ticks: Sequence[Tick]) -> Receipt[str]:
+    # Without `seen`, the nodes would replace any status. "" says that the list showed none.
     statuses = [
-        AttendanceStatus(student=tick.student, presence=tick.status, seen=tick.seen) for tick in ticks
+        AttendanceStatus(student=tick.student, presence=tick.status, seen=tick.seen or "") for tick in ticks
     ]
     return await chat.lms.post(chat.request_id, NewAttendanceList(lecture_id=lecture_id, statuses=statuses))
 
