@@ -365,7 +365,7 @@ class Thread(ThreadFields):
 
     - of the thread: `title`, `audience`, `subject_id`, `unread`, `active_at`, `unanswered`, `pinned`,
       `merged_into`, `me_too`, `following`, `own_name`, `may_reply`, `needs_review`, `student_disabled`
-    - of its posts: `own`, `edited`, `endorsed`, `unread`, `reports`, `may_edit`
+    - of its posts: `anonymous`, `own`, `edited`, `endorsed`, `unread`, `reports`, `may_edit`
     """
 
     started_in_private: bool = False

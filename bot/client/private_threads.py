@@ -94,7 +94,6 @@ def _question_post(query: Query) -> ThreadPost:
     return ThreadPost(
         text=query.text,
         author=query.sender or query.pseudonym,
-        anonymous=not query.student,
         by_staff=bool(query.sender),
         posted_at=query.asked_at,
         files=query.files,
@@ -107,7 +106,6 @@ def _follow_up_post(number: int, follow_up: FollowUp, query: Query) -> ThreadPos
         number=number,
         text=follow_up.text,
         author=query.pseudonym,
-        anonymous=not query.student,
         posted_at=follow_up.asked_at,
         files=follow_up.files,
         state=PostState.SHOWN,

@@ -74,3 +74,11 @@ async def test_a_message_of_the_staff_with_a_reply(chat) -> None:
     await ada.lms.post("the-reply", NewReply(thread_id="Q1", text="Yes."))
     for each in (ada, grace):
         await assert_same_thread(each.lms, "Q1")
+
+
+async def test_a_question_to_the_staff_under_the_students_name(chat) -> None:
+    ada, grace = await chat("ada"), await chat("grace")
+    await ada.lms.post("the-question", NewThread(text="Why?", audience=ThreadAudience.STAFF, named=True))
+    await ada.lms.post("the-reply", NewReply(thread_id="Q1", text="And how?"))
+    for each in (ada, grace):
+        await assert_same_thread(each.lms, "Q1")
