@@ -208,7 +208,6 @@ FEATURES = {
 WITHOUT_A_ROW = {
     "assignments": "counts the class for an assignment's page",
     "autograding": "tests what has been handed in",
-    "effects": "previews the writes of the other packages",
     "invitations": "finds the account of somebody who joins",
     "people": "defines who is in the class",
     "privacy": "erases people",
