@@ -31,12 +31,12 @@ class Area:
     sources: tuple[str, ...]
     """Patterns for its files. A change to these, to its tests or to a dependency runs all its tests."""
     tests: tuple[str, ...]
-    """Folders and files."""
+    """Its folders."""
     always: tuple[str, ...] = ()
     """The beginnings of the names of its files that test secrecy or grades. They are in every run."""
 
     def digest(self, root: Path) -> str:
-        tests = (f"{path}**/*" if path.endswith("/") else path for path in self.tests)
+        tests = (f"{folder}**/*" for folder in self.tests)
         found = {path for pattern in (*self.sources, *tests, DEPENDENCIES) for path in root.glob(pattern)}
         digest = sha256()
         for path in sorted(found):
@@ -75,12 +75,11 @@ AREAS = (
     ),
     Area(
         "formats",
-        sources=("documents/**/*", "bot/content/**/*", "bot/adapters/web/viewer/**/*"),
+        sources=("documents/**/*", "bot/content/**/*"),
         tests=(
             "tests/documents/",
             "tests/parsers/",
             "tests/bot/quiz_formats/",
-            "tests/bot/web/test_viewer.py",
         ),
         always=(
             *("test_covers", "test_embedded", "test_every_format", "test_exercise_solutions"),
@@ -97,7 +96,7 @@ AREAS = (
     ),
     Area(
         "page",
-        sources=("bot/adapters/web/**/*", ".ci/page/package-lock.json"),
+        sources=("bot/adapters/web/**/*", "bot/client/**/*", "bot/core/**/*", ".ci/page/package-lock.json"),
         tests=("tests/bot/web/browser/",),
         always=(
             "test_desk_decisions",
