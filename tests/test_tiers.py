@@ -122,7 +122,7 @@ def test_a_changed_area_runs_all_its_tests(recorded: Path, name: str):
 @pytest.mark.parametrize(
     ("name", "changed"),
     [
-        ("bot/core/date_reader/day_ranges.py", ["sentences"]),
+        ("bot/core/date_reader/day_ranges.py", ["sentences", "page"]),
         ("protos/shared/person_names/guesses.py", ["sentences"]),
         ("protos/shared/words.py", ["sentences", "tutor"]),
     ],
