@@ -94,7 +94,7 @@ CHAT = Topic(
     N_("Sign-in and settings"),
     (
         *("settings", "course", "login", "logout", "password", "whoami", "start", "help", "cancel"),
-        *("term", "status", "cluster", "backup"),
+        *("undo", "term", "status", "cluster", "backup"),
     ),
 )
 TOPICS = (
