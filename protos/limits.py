@@ -78,6 +78,8 @@ SUBMISSION_DELAY_MAX_MS: Final = 300_000
 """So much of the time from a student's press to the node does not make work late."""
 SECOND_LOOK_MAX_MS: Final = 86_400_000
 """For so long after its effects were refused, the same work counts from its first press."""
+UNDO_DAYS: Final = 7
+RESTORES_DESCRIBED_MAX: Final = 10
 EFFECTS_DESCRIBED_MAX: Final = 1_000
 """A preview has only the digests of further effects."""
 OUTAGE_MIN_MS: Final = 30_000

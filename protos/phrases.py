@@ -205,6 +205,7 @@ ACTIONS = {
     "submit_for_student": "hand in for a student",
     "switch_mail": "turn e-mail on or off",
     "take_attendance": "take attendance",
+    "undo": "undo their changes",
     "unsubscribe": "turn off their e-mail",
     "vote": "vote",
     "withdraw": "take answers out of the FAQ",

@@ -14,6 +14,8 @@ from protos.shared import fixed_unicode
 TEXTS: Mapping[str, str] = {
     **effects.LISTED,
     **effects.DESCRIBED,
+    **effects.RESTORED,
+    **effects.FINAL,
     # Alarms of a node
     "DISK_STALLED": "the disk does not answer: nothing is acknowledged here",
     "UNSYNCED": (
@@ -245,6 +247,7 @@ ACTIONS: Mapping[str, str] = {
 
 WORDS: Mapping[str, Mapping[str, str]] = {
     "action": ACTIONS,
+    "changed": effects.VALUES,
     "role": {
         "student": "a student",
         "instructor": "an instructor",

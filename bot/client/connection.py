@@ -52,6 +52,7 @@ from bot.core.messages import Role
 from bot.core.previews.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
+from bot.core.previews.write_reports import WriteReport, collect_write
 from protos import lms_pb2
 from protos.effects import digest_of
 from protos.errors import ERRORS, FIELD_ERRORS
@@ -634,6 +635,8 @@ class Calls:
         consent.digest, consent.keeps_scores = None, False
         if response.HasField("score_changes"):
             collect(from_message(ScoreChanges, response.score_changes))
+        for each in _reports_in(response):
+            collect_write(each)
         return response
 
     async def _save(
@@ -717,7 +720,12 @@ def receipt(response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
         unread=translation(FIELD_ERRORS.get(why.reason, ""), why.english, why.metadata) if is_fault else "",
         test_run=from_message(TestRun, response.test_run) if response.HasField("test_run") else None,
         changed=response.changed,
+        report=next(iter(_reports_in(response)), WriteReport()),
     )
+
+
+def _reports_in(response: lms_pb2.PostResponse) -> tuple[WriteReport, ...]:
+    return (from_message(WriteReport, response.report),) if response.HasField("report") else ()
 
 
 def _result_in(response: lms_pb2.PostResponse, post: Any) -> Any:
@@ -787,6 +795,7 @@ def _preview_in(response: lms_pb2.PostResponse) -> Preview:
         frozenset({*(each.digest for each in effects), *preview.further_digests}),
         (from_message(ScoreChanges, response.score_changes),) if response.HasField("score_changes") else (),
         preview.pressed_at.ToDatetime(UTC) if preview.HasField("pressed_at") else None,
+        _reports_in(response),
     )
 
 

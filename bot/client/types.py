@@ -21,6 +21,7 @@ from bot.client import derived, values
 from bot.client.values import File, TestRun
 from bot.core.i18n import AnyText, LazyText
 from bot.core.previews.score_changes import ScoreChanges
+from bot.core.previews.write_reports import WriteReport
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
 from protos import lms_pb2
@@ -82,6 +83,7 @@ class Receipt(Generic[T]):
     """For a submission to an assignment with tests."""
     changed: int = 0
     """For a write that concerns many rows, such as grades: how many have changed."""
+    report: WriteReport = WriteReport()  # noqa: RUF009 -- it is frozen
 
 
 @dataclass(frozen=True, slots=True)

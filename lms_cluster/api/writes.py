@@ -33,6 +33,7 @@ from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VER
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.weeks.publication import with_solutions
+from lms_cluster.classroom.write_reports import add_finality, restored_by
 from lms_cluster.errors import LmsError, lms_error, violation
 from lms_cluster.node.previews import Previews
 from lms_cluster.node.purge import STRAGGLER_SECONDS
@@ -87,6 +88,8 @@ class Writes:
         if needs_mark := await self._needs_mark(files, request.request_id, token_sha256, deadline):
             await Marks(self.reader, self.proposer).add()  # so that an outage refuses the write unstored
         response = await self._post(kind, mode, request, command, deadline)
+        if response.HasField("report"):
+            await self._complete_report(kind, mode, request, response.report)
         if solution and command.preview_effects:
             solution.add_to(response.preview)
         if needs_mark:
@@ -97,6 +100,18 @@ class Writes:
                 async with asyncio.timeout(deadline.remaining() / 2):
                     await Marks(self.reader, self.proposer).add()
         return response
+
+    async def _complete_report(
+        self, kind: str, mode: PostMode, request: lms.PostRequest, report: lms.WriteReport
+    ) -> None:
+        add_finality(report, POSTS[kind], getattr(request, kind))
+        if mode is not PostMode.SAVE:
+            report.undo_id = ""
+        # Only a preview that has run the undo has checked whose writes these are.
+        undone = () if mode is PostMode.FIND_EFFECTS else request.undo.undo_ids
+        if undo_ids := [report.undo_id] if report.undo_id else list(undone):
+            with suppress(LmsError):  # the write is stored, and must not look refused
+                report.MergeFrom(await self.reader.read(partial(restored_by, undo_ids)))
 
     async def _needs_mark(
         self, files: list[str], request_id: str, token_sha256: bytes, deadline: Deadline

@@ -101,15 +101,21 @@ def _encoded(value: Any) -> str:
 def preview_message(effects: Sequence[Effect]) -> lms.Preview:
     digests = [each.digest for each in effects]
     described = effects[:EFFECTS_DESCRIBED_MAX]
-    names = shown_names(username for each in described for username in each.usernames) if effects else {}
     preview = lms.Preview(digest=digest_of(digests), further_digests=digests[EFFECTS_DESCRIBED_MAX:])
-    for effect in described:
+    for effect, text in zip(described, sentences_of(described), strict=True):
+        preview.effects.add(text=text, digest=effect.digest, listed=effect.reason in LISTED)
+    return preview
+
+
+def sentences_of(effects: Sequence[Effect]) -> list[lms.Text]:
+    names = shown_names(username for each in effects for username in each.usernames) if effects else {}
+    sentences = []
+    for effect in effects:
         values = dict(effect.values)
         for key, value in values.items():
             if key in {"student", "students", "author"}:
                 values[key] = name_list(names.get(each, each) for each in effect.usernames)
             elif isinstance(value, str):
                 values[key] = shortened(value, TEXT_BYTES_MAX)
-        text = translatable(effect.reason, **values)
-        preview.effects.add(text=text, digest=effect.digest, listed=effect.reason in LISTED)
-    return preview
+        sentences.append(translatable(effect.reason, **values))
+    return sentences

@@ -71,6 +71,12 @@ class CommandType:
     that are named after a Kind, such as {assignment_id}."""
     has_effects: bool = True
     """A command that clients post needs an `@effects_of`, unless its request says all that it does."""
+    correctable: bool = False
+    """There is no undo, but another write sets a mistake right. A command that staff post needs this,
+    `final`, or a `@reverse_of`."""
+    final: str | Callable[[Any], str] = ""
+    """Why nothing can take it back: a key of FINAL in protos/effects/. Or a function of the posted message
+    that returns such a key, or "" for a request that is correctable."""
     audit: AuditPolicy = AuditPolicy.BY_NAME
     """For commands of the cluster, which have no author, BY_NAME means NOT."""
     once: bool = True

@@ -201,3 +201,5 @@ EXPECTATIONS_VERSION: Final = 15
 and messages about outstanding work follow what is expected of each student."""
 CODE_PAGES_VERSION: Final = 15
 """The text extraction has version 8, which reads the code pages of Windows."""
+UNDO_VERSION: Final = 15
+"""Staff get a report of each write, and can undo some. One that changes nothing notifies nobody."""

@@ -38,6 +38,7 @@ from lms_cluster.classroom.submissions.second_look import note_press, refused_pr
 from lms_cluster.classroom.teams.effects import AFTER_CUTOFF
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.write_reports import WatchedWrite, gets_report, presumed_report, restored_by
 from lms_cluster.errors import LmsError, lms_error
 from protos.command_pb2 import Command, Outcome
 from protos.effects import digest_of
@@ -89,10 +90,12 @@ def _in_context(
 
 def _only_effects(command: Command, declared: CommandType, context: ApplyContext) -> Outcome:
     _require_permission(declared, context)
-    preview = preview_message(find_effects(declared.name, getattr(command, declared.name), context))
+    data = getattr(command, declared.name)
+    preview = preview_message(find_effects(declared.name, data, context))
     if context.pressed_ms:
         preview.pressed_at.FromMilliseconds(context.pressed_ms)
-    return Outcome(accepted=PostResponse(preview=preview))
+    report = presumed_report(declared, data, context) if gets_report(declared, context) else None
+    return Outcome(accepted=PostResponse(preview=preview, report=report))
 
 
 def _require_permission(declared: CommandType, context: ApplyContext) -> None:
@@ -167,7 +170,7 @@ def _run_as_shown(
     """Raises LmsError EFFECTS_CHANGED if the command does not do what its author has seen, unless it is
     refused anyway."""
     if not (command.preview_effects or command.HasField("effects_digest") or command.submit.only_time):
-        return _run_by_current_rules(declared, data, context)[0]
+        return _run_by_current_rules(command, declared, data, context)[0]
     effects = find_effects(declared.name, data, context)
     if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
         # A press can count from before its card was drawn. Work that is less late needs no second look.
@@ -176,13 +179,15 @@ def _run_as_shown(
             arriving.pressed_ms, arriving.is_last_press = 0, False
         on_arrival = find_effects(declared.name, data, arriving)
         effects = on_arrival if on_arrival and _digest(on_arrival) == command.effects_digest else effects
-    accepted, scores = _run_by_current_rules(declared, data, context)
+    accepted, scores = _run_by_current_rules(command, declared, data, context)
     if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores
         # A card lists only the first effects.
         held = [Effect(reason, student=each) for reason, each in context.released_despite_held_work]
         effects = [*held, *effects, *map(score_effect, scores)]
     if command.preview_effects:
         accepted.preview.CopyFrom(preview_message(effects))
+        if accepted.report.undo_id:  # the accepting node could not read it after the rollback
+            accepted.report.MergeFrom(restored_by([accepted.report.undo_id]))
     elif command.submit.only_time or (
         _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects
     ):
@@ -195,7 +200,7 @@ def _digest(effects: Iterable[Effect]) -> int:
 
 
 def _run_by_current_rules(
-    declared: CommandType, data: Message, context: ApplyContext
+    command: Command, declared: CommandType, data: Message, context: ApplyContext
 ) -> tuple[PostResponse, list[ScoreChange]]:
     """Runs the handler with the rules that hold for every command. Raises LmsError."""
     reviewed = reviewed_rules()
@@ -206,6 +211,7 @@ def _run_by_current_rules(
         remove_copies_of_earlier_rules(context)
     is_by_staff = context.signed_in is not None and context.signed_in.is_staff
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
+    watched = WatchedWrite(declared, data, context) if gets_report(declared, context) else None
     with recording() as touched:
         accepted = handler_for(declared, context.version)(data, context)
     if touched.to_test:
@@ -216,7 +222,10 @@ def _run_by_current_rules(
         require_no_new_disclosure(disclosures, context.now_ms)
     if touched.released and not context.releases_drafts:
         require_no_draft(touched.released)
-    return accepted, recalculate_grades(touched, accepted, context)
+    scores = recalculate_grades(touched, accepted, context)
+    if watched:
+        accepted.report.CopyFrom(watched.finish(command.request_id))
+    return accepted, scores
 
 
 def _fingerprint(declared: CommandType, data: Message) -> bytes:

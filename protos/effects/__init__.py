@@ -1,6 +1,6 @@
 """The effects of writes: their English sentences by reason, and how their digests add up.
 
-Each module of this package has the sentences of one domain, as LISTED, DESCRIBED or both.
+Each module of this package has the sentences of one domain, in tables with the names below.
 """
 
 from __future__ import annotations
@@ -17,6 +17,15 @@ LISTED: Mapping[str, str] = merged_table(__name__, "LISTED")
 DESCRIBED: Mapping[str, str] = merged_table(__name__, "DESCRIBED")
 """The card of the write describes these effects in its own words. The sentence says what is different if a
 card has to be shown again."""
+
+RESTORED: Mapping[str, str] = merged_table(__name__, "RESTORED")
+"""What an undo restores."""
+
+VALUES: Mapping[str, str] = merged_table(__name__, "VALUES")
+"""Completes "Somebody has changed …", for each kind of value that an undo restores."""
+
+FINAL: Mapping[str, str] = merged_table(__name__, "FINAL")
+"""Why a write cannot be taken back."""
 
 
 def digest_of(effects: Iterable[int]) -> int:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from typing import NamedTuple
 
@@ -10,7 +10,7 @@ from peewee import Expression
 
 from storage.state.connection import PARAMETER, CompiledSelect, CompiledStatement, insert_of
 from storage.state.models.log import Event
-from storage.state.sets import insert_rows
+from storage.state.sets import among, insert_rows
 
 
 class Audience(IntEnum):
@@ -48,6 +48,8 @@ class Cursor(NamedTuple):
 
 
 _insert_event = CompiledStatement(insert_of(Event))
+_events_of_entry = CompiledStatement(Event.select(Event.place).where(Event.log_index == PARAMETER))
+_delete_of_entry = CompiledStatement(Event.delete().where(Event.log_index == PARAMETER))
 
 
 def add_event(at: Cursor, kind: int, item_id: str, audience: Audience, username: str, time_ms: int) -> None:
@@ -70,6 +72,21 @@ def add_events_at(log_index: int, kind: int, events: Sequence[tuple[int, str, st
         for place, item_id, recipient in events
     )
     insert_rows(Event._meta.sorted_fields, rows)
+
+
+def entry_has_events(log_index: int) -> bool:
+    return _events_of_entry.first(log_index) is not None
+
+
+def drop_events_of_entry(log_index: int) -> None:
+    """Chats, mails and push messages read the events when they send them, so none that waits is sent."""
+    _delete_of_entry.run(log_index)
+
+
+def drop_events(item_ids: Iterable[str], kinds: Sequence[int] = ()) -> None:
+    """Drops the waiting notifications about these items: those of `kinds`, or else all."""
+    dropped = Event.delete().where(among(Event.item_id, item_ids))
+    (dropped.where(among(Event.kind, kinds)) if kinds else dropped).execute()
 
 
 class EventQuery:

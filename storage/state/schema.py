@@ -142,5 +142,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="cba7e2089cf15ac37ebc90e0a53fc06ec646aee8c5b4cdfcabc5c1911e6de7dc",
+    digest="ee65484c7fe0b70d01a7d25abd5f9508732b6fe14bc5a44752eabcba9b6f182e",
 )

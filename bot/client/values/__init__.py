@@ -20,6 +20,7 @@ from bot.client.values.reads import *
 from bot.client.values.spelling import *
 from bot.client.values.teams import *
 from bot.client.values.threads import *
+from bot.client.values.undo import *
 
 __all__ = [
     "Access",
@@ -194,6 +195,7 @@ __all__ = [
     "NewTimeRequest",
     "NewTrial",
     "NewTutoring",
+    "NewUndo",
     "NewUser",
     "NewVote",
     "NewWeekChange",

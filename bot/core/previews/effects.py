@@ -20,6 +20,7 @@ from bot.core.context import using
 from bot.core.i18n import LazyText, _
 from bot.core.messages import BUTTON_BYTES_MAX, Button
 from bot.core.previews.score_changes import ScoreChanges
+from bot.core.previews.write_reports import WriteReport
 from protos.effects import SHOWS_SOLUTION, digest_of
 
 SHOWN_MAX = 500
@@ -50,6 +51,8 @@ class Preview:
     scores: tuple[ScoreChanges, ...] = ()
     pressed_at: datetime | None = None
     """The time of an earlier press, from which the work counts."""
+    reports: tuple[WriteReport, ...] = ()
+    """One for each write by staff."""
 
     @property
     def digest(self) -> int:
@@ -62,6 +65,7 @@ class Preview:
             tuple({each.digest: each for part in parts for each in part.effects}.values()),
             frozenset(each for part in parts for each in part.digests),
             tuple(each for part in parts for each in part.scores),
+            reports=tuple(each for part in parts for each in part.reports),
         )
 
     def effect(self, reason: str) -> Effect | None:

@@ -111,6 +111,7 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="change assignments",
     label="{author} changes {assignment_id}",
+    correctable=True,
     prepare=_move_cutoff,
     since=8,
     new_fields={
@@ -228,6 +229,7 @@ def _rescoring(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="withdraw assignments",
     label="{author} withdraws {assignment_id}",
+    correctable=True,
     since=8,
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:

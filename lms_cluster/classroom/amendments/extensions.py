@@ -84,6 +84,7 @@ def extended_members(assignment: Assignment, student: str, before_ms: int, new_m
     assistants=lms.PERMISSION_EXTENSIONS,
     action="allow another attempt",
     label="another attempt is allowed",
+    final="FINAL_CHANGE",
     since=8,
 )
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:

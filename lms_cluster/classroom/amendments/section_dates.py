@@ -65,6 +65,7 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     assistants=lms.PERMISSION_EXTENSIONS,
     action="give sections their own due date",
     label="a section gets its own due date for {assignment_id}",
+    correctable=True,
     fingerprint=_without_cutoff,
     prepare=_move_cutoff,
     since=9,

@@ -52,6 +52,7 @@ declare_event(
     assistants=lms.PERMISSION_EXTENSIONS,
     action="accept the time at which work was sent",
     label="the time at which work was sent is accepted",
+    final=lambda data: "" if data.decline else "FINAL_CHANGE",
     # A time is accepted only for the newest attempt.
     has_effects=False,
     since=9,

@@ -80,6 +80,7 @@ def plan_work(data: lms.NewStaffSubmission, context: ApplyContext) -> PlannedWor
     assistants=lms.PERMISSION_EXTENSIONS,
     action="hand in for a student",
     label="work is handed in for a student",
+    final="FINAL_WORK",
     since=13,
 )
 def submit_for_student(data: lms.NewStaffSubmission, context: ApplyContext) -> lms.PostResponse:

@@ -210,6 +210,7 @@ def find_extensions(search: Search) -> list[lms.Item]:
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set assignments",
     label="{author} creates an assignment",
+    correctable=True,
     new_fields={"PostRequest.quiz": 8, "NewAssignment.quiz": 8, **NEW_CONTENT_FIELDS},
 )
 def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.PostResponse:

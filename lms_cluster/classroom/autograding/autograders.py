@@ -58,6 +58,7 @@ from storage.state.sets import among
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set tests",
     label="{author} sets tests",
+    correctable=True,
     fingerprint=lambda data: data.request,
     since=11,
     new_fields=EXERCISE_FIELDS | {"NewAutograder.accepted_checks": EXERCISES_VERSION},
@@ -147,6 +148,7 @@ def _store(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="run tests again",
     label="the tests of {assignment_id} run again",
+    correctable=True,
     since=11,
 )
 def rerun_tests(data: lms.NewRerun, context: ApplyContext) -> lms.PostResponse:

@@ -55,6 +55,7 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="try tests",
     label="{author} tries tests",
+    correctable=True,
     has_effects=False,
     fingerprint=lambda data: data.request,
     since=11,

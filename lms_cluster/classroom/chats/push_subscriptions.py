@@ -23,6 +23,7 @@ DEVICES_MAX: Final = 10
     roles=EVERYONE,
     action="turn notifications on a device on or off",
     label="somebody turns notifications on a device on or off",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=14,

@@ -21,6 +21,7 @@ from lms_cluster.classroom.people.accounts import (
 )
 from lms_cluster.classroom.people.identities import keep_former_names
 from lms_cluster.classroom.permissions import ADMINISTRATOR
+from lms_cluster.classroom.reversal import forget_reversals
 from lms_cluster.classroom.rules_versions import STORAGE_KEY_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error
@@ -50,6 +51,7 @@ declare_event(
     roles=ADMINISTRATOR,
     action="rename users",
     label="a user is renamed",
+    correctable=True,
     since=8,
 )
 def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
@@ -110,6 +112,7 @@ def _rename_account(data: lms.NewName, context: ApplyContext) -> str:
     roles=ADMINISTRATOR,
     action="import users",
     label="users are imported",
+    correctable=True,
     new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9, "RosterRow.email": 9},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
@@ -137,6 +140,7 @@ def columns_with_usernames() -> list[Field]:
 def change_usernames(new: Mapping[str, str]) -> None:
     """Moves all rows from each old username to its new one, and deletes the old user. The old username stays
     reserved. Foreign keys are checked immediately, so the new users must exist."""
+    forget_reversals()
     FormerUsername.delete().where(among(FormerUsername.name, new.values())).execute()
     insert_rows((FormerUsername.name, FormerUsername.user), new.items())
     former = FormerUsername.alias()

@@ -48,6 +48,7 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="put people into sections",
     label="sections are set",
+    correctable=True,
     has_effects=False,
     since=9,
 )

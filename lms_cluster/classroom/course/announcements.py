@@ -81,6 +81,7 @@ class Readers(NamedTuple):
     roles=STAFF,
     action="announce",
     label="{author} makes an announcement",
+    correctable=True,
     new_fields={"NewAnnouncement.sections": 9, "NewAnnouncement.without_work": 12},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
@@ -162,6 +163,7 @@ def _sections_of(row: Announcement) -> list[str]:
     roles=STAFF,
     action="correct announcements",
     label="{author} corrects an announcement",
+    correctable=True,
     since=8,
 )
 def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> lms.PostResponse:

@@ -86,6 +86,7 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     assistants=lms.PERMISSION_MATERIALS,
     action="schedule materials",
     label="{author} schedules a material",
+    correctable=True,
     fingerprint=_requested,
     since=9,
     new_fields={"ScheduleMaterial.awaited_week_id": 14, **CAPTIONS_FIELD},
@@ -124,6 +125,7 @@ def replaced_files(data: ScheduleMaterial) -> tuple[str | None, str | None]:
     roles=STAFF,
     action="schedule announcements",
     label="{author} schedules an announcement",
+    correctable=True,
     since=9,
     new_fields={"NewAnnouncement.without_work": 12},
 )
@@ -180,6 +182,7 @@ def _changed_item(row: Scheduled, author_name: str, context: ApplyContext) -> lm
     roles=STAFF,
     action="move or cancel what is scheduled",
     label="{author} changes the schedule",
+    final=lambda data: "" if data.HasField("at") else "FINAL_DELETION",
     since=9,
 )
 def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.PostResponse:

@@ -20,6 +20,7 @@ from storage.state.models.support import SupportContact
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="set the contact for students in distress",
     label="the course's contact is changed",
+    correctable=True,
     since=10,
 )
 def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> lms.PostResponse:

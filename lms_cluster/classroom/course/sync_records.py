@@ -44,6 +44,7 @@ _DECISION: Final = ids.IdKind("", "decision")
     roles=INSTRUCTOR,
     action="sync a folder",
     label="{author} syncs a folder",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=10,

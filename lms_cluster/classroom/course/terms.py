@@ -28,6 +28,7 @@ from lms_cluster.classroom.people.calendar_feeds import revoke_feeds_of_past_stu
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
+from lms_cluster.classroom.reversal import forget_reversals
 from lms_cluster.classroom.rules_versions import MARKS_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups, store_rules
@@ -76,6 +77,7 @@ declare_event(
     assistants=lms.PERMISSION_TERMS,
     action="start a new term",
     label="{author} starts a new term",
+    final="FINAL_TERM",
     prepare=move_dates,
     since=8,
     new_fields={"NewTerm.move_weeks": 9, "NewTerm.later_dates": 15},
@@ -100,6 +102,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     fields.done()
     students = values(class_list().order_by(User.username))
     effects = left_behind()
+    forget_reversals()
     ended = _end(current, data.ended_name, context)
     started = CourseTerm.create(name=data.name, starts_ms=starts_ms)
     numbers = {}

@@ -8,7 +8,7 @@ Whether work is late depends on the current due date, so an extension can excuse
 from __future__ import annotations
 
 import json
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
@@ -120,6 +120,10 @@ class Extensions:
         seen = Extensions(*self._whose)
         seen.hides_extra_time = True
         return seen
+
+    def assume(self, extended: Mapping[tuple[int, str], int]) -> None:
+        """Replaces the dates of these extensions, by assignment and student."""
+        self._due_ms |= extended
 
     @cached_property
     def limits(self) -> TimeLimits:

@@ -28,6 +28,7 @@ from storage.state.models.syllabus import FinalGrade
     roles=INSTRUCTOR,
     action="set final grades",
     label="a final grade is set",
+    correctable=True,
     since=13,
 )
 def set_final_grade(data: lms.NewFinalGrade, context: ApplyContext) -> lms.PostResponse:

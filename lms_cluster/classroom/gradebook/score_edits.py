@@ -59,7 +59,13 @@ from storage.state.sets import among, delete_rows, grouped, next_number, tuples,
 
 
 @command(
-    "enter_scores", posted="scores", roles=STAFF, action="enter scores", label="scores are entered", since=13
+    "enter_scores",
+    posted="scores",
+    roles=STAFF,
+    action="enter scores",
+    label="scores are entered",
+    correctable=True,
+    since=13,
 )
 def enter_scores(data: lms.NewScores, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

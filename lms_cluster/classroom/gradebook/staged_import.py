@@ -50,6 +50,7 @@ _FEEDBACK_TAG = 0x12
     roles=STAFF,
     action="import grades",
     label="grades are imported",
+    correctable=True,
     new_fields={
         "PostRequest.exact_grade_import": 8,
         "ImportedGrade.hundredths": 8,

@@ -65,6 +65,7 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="define the course total",
     label="the course total is defined",
+    correctable=True,
     since=8,
     new_fields={
         "GradeGroup.weight_hundredths": 9,

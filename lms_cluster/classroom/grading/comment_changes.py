@@ -57,6 +57,7 @@ def checked_change(
     roles=STAFF,
     action="change comments",
     label="{author} changes a comment",
+    final=lambda data: "" if data.HasField("replacement") else "FINAL_DELETION",
     since=12,
     new_fields={"Deduction.remainder": 13, "Deduction.divisor": 13},
 )

@@ -43,6 +43,7 @@ def ungraded_pieces(assignment: Assignment) -> dict[int, list[int]]:
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="divide the grading",
     label="the grading of {assignment_id} is divided",
+    correctable=True,
     has_effects=False,
     since=9,
 )

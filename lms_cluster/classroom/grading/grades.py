@@ -283,6 +283,7 @@ def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyCo
     roles=STAFF,
     action="grade",
     label="a submission is graded",
+    correctable=True,
     new_fields={
         "PostRequest.exact_grade": 8,
         "RubricScore.hundredths": 8,
@@ -467,6 +468,7 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
+    correctable=True,
     new_fields={"NewRelease.team": 9, "NewRelease.sections": 9, "NewRelease.drafts_digest": 11},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:

@@ -35,6 +35,7 @@ from storage.state.models.submissions import Submission
     roles=STAFF,
     action="claim work to grade",
     label="a grader claims a submission",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=9,
@@ -114,6 +115,7 @@ def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
     roles=STAFF,
     action="grade in a row",
     label="a submission is graded",
+    correctable=True,
     since=9,
     new_fields={
         "NewPieceGrade.part": 12,

@@ -29,6 +29,7 @@ _regions = CompiledSelect(Region.select().where(Region.assignment == PARAMETER))
     roles=STAFF,
     action="mark regions",
     label="a region of {assignment_id} is marked",
+    correctable=True,
     has_effects=False,
     since=13,
     new_fields={"NewRegion.on_every_page": 14},

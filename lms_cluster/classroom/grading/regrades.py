@@ -83,6 +83,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
     roles=STAFF,
     action="answer regrade requests",
     label="a regrade request is answered",
+    final="FINAL_MESSAGE",
 )
 def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostResponse:
     """Adds a message, resolves the request, or both."""

@@ -140,6 +140,7 @@ def _students(condition: Expression) -> tuple[Student, ...]:
     roles=STAFF | ADMINISTRATOR,
     action="approve and reject requests to join",
     label="requests to join are approved or rejected",
+    correctable=True,
     since=9,
     new_fields={"JoinApproval.bring_back": 10},
 )

@@ -32,6 +32,7 @@ CODE_LENGTH = 10
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="invite the class",
     label="the invitation is changed",
+    correctable=True,
     has_effects=False,
     since=9,
 )

@@ -48,6 +48,7 @@ EARLIER_LINKS_MAX: Final = 5
     roles=ADMINISTRATOR,
     action="mail sign-in links",
     label="invitations are mailed",
+    final="FINAL_MAIL",
     since=11,
 )
 def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms.PostResponse:

@@ -198,6 +198,7 @@ def unsubscribe(data: Unsubscribe, context: ApplyContext) -> lms.PostResponse:
     roles=EVERYONE,
     action="turn their e-mail on or off",
     label="somebody turns e-mail on or off",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=11,

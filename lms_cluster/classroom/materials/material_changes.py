@@ -40,6 +40,7 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="withdraw materials",
     label="{author} withdraws {material_id}",
+    correctable=True,
     since=8,
 )
 def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
@@ -81,6 +82,7 @@ def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
     assistants=lms.PERMISSION_MATERIALS,
     action="replace materials",
     label="{author} replaces {material_id}",
+    correctable=True,
     fingerprint=_requested_version,
     since=8,
     new_fields=CAPTIONS_FIELD,

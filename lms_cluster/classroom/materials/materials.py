@@ -91,6 +91,7 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="publish materials",
     label="{author} publishes a material",
+    correctable=True,
     has_effects=False,
     fingerprint=lambda data: data.material,
     new_fields=CAPTIONS_FIELD,
@@ -167,6 +168,7 @@ def extraction_of(context: ApplyContext) -> int:
     roles=EVERYONE,
     action="read materials",
     label="somebody reads a material",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
 )

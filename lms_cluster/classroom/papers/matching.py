@@ -49,6 +49,7 @@ def losing_their_students(paper: Paper, student: str) -> list[Paper]:
     roles=STAFF,
     action="give papers to students",
     label="a paper gets its student",
+    correctable=True,
     since=13,
 )
 def match_paper(data: lms.NewPaperMatch, context: ApplyContext) -> lms.PostResponse:

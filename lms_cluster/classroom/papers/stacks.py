@@ -32,6 +32,7 @@ _SURE = (lms.PAGE_FINDING_UNSPECIFIED, lms.PAGE_FINDING_BLANK, lms.PAGE_FINDING_
     roles=STAFF,
     action="upload scans",
     label="scans arrive",
+    correctable=True,
     has_effects=False,
     since=13,
 )
@@ -74,6 +75,7 @@ def add_papers(data: lms.NewPapers, context: ApplyContext) -> lms.PostResponse:
     roles=STAFF,
     action="correct scans",
     label="scans are corrected",
+    final=lambda data: "FINAL_DELETION" if data.stack_id else "",
     since=13,
 )
 def change_papers(data: lms.NewPaperChange, context: ApplyContext) -> lms.PostResponse:

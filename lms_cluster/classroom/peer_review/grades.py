@@ -127,6 +127,7 @@ def _for_reviewing(pool: Pool, maximum: int, version: int) -> Iterator[tuple[lms
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="make grades from peer reviews",
     label="peer reviews become draft grades",
+    correctable=True,
     since=14,
 )
 def grade_reviews(data: lms.NewReviewGrades, context: ApplyContext) -> lms.PostResponse:

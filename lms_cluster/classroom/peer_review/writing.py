@@ -82,6 +82,7 @@ def _write_review_effects(data: lms.NewPeerReview, context: ApplyContext) -> Ite
     roles=STAFF,
     action="hide reviews",
     label="a review is hidden or shown",
+    correctable=True,
     has_effects=False,
     since=14,
 )

@@ -248,6 +248,7 @@ def without_password(data: AddUser | AddFirstAdministrator | SetPassword) -> Mes
     roles=ADMINISTRATOR,
     action="add users",
     label="a user is added",
+    correctable=True,
     fingerprint=without_password,
 )
 def add_user(data: AddUser, context: ApplyContext) -> lms.PostResponse:
@@ -297,6 +298,7 @@ def add_first_administrator(data: AddFirstAdministrator, context: ApplyContext) 
     roles=ADMINISTRATOR,
     action="disable and enable users",
     label="a user is disabled or enabled",
+    correctable=True,
 )
 def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostResponse:
     """Users cannot disable themselves, so one enabled administrator always remains."""
@@ -322,6 +324,7 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
     roles=ADMINISTRATOR,
     action="become an instructor as well",
     label="an administrator also becomes an instructor",
+    final="FINAL_CHANGE",
     has_effects=False,
     since=8,
 )

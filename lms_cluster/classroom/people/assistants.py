@@ -42,6 +42,7 @@ declare_event(
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="change what assistants may do",
     label="the permissions of an assistant change",
+    correctable=True,
     has_effects=False,
     since=9,
 )

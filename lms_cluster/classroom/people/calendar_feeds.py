@@ -23,6 +23,7 @@ LABEL_CHARACTERS = 16
     roles=EVERYONE,
     action="subscribe to their calendar",
     label="a calendar's address is created or revoked",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,

@@ -20,6 +20,7 @@ TOKEN_DIGEST_BYTES = 32
     roles=INSTRUCTOR,
     action="link group chats to the course",
     label="a group chat is linked",
+    correctable=True,
     has_effects=False,
     since=8,
 )

@@ -31,6 +31,7 @@ from storage.state.models.people import User
     roles=EVERYONE,
     action="change their password",
     label="somebody changes a password",
+    correctable=True,
     has_effects=False,
     fingerprint=without_password,
 )
@@ -53,6 +54,7 @@ def _requested_reset(data: ResetPassword) -> lms.NewPasswordReset:
     roles=ADMINISTRATOR,
     action="reset passwords",
     label="a password is reset",
+    final="FINAL_PASSWORD",
     fingerprint=_requested_reset,
 )
 def reset_password(data: ResetPassword, context: ApplyContext) -> lms.PostResponse:
@@ -89,6 +91,7 @@ def reset_administrator(data: ResetPassword, context: ApplyContext) -> lms.PostR
     roles=EVERYONE,
     action="invalidate their exposed password",
     label="somebody replaces a password",
+    correctable=True,
     has_effects=False,
     fingerprint=_requested_reset,
     since=8,
@@ -119,6 +122,7 @@ def _requested_links(data: CreateLinkCodes) -> lms.NewLinkCodes:
     roles=ADMINISTRATOR,
     action="make sign-in links",
     label="sign-in links are created",
+    correctable=True,
     has_effects=False,
     fingerprint=_requested_links,
 )

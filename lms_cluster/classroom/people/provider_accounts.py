@@ -246,6 +246,7 @@ def _describes(matching: User, identity: ProviderIdentity, author: str) -> bool:
     roles=EVERYONE,
     action="make a sign-in link for another chat of their own",
     label="somebody links another chat",
+    correctable=True,
     has_effects=False,
     fingerprint=lambda data: lms.NewOwnLink(),
     since=11,

@@ -45,6 +45,7 @@ def is_recognisable() -> Expression:
     roles=ADMINISTRATOR,
     action="reconnect university accounts",
     label="university accounts are reconnected",
+    final="FINAL_CHANGE",
     since=12,
 )
 def allow_reconnection(_: lms.NewReconnection, context: ApplyContext) -> lms.PostResponse:

@@ -43,6 +43,7 @@ OPEN_IN_GROUP_MS = 365 * DAY_MS
     roles=STAFF,
     action="open polls",
     label="{author} opens a poll",
+    correctable=True,
     has_effects=False,
     since=13,
     new_fields={"NewPoll.prepared_poll_id": 14, "NewPoll.register_id": 14},
@@ -169,6 +170,7 @@ def _shuffle(question: lms.QuizQuestion) -> None:
     roles=STAFF,
     action="close polls",
     label="{author} closes or changes a poll",
+    final=lambda data: "FINAL_ANSWER" if data.show_answer else "",
     has_effects=False,
     since=13,
 )

@@ -45,6 +45,7 @@ from storage.state.sets import among, grouped, tuples, update_rows
     roles=STAFF,
     action="correct attendance",
     label="attendance is corrected",
+    correctable=True,
     has_effects=False,
     since=13,
     new_fields={"NewAttendance.register_id": 14},

@@ -120,6 +120,7 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="grade attendance",
     label="attendance is graded",
+    correctable=True,
     since=13,
     new_fields={"NewAttendanceGrades.register_id": 14},
 )

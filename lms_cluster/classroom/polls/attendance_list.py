@@ -34,6 +34,7 @@ _KEY = Attendance.lecture, Attendance.student
     roles=STAFF,
     action="take attendance",
     label="attendance is taken",
+    correctable=True,
     has_effects=False,
     since=14,
     new_fields={"NewAttendanceList.in_advance": 15},

@@ -31,6 +31,7 @@ def existing_prepared_poll(prepared_id: str) -> PreparedPoll:
     roles=STAFF,
     action="prepare polls",
     label="{author} prepares a poll",
+    correctable=True,
     has_effects=False,
     since=14,
 )

@@ -61,6 +61,7 @@ def register_item(row: Register, column: lms.AttendanceColumn | None = None) -> 
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="change registers of attendance",
     label="a register of attendance is changed",
+    correctable=True,
     has_effects=False,
     since=14,
 )

@@ -98,6 +98,7 @@ def erased_work(usernames: Sequence[str]) -> tuple[ModelSelect[Submission], Mode
     roles=ADMINISTRATOR,
     action="erase people",
     label="an administrator erases personal data",
+    final="FINAL_ERASURE",
     since=9,
 )
 def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:

@@ -126,6 +126,7 @@ def _wordings(thread: Thread) -> list[str]:
     roles=STAFF,
     action="reword questions in the FAQ",
     label="{author} rewords a question",
+    correctable=True,
     since=8,
     new_fields={"NewWording.of_answer": 13},
 )

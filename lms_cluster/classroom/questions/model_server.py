@@ -75,6 +75,7 @@ def record_model_check(data: lms.RecordModelCheckRequest, context: ApplyContext)
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="turn explanations on or off",
     label="explanations are turned on or off",
+    correctable=True,
     has_effects=False,
     since=MODEL_SERVER_VERSION,
 )

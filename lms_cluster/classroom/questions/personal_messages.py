@@ -61,6 +61,7 @@ def add_time_request(
     assistants=lms.PERMISSION_EXTENSIONS,
     action="decide requests for more time",
     label="a request for more time is decided",
+    final="FINAL_MESSAGE",
     since=10,
 )
 def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms.PostResponse:

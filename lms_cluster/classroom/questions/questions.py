@@ -236,6 +236,7 @@ def reply_as_asker(thread: Thread, data: lms.NewReply, context: ApplyContext) ->
     roles=STUDENT | STAFF,
     action="resolve questions",
     label="a question is resolved",
+    correctable=True,
     audit=AuditPolicy.NAMELESS,
     new_fields={"NewResolution.dismissed_ids": 9},
 )

@@ -115,6 +115,7 @@ def _unquotable() -> CompiledSelect[Material]:
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="set the tutor's policy",
     label="the tutor's policy is changed",
+    correctable=True,
     has_effects=False,
     new_fields={
         "NewTutoring.code_check_off": 10,

@@ -24,6 +24,7 @@ from storage.state.models.attempts import ExtraTime
     assistants=lms.PERMISSION_EXTENSIONS,
     action="set extra time",
     label="an extension is granted",
+    correctable=True,
     # Who is writing changes by the second, and more time harms none of them.
     has_effects=False,
     since=13,

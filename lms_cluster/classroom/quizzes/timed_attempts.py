@@ -87,6 +87,7 @@ def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostRespons
     assistants=lms.PERMISSION_EXTENSIONS,
     action="add time to attempts",
     label="time is added to {assignment_id}",
+    final=lambda data: "FINAL_TIME" if data.minutes or data.give_back else "",
     # Who is writing changes by the second, and more time harms none of them.
     has_effects=False,
     since=13,

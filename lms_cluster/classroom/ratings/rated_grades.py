@@ -226,6 +226,7 @@ def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> 
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="turn ratings into grades",
     label="ratings of teammates become grades",
+    correctable=True,
     since=14,
 )
 def grade_ratings(data: lms.NewRatingGrades, context: ApplyContext) -> lms.PostResponse:

@@ -105,6 +105,7 @@ declare_event(
     roles=INSTRUCTOR,
     action="correct the late penalties of earlier releases",
     label="late penalties are corrected",
+    final="FINAL_CHANGE",
     has_effects=False,
     since=10,
 )

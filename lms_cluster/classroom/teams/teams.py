@@ -198,6 +198,7 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set teams",
     label="teams are set",
+    correctable=True,
     since=8,
 )
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:

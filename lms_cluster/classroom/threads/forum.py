@@ -37,6 +37,7 @@ def change_forum(**columns: int) -> None:
     roles=INSTRUCTOR,
     action="turn class threads on or off",
     label="the setting for class threads is changed",
+    correctable=True,
     has_effects=False,
     since=13,
 )

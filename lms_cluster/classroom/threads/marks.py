@@ -41,6 +41,7 @@ def own_mark(number: int, context: ApplyContext) -> ThreadMark:
     roles=STUDENT | STAFF,
     action="follow threads",
     label="somebody reads a thread",
+    correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,

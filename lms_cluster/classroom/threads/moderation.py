@@ -103,6 +103,7 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
     roles=STAFF,
     action="moderate threads",
     label="{author} moderates a thread",
+    correctable=True,
     since=13,
 )
 def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostResponse:
@@ -231,6 +232,7 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
     roles=ADMINISTRATOR,
     action="learn who asked a question",
     label="an administrator looks up who asked a question",
+    final="FINAL_REVEAL",
     has_effects=False,
     new_fields={"NewReveal.post": 13},
 )

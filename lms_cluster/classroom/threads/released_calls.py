@@ -79,6 +79,7 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     roles=STAFF,
     action="answer questions",
     label="{author} answers a question",
+    correctable=True,
     new_fields={"NewAnswer.same_query_ids": 9, "NewAnswer.wording": 9, "NewAnswer.files": 10},
 )
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
@@ -100,6 +101,7 @@ def as_reply(data: lms.NewAnswer) -> lms.NewReply:
     roles=STAFF,
     action="correct answers",
     label="{author} corrects the tutor",
+    correctable=True,
     new_fields={"NewCorrection.files": 10},
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
@@ -114,6 +116,7 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     roles=STAFF,
     action="correct instructors' answers",
     label="{author} corrects an answer",
+    correctable=True,
     since=8,
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
@@ -140,6 +143,7 @@ def staff_answer_at(thread: Thread, place: int) -> Post | None:
     roles=STAFF,
     action="endorse answers",
     label="{author} endorses an answer",
+    correctable=True,
     # The tutor answers once, and a corrected or outdated answer is refused.
     has_effects=False,
 )
@@ -155,6 +159,7 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
     roles=STAFF,
     action="take answers out of the FAQ",
     label="{author} withdraws an answer",
+    correctable=True,
     has_effects=False,
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:

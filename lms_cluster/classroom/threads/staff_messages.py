@@ -40,6 +40,7 @@ declare_event(
     roles=STAFF,
     action="write to students",
     label="a message is sent",
+    final="FINAL_MESSAGE",
     has_effects=False,
     since=14,
 )

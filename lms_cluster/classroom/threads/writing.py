@@ -62,6 +62,7 @@ THREAD_CHARACTERS_MAX: Final = 300_000
     roles=STUDENT | STAFF,
     action="start threads",
     label="somebody asks a question",
+    correctable=True,
     audit=AuditPolicy.NAMELESS,
     since=13,
     new_fields={"NewThread.time_request": 14},
@@ -144,6 +145,7 @@ def _follow(thread: LoadedThread, context: ApplyContext) -> lms.PostResponse:
     roles=STUDENT | STAFF,
     action="reply in threads",
     label="somebody replies in a thread",
+    correctable=True,
     audit=AuditPolicy.NAMELESS,
     since=13,
     new_fields={"NewReply.handover": 14, "NewReply.corrects_tutor": 14, "NewReply.gap": 14},
@@ -231,6 +233,7 @@ def _require_room(thread: LoadedThread, *, posts: int, characters: int) -> None:
     roles=STUDENT | STAFF,
     action="edit their posts",
     label="somebody edits a post",
+    correctable=True,
     audit=AuditPolicy.NAMELESS,
     since=13,
 )

@@ -58,6 +58,7 @@ def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
     assistants=lms.PERMISSION_MATERIALS,
     action="publish weeks",
     label="{author} publishes or schedules a week",
+    correctable=True,
     fingerprint=_requested,
     since=14,
 )

@@ -33,6 +33,7 @@ from storage.state.sets import among, grouped, tuples
     assistants=lms.PERMISSION_MATERIALS,
     action="change weeks",
     label="{author} changes a week",
+    correctable=True,
     has_effects=False,
     since=14,
 )
@@ -83,6 +84,7 @@ def _delete(week: Week) -> None:
     assistants=lms.PERMISSION_MATERIALS,
     action="reorder weeks",
     label="{author} reorders the weeks",
+    correctable=True,
     has_effects=False,
     since=14,
 )

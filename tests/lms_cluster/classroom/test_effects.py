@@ -15,7 +15,7 @@ from lms_cluster.classroom.operations import COMMANDS, POSTS
 from lms_cluster.classroom.state_machine import read_effects
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.effects import DESCRIBED, LISTED
+from protos.effects import DESCRIBED, LISTED, RESTORED
 from tests.lms_cluster.course import MINUTE_MS
 
 
@@ -40,7 +40,7 @@ def test_every_effect_has_a_sentence():
     source = "".join(path.read_text("utf-8") for path in Path(classroom.__file__).parent.rglob("*.py"))
     reasons = set(re.findall(r'\bEffect\(\s*"(\w+)"', source))
     only_a_digest = {"DATES"}
-    assert reasons - LISTED.keys() - DESCRIBED.keys() == only_a_digest, (
+    assert reasons - LISTED.keys() - DESCRIBED.keys() - RESTORED.keys() == only_a_digest, (
         "Add it to a module in protos/effects/."
     )
 

@@ -1,0 +1,157 @@
+"""How a write is undone: a feature declares the values that it may change, and how they are restored.
+
+The state machine reads these values before and after the write, and stores those that differ.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Generic, NamedTuple, TypeVar
+
+from google.protobuf.message import Message
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
+from lms_cluster.classroom.operations import COMMANDS, register
+from lms_cluster.classroom.times import DAY_MS
+from lms_cluster.errors import LmsError
+from protos import lms_pb2 as lms
+from protos.limits import UNDO_DAYS
+from storage.state.connection import PARAMETER, CompiledStatement, insert_of
+from storage.state.models.undo import Reversal
+
+ENTRIES_MAX = 100_000
+"""A write can be undone for this many log entries, as long as a retry of it gets its outcome."""
+LIFETIME_MS = UNDO_DAYS * DAY_MS
+
+_Key = TypeVar("_Key")
+_Value = TypeVar("_Value")
+
+_insert = CompiledStatement(insert_of(Reversal))
+_delete_expired = CompiledStatement(
+    Reversal.delete().where((Reversal.log_index <= PARAMETER) | (Reversal.time_ms <= PARAMETER))
+)
+
+
+@dataclass(frozen=True, eq=False)
+class Restorable(Generic[_Key, _Value]):
+    """A kind of value that an undo restores. All commands that change such values share it.
+
+    Keys and values are None, booleans, integers, texts, or tuples of these. A value is what somebody has set.
+    It has no version or time of a write, because those do not come back."""
+
+    name: str
+    """A key of VALUES in protos/effects/."""
+    read: Callable[[Sequence[_Key]], Mapping[_Key, _Value]]
+    """Returns the current values. A key that it leaves out has the value None."""
+    restore: Callable[[Mapping[_Key, _Value], ApplyContext], None]
+    """Gets the earlier values of the keys that the write has changed, and notifies those whom they concern.
+    It can raise LmsError."""
+    describe: Callable[[Mapping[_Key, _Value]], Iterable[Effect]]
+    """Says what `restore` does, with sentences of RESTORED in protos/effects/. It also runs after the undo.
+    The sentences are not stored, so they can change in any release."""
+    warn: Callable[[Mapping[_Key, _Value], ApplyContext], Iterable[Effect]] | None = None
+    """Returns the effects of `restore`."""
+
+    def __post_init__(self) -> None:
+        register(RESTORABLES, self.name, self)
+
+    def at(self, keys: Iterable[_Key]) -> Keys:
+        return Keys(self, sorted(set(keys), key=repr))
+
+
+class Keys(NamedTuple):
+    kind: Restorable[Any, Any]
+    keys: Sequence[Any]
+
+
+class Change(NamedTuple):
+    """The values of one kind that a write has changed, by key."""
+
+    kind: Restorable[Any, Any]
+    earlier: Mapping[Any, Any]
+    new: Mapping[Any, Any]
+
+
+FindKeys = Callable[[Any, ApplyContext], Iterable[Keys]]
+_Find = TypeVar("_Find", bound=FindKeys)
+Values = list[tuple[Keys, Mapping[Any, Any]]]
+
+RESTORABLES: dict[str, Restorable[Any, Any]] = {}
+REVERSES: dict[str, FindKeys] = {}
+"""By the field of Command."""
+
+
+def reverse_of(*commands: str) -> Callable[[_Find], _Find]:
+    """Declares the function that names the values which these commands may change, in the order in which they
+    are restored. It runs before the command, and only reads. The values must cover all that the request does.
+    If it yields nothing, that request cannot be undone."""
+
+    def declare(find: _Find) -> _Find:
+        function: FindKeys = find
+        for command in commands:
+            register(REVERSES, command, function)
+        return find
+
+    return declare
+
+
+def run_request(command: str, data: Message, context: ApplyContext) -> lms.PostResponse:
+    """Runs an ordinary request as a part of an undo. Raises LmsError."""
+    declared = COMMANDS[command]
+    declared.require_role(context.author)
+    return declared.handler(data, context)
+
+
+def values_before(command: str, data: Message, context: ApplyContext) -> Values:
+    """An invalid request has no values. The command itself says why it is refused."""
+    if (find := REVERSES.get(command)) is None:
+        return []
+    try:
+        return [(each, each.kind.read(each.keys) if each.keys else {}) for each in find(data, context)]
+    except LmsError:
+        return []
+
+
+def changes_since(before: Values) -> list[Change]:
+    changes = []
+    for (kind, keys), earlier in before:
+        new = kind.read(keys) if keys else {}
+        if changed := [key for key in keys if earlier.get(key) != new.get(key)]:
+            changes.append(
+                Change(
+                    kind, {key: earlier.get(key) for key in changed}, {key: new.get(key) for key in changed}
+                )
+            )
+    return changes
+
+
+def store_reversal(command: str, request_id: str, changes: Sequence[Change], context: ApplyContext) -> str:
+    """Returns its id. The log index alone could name another write after the restore of a backup."""
+    undo_id = hashlib.sha256(f"{context.index} {request_id}".encode()).hexdigest()[:16]
+    rows = [(kind.name, [(key, earlier[key], new[key]) for key in earlier]) for kind, earlier, new in changes]
+    _delete_expired.run(context.index - ENTRIES_MAX, context.now_ms - LIFETIME_MS)
+    encoded = json.dumps(rows, separators=(",", ":"))
+    _insert.run(context.index, undo_id, context.author.username, command, encoded, context.now_ms, False)
+    return undo_id
+
+
+def stored_changes(reversal: Reversal) -> list[Change]:
+    return [
+        Change(
+            RESTORABLES[name], {key: earlier for key, earlier, _ in rows}, {key: new for key, _, new in rows}
+        )
+        for name, rows in _with_tuples(json.loads(reversal.changes))
+    ]
+
+
+def _with_tuples(value: Any) -> Any:
+    return tuple(map(_with_tuples, value)) if isinstance(value, list) else value
+
+
+def forget_reversals() -> None:
+    """For a command after which keys could name somebody else, or values must be gone."""
+    Reversal.delete().execute()

@@ -1,0 +1,107 @@
+"""Undoes recent writes of the author, unless somebody has changed one of their values since."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+
+from peewee import fn
+
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
+from lms_cluster.classroom.names import shown_names
+from lms_cluster.classroom.operations import COMMANDS, command
+from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
+from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, stored_changes
+from lms_cluster.classroom.rules_versions import UNDO_VERSION
+from lms_cluster.errors import invalid_field, lms_error
+from protos import lms_pb2 as lms
+from storage.state.events import drop_events_of_entry
+from storage.state.models.course import Audit
+from storage.state.models.undo import Reversal
+from storage.state.sets import among, records, values
+
+
+@command(
+    "undo",
+    posted="undo",
+    roles=STAFF | ADMINISTRATOR,
+    action="undo their changes",
+    label="a change is undone",
+    correctable=True,
+    since=UNDO_VERSION,
+)
+def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
+    reversals = _own_reversals(data, context)
+    for reversal in reversals:
+        COMMANDS[reversal.command].require_role(context.author)
+        changes = stored_changes(reversal)
+        for change in changes:
+            _require_no_later_write(reversal, change, context)
+            _require_same_values(change)
+        drop_events_of_entry(reversal.log_index)
+        for kind, earlier, _ in changes:
+            kind.restore(earlier, context)
+        Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()
+    entries = sorted(each.log_index for each in reversals)
+    objects = set(values(Audit.select(Audit.object).where(among(Audit.log_index, entries))))
+    context.action, context.object = "", objects.pop() if len(objects) == 1 else ""
+    context.detail = " ".join(f"#{index}" for index in entries)
+    return context.accepted()
+
+
+@effects_of("undo")
+def _undo_effects(data: lms.NewUndo, context: ApplyContext) -> Iterator[Effect]:
+    for reversal in _own_reversals(data, context):
+        COMMANDS[reversal.command].require_role(context.author)
+        for kind, earlier, _ in stored_changes(reversal):
+            yield from kind.warn(earlier, context) if kind.warn else ()
+
+
+def reversals_with(undo_ids: Sequence[str]) -> list[Reversal]:
+    """The newest first."""
+    return records(Reversal.select().where(among(Reversal.undo_id, undo_ids)).order_by(-Reversal.log_index))
+
+
+def _own_reversals(data: lms.NewUndo, context: ApplyContext) -> list[Reversal]:
+    """Raises LmsError INVALID_FIELD, UNDO_EXPIRED, ALREADY_UNDONE."""
+    if not data.undo_ids:
+        raise invalid_field("undo_ids", "EMPTY")
+    reversals = [
+        each
+        for each in reversals_with(data.undo_ids)
+        if each.author == context.author.username
+        and each.log_index > context.index - ENTRIES_MAX
+        and each.time_ms > context.now_ms - LIFETIME_MS
+    ]
+    if len(reversals) != len(set(data.undo_ids)):
+        raise lms_error("UNDO_EXPIRED")
+    if any(each.is_undone for each in reversals):
+        raise lms_error("ALREADY_UNDONE")
+    return reversals
+
+
+def _require_no_later_write(reversal: Reversal, change: Change, context: ApplyContext) -> None:
+    """A colleague who has changed a value and changed it back has decided for it too. Raises LmsError."""
+    later = Reversal.select().where(
+        Reversal.log_index > reversal.log_index,
+        ~Reversal.is_undone,
+        fn.INSTR(Reversal.changes, json.dumps(change.kind.name)) > 0,
+    )
+    authors = [
+        each.author
+        for each in records(later.order_by(Reversal.log_index))
+        for kind, earlier, _ in stored_changes(each)
+        if kind is change.kind and not earlier.keys().isdisjoint(change.earlier)
+    ]
+    if others := [each for each in authors if each != context.author.username]:
+        raise lms_error("UNDO_CHANGED_BY", author=shown_names(others)[others[-1]], changed=change.kind.name)
+    if authors:
+        raise lms_error("UNDO_LATER_FIRST", changed=change.kind.name)
+
+
+def _require_same_values(change: Change) -> None:
+    """Finds the changes by students, and by writes that cannot be undone. Raises LmsError."""
+    current = change.kind.read(list(change.new))
+    if any(current.get(key) != value for key, value in change.new.items()):
+        raise lms_error("UNDO_CHANGED", changed=change.kind.name)
