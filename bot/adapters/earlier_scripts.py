@@ -178,7 +178,7 @@ class EarlierScript:
         return 0
 
     def _releases_first(self) -> bool:
-        """The first button of a grade cannot be undone. Those of other results only show something."""
+        """The first button of a grade notifies the student. Those of other results only show something."""
         return any(each.data.startswith("release:") for each in list(self._buttons.values())[:1])
 
     def _has_changed_grade(self) -> bool:

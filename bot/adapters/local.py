@@ -23,6 +23,7 @@ from bot.core.files.file_content import content_at
 from bot.core.i18n import _
 from bot.core.messages import (
     NOTIFICATION_MARK,
+    UNDO,
     Awaited,
     Button,
     Capabilities,
@@ -94,11 +95,17 @@ def safe_name(name: str) -> str:
     return (stem or "file") + suffix
 
 
+def numbered_buttons(reply: Reply) -> list[Button]:
+    """Undo has no number, because a script that answers a former question with one would undo its work."""
+    buttons = [each for row in reply.buttons for each in row if not each.data.startswith(f"{UNDO}:")]
+    return [] if is_notification(reply) else buttons
+
+
 class RecentMessages:
     """The latest messages of one chat, which can be replied to, and their buttons.
 
     A number means a button of the last reply. A notification can arrive before the user types it, so its
-    buttons have no numbers: they are pressed by label.
+    buttons have no numbers: they are pressed by label. So is Undo, see `numbered_buttons`.
     """
 
     def __init__(self) -> None:
@@ -114,8 +121,9 @@ class RecentMessages:
         buttons = [button for row in reply.buttons for button in row]
         if not is_notification(reply):
             self.script.note(reply)
-            self._numbered = buttons or self._numbered
-            self._choices = [] if reply.awaits is Awaited.TEXT else buttons
+            numbered = numbered_buttons(reply)
+            self._numbered = numbered or self._numbered
+            self._choices = [] if reply.awaits is Awaited.TEXT else numbered
         self._buttons.extend(buttons)
         self._messages.append((message, reply.text.plain, reply.on_reply))
 

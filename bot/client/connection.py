@@ -120,6 +120,11 @@ _BY_SECTION = frozenset(
     }
 )
 _WITH_DEADLINE = frozenset({"submission", "team_submission", "quiz_answer", "quiz_hand_in"})
+_SIDE_WRITES = frozenset(
+    {"reading", "claim", "thread_mark", "query", "explanation", "rating", "trial", "own_link"}
+    | {"push_subscription", "calendar_feed", "mail_setting"}
+)
+"""Users do not think of these as changes of the course, so Undo passes over them."""
 _BEFORE_REQUEST_ID = frozenset({"INTERNAL", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED"})
 """Codes that a node returns before it looks up the request id: they do not show what an earlier attempt did.
 TOO_MANY_QUESTIONS is the exception."""
@@ -635,7 +640,7 @@ class Calls:
         consent.digest, consent.keeps_scores = None, False
         if response.HasField("score_changes"):
             collect(from_message(ScoreChanges, response.score_changes))
-        for each in _reports_in(response):
+        for each in () if request.WhichOneof("data") in _SIDE_WRITES else _reports_in(response):
             collect_write(each)
         return response
 

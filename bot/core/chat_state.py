@@ -348,6 +348,22 @@ class Practice:
 
 
 @dataclass(frozen=True, slots=True)
+class Change:
+    """The writes of one command or action by staff. It has no names and no texts of users."""
+
+    command: str
+    undo_ids: tuple[str, ...]
+    """Empty if it cannot be undone."""
+    final: str
+    """If nothing can correct it: the sentence that says so."""
+
+    @property
+    def key(self) -> str:
+        """Identifies it in its button, which has room for one id. A "+" stands for the others."""
+        return "".join(self.undo_ids[:1]) + ("+" if len(self.undo_ids) > 1 else "")
+
+
+@dataclass(frozen=True, slots=True)
 class ChatState:
     session: Session | None = None
     dialog: Dialog | None = None
@@ -361,6 +377,8 @@ class ChatState:
     with other prepared input. Also the other meanings of plain messages."""
     later: tuple[LaterRequest, ...] = ()
     """They begin in turn when the open dialog ends."""
+    changes: tuple[Change, ...] = ()
+    """The latest ones of this session that are not undone, the newest last."""
     wrong_passwords: int = 0
     locked_until: float = 0.0
     """Nobody can sign in before this time, in seconds since the epoch."""

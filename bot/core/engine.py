@@ -45,12 +45,14 @@ from bot.core.memory.known_passwords import KnownPasswords
 from bot.core.memory.last_message import LastMessage, RecentValues, message_to_go_on_with
 from bot.core.memory.listed_people import LISTED
 from bot.core.messages import Adapter, ChatGone, FileRef, Incoming, LineBelow, Reply
+from bot.core.previews.write_reports import collecting_writes
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_dates import with_open_dialog_in_chat_zone
 from bot.core.turn.dialog_steps import input_id, is_on_card
 from bot.core.turn.recent import Memories, sight_of
+from bot.core.turn.undoing import note_change
 from protos.shared.logs import Logger
 
 log = Logger(__name__)
@@ -326,8 +328,10 @@ class Engine:
     async def _dispatch_with_memory(self, conversation: ChatConversation, on_reply: str) -> None:
         chat, token = conversation.incoming.chat, conversation.state.token
         conversation.memory = self.memories.of(chat, token)
-        with using(LISTED, []):
+        with using(LISTED, []), collecting_writes() as conversation.writes:
             await self._dispatch(conversation, on_reply)
+        if conversation.running:  # it may have failed halfway, or have had no result of its own
+            note_change(conversation, conversation.running.command, conversation.writes)
         if conversation.state.token != token:
             self.memories.forget(chat)
         elif conversation.outcome.sight and token:

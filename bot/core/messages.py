@@ -23,6 +23,8 @@ GRADEBOOK = "gradebook"
 """Document.item of the table with all grades."""
 ATTACHED = "attached"
 """Document.item of the reply's first file."""
+UNDO = "undo"
+"""The command that takes a change back. The core adds its button to results."""
 
 ATTACHMENT_BYTES_MAX = 50 * 1024 * 1024
 """Telegram's limit for a file from a bot."""

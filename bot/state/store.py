@@ -23,6 +23,7 @@ from typing import Any
 from bot.core.chat_state import (
     NEXT_MESSAGE,
     Batch,
+    Change,
     ChatState,
     Dialog,
     LaterRequest,
@@ -753,6 +754,7 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
         "stored_drafts": tuple(StoredDraft(**each) for each in document.get("stored_drafts", ())),
         "repeatable": tuple(map(_dialog, document["repeatable"])),
         "later": tuple(LaterRequest(**_with_tuples(each)) for each in document.get("later", ())),
+        "changes": tuple(Change(**_with_tuples(each)) for each in document.get("changes", ())),
         "settings": Settings(**_with_tuples(document.get("settings", {}))),
         "practice": Practice(**_with_tuples(document.get("practice", {}))),
         "prompts": tuple(Prompt(**each) for each in document.get("prompts", ())),

@@ -323,3 +323,12 @@ async def test_work_opens_whole_after_a_part_and_is_saved_without_a_question(run
     by_part = "/gradenext A1 part=proof | -3 Gap. | :press Save 9 / 12"
     replies = await run(f"{handed_in} | {by_part} | /gradenext A1 | :press Save 17 / 20 | /submissions S1")
     assert "17 / 20, by Grace, draft" in replies
+
+
+async def test_no_number_presses_undo(run):
+    extend = "/newassignment Essay 20 +7d Write. | :press Confirm | /extend A1 ada +14d | :press Confirm"
+    numbers = " | ".join(f":press {number}" for number in (4, 3, 2, 1))
+    replies = await run(f"{extend} | {numbers}", is_strict=False)
+    assert "  [Undo]" in replies
+    assert "Undone" not in replies
+    assert "Undone" in await run(f"{extend} | :press Undo")

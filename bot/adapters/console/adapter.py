@@ -311,13 +311,14 @@ class ConsoleAdapter(local.LocalAdapter):
         files = tuple([await self._save(chat, file) for file in reply.files])
         printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self.chat)
         self.printer.reply(printed)
-        labels = [button.label for row in reply.buttons for button in row]
-        if chat == self.chat and labels and local.is_notification(reply):
+        numbered = local.numbered_buttons(reply)
+        labels = [button.label for row in reply.buttons for button in row if button not in numbered]
+        if chat == self.chat and labels:
             self._explain_press(labels[0])
         return (message,)
 
     def _explain_press(self, label: str) -> None:
-        """The buttons of a notification have no numbers. A person is told once how to press them."""
+        """Undo and the buttons of a notification have no numbers. A person is told once how to press them."""
         if self.lines.interactive and not self._has_explained_press:
             self._has_explained_press = True
             with using_language(*self.languages(self.chat), self.language):

@@ -14,7 +14,7 @@ from typing import Any, TextIO
 
 from prompt_toolkit.utils import get_cwidth
 
-from bot.adapters.local import is_notification
+from bot.adapters.local import is_notification, numbered_buttons
 from bot.core.i18n import _
 from bot.core.messages import Awaited, ChatGone, OutgoingFile, Reply
 from bot.core.phrases import format_size
@@ -98,7 +98,7 @@ class JsonPrinter:
 
     def reply(self, printed: PrintedReply) -> None:
         reply = printed.reply
-        numbers = count(1)
+        numbers, numbered = count(1), numbered_buttons(reply)
         self._write(
             {
                 "source": "bot",
@@ -109,7 +109,7 @@ class JsonPrinter:
                 "spans": [*map(_json_span, reply.text.spans)],
                 "buttons": [
                     {
-                        "number": None if is_notification(reply) else next(numbers),
+                        "number": next(numbers) if button in numbered else None,
                         "row": row_number,
                         "label": button.label,
                         "data": button.data,
@@ -211,14 +211,14 @@ def _one_line(text: str) -> str:
 
 
 def _button_rows(reply: Reply) -> list[str]:
-    """Buttons have the numbers that `:press` uses. Those of notifications have none: see RecentMessages."""
-    numbers = count(1)
+    """Buttons have the numbers that `:press` uses. Some have none: see RecentMessages."""
+    numbers, numbered = count(1), numbered_buttons(reply)
     return [
         "  "
         + "  ".join(
-            f"[{_one_line(button.label)}]"
-            if is_notification(reply)
-            else f"[{next(numbers)}] {_one_line(button.label)}"
+            f"[{next(numbers)}] {_one_line(button.label)}"
+            if button in numbered
+            else f"[{_one_line(button.label)}]"
             for button in row
         )
         for row in reply.buttons

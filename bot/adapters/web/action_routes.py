@@ -181,4 +181,5 @@ def _shown(outcome: ActionOutcome) -> Json:
     if outcome.effects is not None:
         return {"question": {"spans": drawing.spans(reply.text), "effects": f"{outcome.effects:x}"}}
     result = {} if reply.result is None else {"result": drawing.as_json(reply.result)}
+    result |= {"undo": outcome.undo} if outcome.undo else {}
     return result | ({"refusal": reply.text.plain, "reason": outcome.reason} if reply.refused else {})

@@ -98,7 +98,6 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         *await _faq_hint(chat),
         *map(bold, await _staying_solutions(chat)),
         *_unfinished(receipt.item.effects),
-        _("This cannot be undone."),
     )
     return Card(reply, receipt.item.request)
 

@@ -161,7 +161,7 @@ async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
 
 @Replaceable
 async def release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
-    """It leads to the card with the scores, because a release cannot be undone."""
+    """It leads to the card with the scores, because students read a released grade at once."""
     label = ngettext(
         "Release {count} grade of {assignment}",
         "Release {count} grades of {assignment}",

@@ -64,7 +64,6 @@ async def preview_erasure(chat: Chat, values: EraseArgs) -> Card:
             "Backups, downloaded files, sent e-mails, calendar apps and messages in Telegram do not change. "
             "A phone deletes its offline copy when it next connects."
         ),
-        _("This cannot be undone."),
     )
     return Card(reply, erasure.request)
 

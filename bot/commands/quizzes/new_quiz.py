@@ -63,7 +63,7 @@ from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyTimeZone, _, ngettext, unless_zero
 from bot.core.messages import FileRef, FileUnavailable, Reply
-from bot.core.richtext import Content
+from bot.core.richtext import Content, bold
 from bot.replies import button, card, saved_card, total_group
 from bot.replies.assignment_changes import describe_effects, early_marks
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
@@ -279,7 +279,7 @@ async def preview_change(chat: Chat, values: ChangeQuizArgs) -> Card:
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *describe_correction(before, after, changed.effects, chat.calendar),
-        *remarks,
+        *map(bold, remarks),
         describe(after.questions, before=before.questions),
         buttons=rescoring_buttons(changed.effects),
     )

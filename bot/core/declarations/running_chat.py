@@ -226,6 +226,7 @@ class RunningChat(ABC, Generic[Client_co, Registry_co]):
             self.state,
             session=session,
             wrong_passwords=0,
+            changes=(),
             left_pieces=(),
             missed_practice=(),
             practice=Practice(),
@@ -242,7 +243,7 @@ class RunningChat(ABC, Generic[Client_co, Registry_co]):
             self._menu = self.roles
 
     def sign_out(self) -> None:
-        self.state = replace(self.state, session=None, practice=Practice()).without_offers()
+        self.state = replace(self.state, session=None, changes=(), practice=Practice()).without_offers()
         self._forget_passwords()
         self._menu = self.roles
 

@@ -30,7 +30,7 @@ from bot.core.previews.effects import (
 )
 from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
 from bot.core.previews.score_changes import describe_score_changes
-from bot.core.richtext import Content, Text, bold, lines, plain
+from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
@@ -43,6 +43,12 @@ _WHILE_GRADING = frozenset(
 """A grader who hides names reads these effects without them."""
 _SCORES = frozenset({"CHANGES_SCORE", "ENDS_ZERO"})
 """These effects are listed from Preview.scores, which also has the scores before."""
+_STORED_VALUES = frozenset(
+    {"CHANGED_ASSIGNMENT", "CURRENT_TESTS", "CURRENT_SCHEDULED", "CURRENT_UNPUBLISHED", "REPLACES_CONTACT"}
+    | {"REPLACES_WEIGHTS", "REPLACES_TOTAL_RULES", "REPLACES_LETTERS", "REPLACES_NUMBER_GRADES"}
+    | {"REPLACES_LATE_PENALTY", "REPLACES_LATE_DAYS", "REPLACES_REGRADE_DAYS", "REPLACES_TEAM_SIZE"}
+)
+"""These effects only name the value that a write replaces, which the user has seen in its form."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +82,20 @@ class Drawn:
     def only_repeats_form(self) -> bool:
         """Whether the card says nothing that the form has not shown, so that its button has confirmed."""
         return self.repeats_form and not any(each.effects or each.scores for each in self.previews)
+
+    @property
+    def is_harmless(self) -> bool:
+        """Whether the write can be undone and notifies nobody, and the card has no effect, no choice and no
+        warning. Warnings are bold, as the headline is."""
+        card, preview = self.card, Preview.sum_of(self.previews)
+        if card is None or card.buttons or card.is_dangerous or self.dialog.files or not preview.reports:
+            return False
+        return (
+            all(each.unchanged or (each.can_undo and not each.notifies) for each in preview.reports)
+            and all(each.reason in _STORED_VALUES for each in preview.effects)
+            and not preview.scores
+            and not any(isinstance(part, Span) and part.style is Style.BOLD for part in card.text.parts[1:])
+        )
 
 
 class Cards:
@@ -241,6 +261,7 @@ class Cards:
             *self._listed(listed[:EFFECTS_SHOWN]),
             *phrases.and_more(len(listed) - EFFECTS_SHOWN),
             *describe_score_changes(preview.scores),
+            *dict.fromkeys(str(each.final) for each in preview.reports if each.final),
         ]
 
     def _listed(self, effects: Sequence[Effect]) -> Sequence[Content]:

@@ -271,7 +271,7 @@ class DialogRunner(DialogReplies):
             await self._ask_before_card(command, dialog, arg, error, drawn.rejected.message)
         elif dialog.batch and drawn.card is not None:
             self._batches.at_card = drawn.dialog
-        elif drawn.only_repeats_form and not (error or refusal):
+        elif not (error or refusal) and await self._has_form_confirmed(command, drawn):
             await self.advance(replace(drawn.dialog, confirmed=True))
         elif drawn.card is not None:
             await self.show_card(command, drawn.card, drawn, error)
@@ -290,6 +290,12 @@ class DialogRunner(DialogReplies):
             if dialog.files:  # earlier releases had more doubts about files
                 self._dropped_questions = _former_cards(dialog)
             await self.advance(dialog, error or (refusal.why if refusal else ""))
+
+    async def _has_form_confirmed(self, command: Command, drawn: Drawn) -> bool:
+        if drawn.only_repeats_form:
+            return True
+        is_harmless = drawn.is_harmless and saves_form_at_once(self._conversation)
+        return is_harmless and await self.forms.shows_stored_values(command, drawn.dialog)
 
     async def _ask_before_card(
         self, command: Command, dialog: Dialog, arg: Arg, error: AnyText, rejection: AnyText
@@ -397,6 +403,11 @@ def _has_card(command: Command, dialog: Dialog) -> bool:
 def _former_cards(dialog: Dialog) -> int:
     """Up to 0.6.0, a card came both before and after "Overwrite it?"."""
     return 2 if dialog.on_yes else 1
+
+
+@Replaceable
+def saves_form_at_once(chat: ChatConversation) -> bool:
+    return chat.incoming.form is not None
 
 
 @Replaceable

@@ -169,6 +169,13 @@ class Forms:
                 outdated.append((why, arg))
         return outdated
 
+    async def shows_stored_values(self, command: Command, dialog: Dialog) -> bool:
+        """Whether the submitted form is a change, and has shown the values that it would replace now."""
+        form, present = self._conversation.incoming.form, await self._present(command, dialog)
+        if form is None or present is None:
+            return False
+        return all(present.words.get(name, "") == word for name, word in form.present.items())
+
     def noted_in(self, dialog: Dialog, reply: Reply) -> Dialog:
         """The chat does not show what a form has sent, so the dialog keeps the invalid words of that."""
         if not has_form(reply):
@@ -275,7 +282,7 @@ class Forms:
             if not (arg in args or arg.replaced_by or isinstance(arg, InPlaceOption))
         )
         sent = dialog.words.keys() - (present.implied if present else ())
-        has_card = command.always_confirms or (command.confirm and command.present)
+        has_card = command.always_confirms and present is None
         submit = _("Continue") if has_card or asks_secret(command) else _("Save")
         own_label = command.submit_label(sent) if callable(command.submit_label) else command.submit_label
         return Form(

@@ -13,8 +13,10 @@ from bot.core.dialogs.cards import Cards
 from bot.core.errors import LmsError
 from bot.core.messages import Reply
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
+from bot.core.previews.write_reports import collecting_writes
 from bot.core.richtext import Text, lines, plain
 from bot.core.turn.conversation import ChatConversation
+from bot.core.turn.undoing import note_change
 
 _UNDECIDED = frozenset({"UNAUTHENTICATED", "UNAVAILABLE", "UNKNOWN", "INTERNAL"})
 
@@ -37,6 +39,8 @@ class ActionOutcome:
     """Of a refusal by the nodes: a key of protos/errors/."""
     effects: int | None = None
     """Of a question: the digest with which the page can send the action again."""
+    undo: str = ""
+    """The data of the button that takes the action back, if that is possible."""
 
 
 class ActionConversation(ChatConversation):
@@ -55,13 +59,15 @@ async def run_action(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
         using(FIRST_SENT, call.first_sent),
         using(MADE_AT, chat.incoming.sent_at),
         using(CONSENT, Consent(call.effects)),
+        collecting_writes() as writes,
     ):
         outcome = await _outcome(chat, call)
+        undo = note_change(chat, call.action.name, writes)
         reply = call.action.adapt(chat, outcome.reply) if call.action.adapt else outcome.reply
         reply = chat.registry.without_forbidden(reply, chat.roles)
         if chat.registry.titles:
             reply = await chat.registry.titles.shown(chat, reply)
-    return replace(outcome, reply=reply)
+    return replace(outcome, reply=reply, undo=undo.data if undo else "")
 
 
 async def _outcome(chat: ChatConversation, call: ActionCall) -> ActionOutcome:

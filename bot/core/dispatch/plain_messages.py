@@ -33,9 +33,10 @@ from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import AwaitedFiles
+from bot.core.messages import UNDO
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
-from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short
+from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short, is_undo_label
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.passwords import hide_passwords
@@ -43,6 +44,9 @@ from bot.core.turn.recent import needs_whole_list, with_whole_list
 from protos.shared.scripts import word_count
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
+_NO_UNDO = N_(
+    "I cannot undo that for you. To replace work, hand it in again. For anything else, ask your instructor."
+)
 
 SURE = 0.7
 """A reading needs this probability to interrupt a dialog or a quiz."""
@@ -80,11 +84,19 @@ class PlainMessages:
         chat, understanding = self.conversation, self._registry.understanding
         if not (understanding and line):
             return None
+        if is_undo_label(line) and chat.signed_in:
+            return self._undo_reading()
         reading = await understanding.read(chat, line, dialog)
         if reading and needs_whole_list(chat.memory, reading):
             chat.memory = await with_whole_list(chat.memory, hides_names=chat.hides_names)
             return await understanding.read(chat, line, dialog)
         return reading
+
+    def _undo_reading(self) -> Reading:
+        """The word on the button needs no model, also not for a user who has no such button."""
+        if self.conversation.roles & self._registry.commands[UNDO].roles:
+            return Reading(Sense.COMMAND, 1.0, UNDO, _("Undo"), UNDO)
+        return Reading(Sense.REMARK, 1.0, UNDO, str(_NO_UNDO))
 
     async def handle(self, line: str, expired: Dialog | None = None) -> None:
         """Handles a message for which no dialog waits."""
@@ -355,7 +367,8 @@ class PlainMessages:
         is_plain = not (self._incoming.files or dialog.doubtful or is_press)
         if is_plain and asked and await self._is_about_card(dialog, asked, line):
             dialog, asked = steps.without_card(dialog), None
-        best = await self.read(line, dialog) if is_plain and not isinstance(asked, SecretArg) else None
+        is_plain = is_plain and not isinstance(asked, SecretArg)
+        best = await self._read_during(dialog, line) if is_plain else None
         is_yes_or_no = (confirms(line, command) or cancels(line)) and not self._incoming.files
         decides = is_yes_or_no or (best is not None and _surely_cancels(best))
         agrees = is_short(line) and confirms(line.partition(" ")[0].rstrip(","), command)  # "yes, send it"
@@ -375,6 +388,12 @@ class PlainMessages:
             await self.runner.show_again(dialog, why)
         else:
             await self._follow_during(dialog, line, only_changes(best, dialog))
+
+    async def _read_during(self, dialog: Dialog, line: str) -> Reading | None:
+        """The user's last step is the dialog, so "undo" cancels that. It deletes no draft."""
+        reading = await self.read(line, dialog)
+        is_undo = reading is not None and reading.intent == UNDO
+        return Reading(Sense.CANCEL, 1.0) if is_undo and not dialog.origin else reading
 
     async def _is_about_card(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         """Whether the line may correct the card that the question includes, as "no, 14" does."""
@@ -511,6 +530,8 @@ class PlainMessages:
             self.conversation.state = replace(self.conversation.state, dialog=None)
             self.conversation.line_below = self.conversation.line_below or reason
             await self.handle(line)
+        elif is_undo_label(line):
+            await self.runner.show_again(dialog, _("Nothing is handed in yet. You can still change this."))
         elif not (is_short(line) and is_aside):
             await self.answers.handle(dialog, line)
         elif reading.command == dialog.command and reading.words.items() <= dialog.words.items():

@@ -12,6 +12,7 @@ CONFIRM_WORDS = words_in_all_languages(N_("confirm yes y ok"))
 CANCEL_WORDS = words_in_all_languages(N_("cancel no n"))
 DONE_WORDS = words_in_all_languages(N_("done"))
 _CANCEL_LABELS = words_in_all_languages(N_("Cancel"))
+_UNDO_LABELS = words_in_all_languages(N_("Undo"))
 SHORT_WORDS_MAX = 12
 _CORRECTED_NUMBER = re.compile(
     r"[,;:.!(–—-]\s?(?:(?:no|wait|sorry|oops|actually|rather|or|i meant?|make (?:that|it)"
@@ -46,6 +47,10 @@ def cancels(line: str) -> bool:
 def is_cancel_label(line: str) -> bool:
     """Unlike "no", it answers no question."""
     return line.lower() in _CANCEL_LABELS
+
+
+def is_undo_label(line: str) -> bool:
+    return line.lower().rstrip(".!") in _UNDO_LABELS
 
 
 def is_short(line: str) -> bool:

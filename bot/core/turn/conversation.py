@@ -32,6 +32,7 @@ from bot.core.messages import (
 )
 from bot.core.parsing.parser import Arguments, parse_arguments
 from bot.core.previews.effects import digest_in
+from bot.core.previews.write_reports import WriteReport
 from bot.core.references import given_titles
 from bot.core.registry import Registry
 from bot.core.retries import send_with_retry
@@ -40,6 +41,7 @@ from bot.core.turn import dialog_steps as steps
 from bot.core.turn.dialog_dates import in_chat_zone
 from bot.core.turn.outcome import Outcome
 from bot.core.turn.recent import Memory, after_reply, recent_of
+from bot.core.turn.undoing import as_result
 from protos.shared.logs import Logger
 
 log = Logger(__name__)
@@ -59,6 +61,8 @@ class ChatConversation(RunningChat[Any, Registry]):
         super().__init__(adapter, incoming, state, host)
         self._registry = registry
         self.outcome = Outcome()
+        self.writes: list[WriteReport] = []
+        """Those that staff have saved, until a reply reports them."""
 
         # What earlier messages have left.
         self.memory = Memory()
@@ -184,6 +188,9 @@ class ChatConversation(RunningChat[Any, Registry]):
         if self.running is not None:
             for change in self.registry.reply_changes:
                 reply = await change(self, self.running, reply)
+        if reply.saved:
+            reply = as_result(self, reply, self.writes)
+            self.writes.clear()
         if self.before_reply and not reply.refused and (warning := await self.before_reply()):
             reply = reply.with_line(warning)
         reply = self.registry.without_forbidden(reply, self.roles).for_reader(self.state.username)

@@ -17,6 +17,7 @@ const WAITING_MAX = 200;
  * @property {Result} [result] a refusal can have one too
  * @property {string} [refusal]
  * @property {string} [reason] of a refusal by the nodes, or "CANCELLED" if the page has stopped sending it
+ * @property {string} [undo] the data of the button that takes it back
  * @property {{spans: Span[], effects: string}} [question] effects that the user has not seen; nothing is saved
  */
 
@@ -27,6 +28,7 @@ const WAITING_MAX = 200;
  * @property {string} [label] for one whose outcome the user does not wait for: its failure stays until `dismiss`
  * @property {number} [card] a message that already shows its effect: a later press on it waits for the outcome
  * @property {boolean} [isTransient] it ends with the page, because it has no work of the user
+ * @property {boolean} [hasOwnUndo] its screen can take it back, so the page offers no Undo
  * @property {any} [note] JSON that is kept with it, and not sent
  */
 

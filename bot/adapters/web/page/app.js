@@ -13,6 +13,7 @@ import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice } from "./notice.js";
+import { UndoOffer } from "./undo_offer.js";
 import { LoadedDesk, LoadedPlace, LoadedPoll } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
@@ -73,6 +74,7 @@ function App() {
             <div class="below">
               <${LinkCard} />
               <${Notice} />
+              <${UndoOffer} />
               ${!taskHasInput && html`<${Composer} label=${hasOtherField ? _("Message to Homeroom") : _("Message")} />`}
             </div>
           </div>

@@ -59,7 +59,7 @@ export class Meeting extends Store {
     for (const tick of ticks) {
       const last = this.waiting().at(-1);
       if (!last || last.postedMs || last.data.ticks.length >= TICKS_IN_ACTION_MAX) {
-        void act(ACTION, { lecture: this.lecture, ticks: [{ ...tick }] }, { label });
+        void act(ACTION, { lecture: this.lecture, ticks: [{ ...tick }] }, { label, hasOwnUndo: true });
         continue;
       }
       const earlier = last.data.ticks.find((/** @type {Tick} */ { student }) => student === tick.student);

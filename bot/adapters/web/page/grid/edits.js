@@ -190,7 +190,7 @@ function send(edit, stack, { team, effects } = {}) {
   for (const item of actions.state.items) if (item.failure && item.note === note) dismiss(item);
   const notice = { text: "", team };
   /** @type {Step} */
-  const step = act("enter_scores", edit, { label, effects, note }).then(({ result, question }) => {
+  const step = act("enter_scores", edit, { label, effects, note, hasOwnUndo: true }).then(({ result, question }) => {
     if (question) {
       for (const item of actions.state.items) if (item.data === edit) dismiss(item);
       ask({
