@@ -31,7 +31,7 @@ def note_change(chat: AnyChat, command: str, writes: Sequence[WriteReport]) -> B
         next((str(each.final) for each in made if each.final), ""),
     )
     # A retry reports the same writes again.
-    earlier = [each for each in chat.state.changes if each != change or not change.undo_ids]
+    earlier = [each for each in chat.state.changes if each != change]
     chat.state = replace(chat.state, changes=(*earlier, change)[-CHANGES_MAX:])
     return Button(_("Undo"), f"{UNDO}:change={change.key}") if change.undo_ids else None
 

@@ -13,7 +13,6 @@ import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice } from "./notice.js";
-import { UndoOffer } from "./undo_offer.js";
 import { LoadedDesk, LoadedPlace, LoadedPoll } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
@@ -30,6 +29,7 @@ import { Task } from "./tasks/task.js";
 import { Term } from "./term.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
+import { UndoOffer } from "./undo_offer.js";
 import { keepUnsent, StorageWarning } from "./unsent.js";
 
 const ANNOUNCED_MAX = 5;

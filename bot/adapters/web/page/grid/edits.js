@@ -189,8 +189,9 @@ function send(edit, stack, { team, effects } = {}) {
   const note = edit.columns.map((each) => [each.assignment, each.cells.map(({ student }) => student)]).join();
   for (const item of actions.state.items) if (item.failure && item.note === note) dismiss(item);
   const notice = { text: "", team };
+  const options = { label, effects, note, hasOwnUndo: true };
   /** @type {Step} */
-  const step = act("enter_scores", edit, { label, effects, note, hasOwnUndo: true }).then(({ result, question }) => {
+  const step = act("enter_scores", edit, options).then(({ result, question }) => {
     if (question) {
       for (const item of actions.state.items) if (item.data === edit) dismiss(item);
       ask({
