@@ -1232,6 +1232,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver is invited to a team, or their team has changed."""
     EVENT_KIND_TEAM_SIZE_CHANGED: _EventKind.ValueType  # 28
     """An instructor has changed the size up to which students can form teams for the assignment."""
+    EVENT_KIND_TEAM_UNDONE: _EventKind.ValueType  # 5000
+    """To a student who has no team any more, because staff have undone it. The item is the assignment."""
     EVENT_KIND_TEAM_SUBMITTED: _EventKind.ValueType  # 29
     """A member of the receiver's team has handed in. The item is the receiver's own submission."""
     EVENT_KIND_RATINGS_REQUESTED: _EventKind.ValueType  # 3300
@@ -1365,6 +1367,8 @@ EVENT_KIND_TEAM_CHANGED: EventKind.ValueType  # 27
 """The receiver is invited to a team, or their team has changed."""
 EVENT_KIND_TEAM_SIZE_CHANGED: EventKind.ValueType  # 28
 """An instructor has changed the size up to which students can form teams for the assignment."""
+EVENT_KIND_TEAM_UNDONE: EventKind.ValueType  # 5000
+"""To a student who has no team any more, because staff have undone it. The item is the assignment."""
 EVENT_KIND_TEAM_SUBMITTED: EventKind.ValueType  # 29
 """A member of the receiver's team has handed in. The item is the receiver's own submission."""
 EVENT_KIND_RATINGS_REQUESTED: EventKind.ValueType  # 3300

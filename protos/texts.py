@@ -231,6 +231,7 @@ TEXTS: Mapping[str, str] = {
     "GRADED": "{points} of {points_max}",
     "GRADED_AND_RELEASED": "{points} of {points_max}, released",
     "RELEASED": "{count} released",
+    "UNDONE": "entry {entries}: {action}",
     # No assignment answers the question
     "NO_SUCH_ASSIGNMENT": "There is no assignment {assignment}.",
     "NO_ASSIGNMENT_FITS": "I found no such assignment or quiz.",

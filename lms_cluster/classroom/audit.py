@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Sequence
 
 from peewee import fn
 
@@ -23,6 +24,7 @@ from storage.state.models.assignments import Assignment, Extension
 from storage.state.models.course import OPERATOR, Audit
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
+from storage.state.sets import among, values
 
 _insert = CompiledStatement(insert_of(Audit))
 
@@ -49,6 +51,18 @@ def record_action(context: ApplyContext, command: str, object_id: str) -> None:
         context.detail,
         context.now_ms,
     )
+
+
+def note_undone(entries: Sequence[int], context: ApplyContext) -> None:
+    """The record of an undo names the entries, and their object if they have the same."""
+    objects = set(values(Audit.select(Audit.object).where(among(Audit.log_index, entries))))
+    context.action, context.object = "", objects.pop() if len(objects) == 1 else ""
+    context.detail = _undone(entries).english
+
+
+def _undone(entries: Sequence[int]) -> lms.Text:
+    first = Audit.get_or_none(Audit.log_index == entries[0])
+    return translatable("UNDONE", action=first.command if first else "", entries=" ".join(map(str, entries)))
 
 
 def _author(context: ApplyContext, policy: AuditPolicy) -> str:
@@ -120,6 +134,9 @@ def _detail_texts(row: Audit) -> Iterator[lms.Text]:
             for extension in Extension.select().where(Extension.number == ids.EXTENSION.number(row.object)):
                 assignment = ids.ASSIGNMENT.id(extension.assignment_id)
                 yield translatable("EXTENDED", assignment=assignment, username=extension.student_id)
+        case "undo":
+            if entries := re.findall(r"[0-9]+", row.detail):
+                yield _undone([int(each) for each in entries])
         case "release":
             released = GradeVersion.select().where(GradeVersion.released_ms == row.time_ms)
             yield translatable("RELEASED", count=released.count())

@@ -106,6 +106,24 @@ def run_request(command: str, data: Message, context: ApplyContext) -> lms.PostR
     return declared.handler(data, context)
 
 
+def packed_field(message: Message, path: str) -> str:
+    """A field as a value, or "" if it is not set. `path` can name an inner field, as "quiz.practice"."""
+    outer, _, name = path.partition(".")
+    if name:
+        return packed_field(getattr(message, outer), name)
+    only = type(message)(**{field.name: value for field, value in message.ListFields() if field.name == path})
+    return only.SerializeToString(deterministic=True).hex()
+
+
+def set_packed_field(message: Message, path: str, value: str) -> None:
+    outer, _, name = path.partition(".")
+    if name:
+        set_packed_field(getattr(message, outer), name, value)
+    else:
+        message.ClearField(path)
+        message.MergeFromString(bytes.fromhex(value))
+
+
 def values_before(command: str, data: Message, context: ApplyContext) -> Values:
     """An invalid request has no values. The command itself says why it is refused."""
     if (find := REVERSES.get(command)) is None:

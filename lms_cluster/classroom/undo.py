@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 
 from peewee import fn
 
+from lms_cluster.classroom.audit import note_undone
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.names import shown_names
@@ -17,9 +18,8 @@ from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import drop_events_of_entry
-from storage.state.models.course import Audit
 from storage.state.models.undo import Reversal
-from storage.state.sets import among, records, values
+from storage.state.sets import among, records
 
 
 @command(
@@ -43,10 +43,7 @@ def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
         for kind, earlier, _ in changes:
             kind.restore(earlier, context)
         Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()
-    entries = sorted(each.log_index for each in reversals)
-    objects = set(values(Audit.select(Audit.object).where(among(Audit.log_index, entries))))
-    context.action, context.object = "", objects.pop() if len(objects) == 1 else ""
-    context.detail = " ".join(f"#{index}" for index in entries)
+    note_undone(sorted(each.log_index for each in reversals), context)
     return context.accepted()
 
 

@@ -51,6 +51,11 @@ def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> No
     return Notice(headline, details, menu_button("team", assignment.id))
 
 
+@router.notification(Assignment, lms.EVENT_KIND_TEAM_UNDONE)
+def undone(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
+    return Notice(_("You are no longer in a team for {assignment}", assignment=assignment.label))
+
+
 @router.notification(Submission, lms.EVENT_KIND_TEAM_SUBMITTED)
 def submitted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     headline = _(

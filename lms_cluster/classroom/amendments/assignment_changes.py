@@ -35,7 +35,7 @@ from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
-from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.deadlines.opening import has_opened, was_open
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached
 from lms_cluster.classroom.gradebook.weights import move_to_group
@@ -149,6 +149,16 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     if context.version >= ASSIGNMENT_GROUPS_VERSION:
         response.item.assignment.group = data.group if moves else group
     return response
+
+
+def restore_content(assignment: Assignment, content: lms.NewAssignment, context: ApplyContext) -> None:
+    """Makes `content` the next version, for an undo. Raises LmsError INVALID_FIELD."""
+    before = current_version(assignment)
+    rescoring = _rescoring(lms.NewAssignmentChange(assignment=content), before, assignment)
+    _checked(content, before, assignment, context, keeps_points=not (rescoring and rescoring.moves_points))
+    if was_open(before, context.now_ms) and not was_open(content, context.now_ms):
+        assignment.announced_ms = None  # students are notified when it opens
+    _replace(assignment, count_changes(assignment), before, content, rescoring, context)
 
 
 def _replace(

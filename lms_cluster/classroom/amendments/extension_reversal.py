@@ -46,14 +46,17 @@ def _read(keys: Sequence[Work]) -> Mapping[Work, Dates]:
     }
 
 
-def _restore(earlier: Mapping[Work, Dates], context: ApplyContext) -> None:
-    """Deletes the later extensions. One with the assignment's date would not do: it would stay if that date
-    were moved forward."""
+def _delete_later(earlier: Mapping[Work, Dates], context: ApplyContext) -> None:
+    """A further extension until the assignment's date would remain if that date became earlier."""
     extensions, later = _extensions(earlier), []
     for key, dates in earlier.items():
         by_date = [list(rows) for _, rows in groupby(extensions[key], lambda row: row[1])]
         later += [(number,) for rows in by_date[len(dates or ()) :] for number, _ in rows]
     delete_rows([Extension.number], later)
+
+
+def _restore(earlier: Mapping[Work, Dates], context: ApplyContext) -> None:
+    _delete_later(earlier, context)
     events = [(ids.ASSIGNMENT.id(assignment), student) for assignment, student in earlier]
     context.notify_each(lms.EVENT_KIND_SECTION_DUE_CHANGED, events)
 
@@ -82,6 +85,8 @@ def _warn(earlier: Mapping[Work, Dates], context: ApplyContext) -> Iterator[Effe
 
 
 EXTENSIONS = Restorable("extension", _read, _restore, _describe, _warn)
+KEPT_DATES = Restorable("kept_date", _read, _delete_later, lambda _: ())
+"""The extensions by which a move keeps the date of the earlier section. Their end changes no due date."""
 
 
 def _read_requests(threads: Sequence[int]) -> Mapping[int, int]:

@@ -32,6 +32,9 @@ from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.sets import insert_rows, values
 
+SectionDates = tuple[int, int | None] | None
+"""A section's due date and cut-off, if it has its own."""
+
 declare_event(
     lms.EVENT_KIND_SECTION_DUE_CHANGED,
     of=lms.KIND_ASSIGNMENT,
@@ -65,7 +68,6 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     assistants=lms.PERMISSION_EXTENSIONS,
     action="give sections their own due date",
     label="a section gets its own due date for {assignment_id}",
-    correctable=True,
     fingerprint=_without_cutoff,
     prepare=_move_cutoff,
     since=9,
@@ -74,23 +76,31 @@ def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostR
     """PostResponse.changed is the number of students whose date changes."""
     assignment = editable_assignment(data.assignment_id)
     sections, due_ms, cutoff_ms = _checked(data, assignment)
-    before = Extensions([assignment.number])
-    of_sections = (SectionDue.assignment == assignment.number) & SectionDue.section.in_(sections)
-    SectionDue.delete().where(of_sections).execute()
-    if due_ms > assignment.due_ms:
-        rows = [(assignment.number, each, due_ms, cutoff_ms, context.now_ms) for each in sections]
-        insert_rows(SectionDue._meta.sorted_fields, rows)
-    after = Extensions([assignment.number])
-    response = context.accepted(assignment_item(assignment, submissions=0))
+    dates = (due_ms, cutoff_ms) if due_ms > assignment.due_ms else None
+    moved = put_section_dues(assignment, dict.fromkeys(sections, dates), context)
+    response = context.accepted(assignment_item(assignment, submissions=0), changed=len(moved))
     response.item.assignment.section_dues.extend(due_messages(assignment, section_dues([assignment.number])))
-    students = values(class_list().order_by(User.username))
-    moved = [each for each in students if before.due_ms(assignment, each) != after.due_ms(assignment, each)]
-    response.changed = len(moved)
-    if assignment.announced_ms is not None:
-        context.notify_each(lms.EVENT_KIND_SECTION_DUE_CHANGED, [(response.item.id, each) for each in moved])
     response.effects.notified = assignment.announced_ms is not None
     context.detail = ", ".join(sections)
     return response
+
+
+def put_section_dues(
+    assignment: Assignment, dates: Mapping[str, SectionDates], context: ApplyContext
+) -> list[str]:
+    """Returns the students whose date changes, and notifies them."""
+    before = Extensions([assignment.number])
+    of_sections = (SectionDue.assignment == assignment.number) & SectionDue.section.in_(list(dates))
+    SectionDue.delete().where(of_sections).execute()
+    rows = [(assignment.number, section, *own, context.now_ms) for section, own in dates.items() if own]
+    insert_rows(SectionDue._meta.sorted_fields, rows)
+    after = Extensions([assignment.number])
+    students = values(class_list().order_by(User.username))
+    moved = [each for each in students if before.due_ms(assignment, each) != after.due_ms(assignment, each)]
+    if assignment.announced_ms is not None:
+        id_ = ids.ASSIGNMENT.id(assignment.number)
+        context.notify_each(lms.EVENT_KIND_SECTION_DUE_CHANGED, [(id_, each) for each in moved])
+    return moved
 
 
 def _checked(data: lms.NewSectionDue, assignment: Assignment) -> tuple[list[str], int, int | None]:

@@ -28,7 +28,7 @@ from storage.state.models.assignments import (
 from storage.state.models.people import User
 from storage.state.sets import grouped
 
-_FIELDS = tuple(
+CONTENT_FIELDS = tuple(
     name
     for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
     if name not in {"hundredths", "awaited_week_id", "group"}
@@ -123,7 +123,7 @@ def current_version(assignment: Assignment) -> lms.NewAssignment:
 
 def changed_fields(before: lms.NewAssignment, after: lms.NewAssignment) -> list[str]:
     """Returns the names of the fields that differ, in the order of NewAssignment."""
-    return [name for name in _FIELDS if _only(before, [name]) != _only(after, [name])]
+    return [name for name in CONTENT_FIELDS if _only(before, [name]) != _only(after, [name])]
 
 
 def count_changes(assignment: Assignment) -> int:
@@ -221,7 +221,7 @@ def _only(content: lms.NewAssignment, fields: Iterable[str]) -> lms.NewAssignmen
     """Returns a copy that has only these fields."""
     kept = lms.NewAssignment()
     kept.CopyFrom(content)
-    for name in set(_FIELDS).difference(fields):
+    for name in set(CONTENT_FIELDS).difference(fields):
         kept.ClearField(name)  # type: ignore[arg-type]  # the stubs accept literals only
         if name == "points":
             kept.ClearField("hundredths")

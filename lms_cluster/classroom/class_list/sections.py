@@ -6,7 +6,7 @@ sections.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from lms_cluster.classroom.amendments.section_dates import keep_passed_dates
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
@@ -34,12 +34,21 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
     if moves:
         keep_passed_dates(moves, context)
         before_enrolment_changes([username for username in moves if before[username]], context)
-        SectionMember.delete().where(
-            among(SectionMember.user, moves) & (without_index(SectionMember.past_term) == 0)
-        ).execute()
-        rows = ((section, username) for username, sections in moves.items() for section in sections)
-        insert_rows((SectionMember.section, SectionMember.user), rows)
+        store_sections(moves)
     return moves
+
+
+def store_sections(moves: Mapping[str, Sequence[str]]) -> None:
+    SectionMember.delete().where(
+        among(SectionMember.user, moves) & (without_index(SectionMember.past_term) == 0)
+    ).execute()
+    rows = ((section, username) for username, sections in moves.items() for section in sections)
+    insert_rows((SectionMember.section, SectionMember.user), rows)
+
+
+def notify_moved(usernames: Iterable[str], context: ApplyContext) -> None:
+    others = [each for each in usernames if each != context.author.username]
+    context.notify_each(lms.EVENT_KIND_ACCOUNT_CHANGED, [(each, each) for each in others])
 
 
 @command(
@@ -48,7 +57,6 @@ def put_into_sections(wanted: Mapping[str, list[str]], context: ApplyContext) ->
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="put people into sections",
     label="sections are set",
-    correctable=True,
     has_effects=False,
     since=9,
 )
@@ -65,8 +73,7 @@ def set_sections(data: lms.NewSections, context: ApplyContext) -> lms.PostRespon
         if people[username].left_term:
             raise invalid_field("usernames", "NO_SUCH_STUDENT", student=username)
     moved = put_into_sections(dict.fromkeys(usernames, sections), context)
-    author = context.author.username
-    context.notify_each(lms.EVENT_KIND_ACCOUNT_CHANGED, [(each, each) for each in moved if each != author])
+    notify_moved(moved, context)
     context.detail = ", ".join(usernames)
     return context.accepted(changed=len(moved), items=user_items([people[each] for each in usernames]))
 

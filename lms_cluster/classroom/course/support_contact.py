@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR
+from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.validation import require_text
 from protos import lms_pb2 as lms
 from protos.limits import SUPPORT_CONTACT_CHARACTERS_MAX
@@ -20,7 +21,6 @@ from storage.state.models.support import SupportContact
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="set the contact for students in distress",
     label="the course's contact is changed",
-    correctable=True,
     since=10,
 )
 def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> lms.PostResponse:
@@ -41,3 +41,19 @@ def _set_support_contact_effects(data: lms.NewSupportContact, context: ApplyCont
 def support_contact() -> str:
     """Returns an empty text if the course has set no contact."""
     return str(SupportContact.select(SupportContact.text).scalar() or "")
+
+
+def _restore(earlier: Mapping[int, str], context: ApplyContext) -> None:
+    set_support_contact(lms.NewSupportContact(text=earlier[1]), context)
+
+
+def _describe(earlier: Mapping[int, str]) -> Iterator[Effect]:
+    yield Effect("RESTORES_CONTACT", text=earlier[1]) if earlier[1] else Effect("REMOVES_CONTACT")
+
+
+CONTACT = Restorable("support_contact", lambda _: {1: support_contact()}, _restore, _describe)
+
+
+@reverse_of("set_support_contact")
+def _set_support_contact_values(data: lms.NewSupportContact, context: ApplyContext) -> Iterator[Keys]:
+    yield CONTACT.at([1])

@@ -14,7 +14,12 @@ from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.gradebook.group_shares import weight_of
 from lms_cluster.classroom.gradebook.letters import scale_of
-from lms_cluster.classroom.gradebook.total_rules import check_rules, counted_by_rules, with_assignments
+from lms_cluster.classroom.gradebook.total_rules import (
+    check_letters,
+    check_rules,
+    counted_by_rules,
+    with_assignments,
+)
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR
@@ -65,7 +70,6 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="define the course total",
     label="the course total is defined",
-    correctable=True,
     since=8,
     new_fields={
         "GradeGroup.weight_hundredths": 9,
@@ -89,10 +93,23 @@ def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostRes
 @effects_of("set_grade_weights")
 def _set_grade_weights_effects(data: lms.NewGradeWeights, context: ApplyContext) -> Iterator[Effect]:
     if groups := grade_groups(0):
-        names = ", ".join(f"{each.name} {points_text(weight_of(each))} %" for each in groups)
-        yield Effect("REPLACES_WEIGHTS", groups, groups=names)
+        yield Effect("REPLACES_WEIGHTS", groups, groups=weights_text(groups))
     if rules := current_rules():
         yield Effect("REPLACES_TOTAL_RULES", rules, count=len(rules))
+
+
+def weights_text(groups: Sequence[lms.GradeGroup]) -> str:
+    return ", ".join(f"{each.name} {points_text(weight_of(each))} %" for each in groups)
+
+
+def restore_weights(weights: lms.NewGradeWeights, context: ApplyContext) -> None:
+    """Stores an earlier definition again. Raises LmsError INVALID_FIELD if the scale lacks one of its
+    letters by now."""
+    before, fields = stored_weights(0), Fields()
+    check_letters(weights.rules.rules, scale_of(course_rules(0)), "rules", fields)
+    fields.done()
+    _create(weights.groups, weights.rules.rules, context)
+    _notify_class(before, context)
 
 
 def move_to_group(assignment_id: str, name: str, context: ApplyContext) -> bool:

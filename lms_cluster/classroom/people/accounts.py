@@ -298,7 +298,6 @@ def add_first_administrator(data: AddFirstAdministrator, context: ApplyContext) 
     roles=ADMINISTRATOR,
     action="disable and enable users",
     label="a user is disabled or enabled",
-    correctable=True,
 )
 def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostResponse:
     """Users cannot disable themselves, so one enabled administrator always remains."""
@@ -307,15 +306,19 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
         raise lms_error("OWN_ACCOUNT_DISABLED")
     if user.disabled != data.disabled:
         before_enrolment_changes([user.username], context)
-    user.disabled = data.disabled
+    store_disabled(user, disabled=data.disabled)
+    context.detail = "disabled" if data.disabled else "enabled"
+    return context.accepted(user_item(user))
+
+
+def store_disabled(user: User, *, disabled: bool) -> None:
+    user.disabled = disabled
     user.save()
-    if data.disabled:
+    if disabled:
         end_sessions(user.username)
         revoke_feeds([user.username])
         unlink_groups(linked_by=[user.username])
         LinkCode.delete().where(LinkCode.user == user.username).execute()
-    context.detail = "disabled" if data.disabled else "enabled"
-    return context.accepted(user_item(user))
 
 
 @command(

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from peewee import fn
+
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.section_members import sections_by_user
 from protos import lms_pb2 as lms
 from storage.state.models.people import User
 from storage.state.models.sections import FormerEnrolment
-from storage.state.sets import among, insert_rows, tuples
+from storage.state.sets import among, delete_rows, insert_rows, tuples
 
 _COLUMNS = (
     FormerEnrolment.student,
@@ -35,3 +37,20 @@ def before_enrolment_changes(usernames: Iterable[str], context: ApplyContext) ->
     rows = tuples(students.where(among(User.username, wanted), User.role == lms.ROLE_STUDENT))
     sections = sections_by_user(row[0] for row in rows)
     insert_rows(_COLUMNS, ((*row, ",".join(sections[row[0]]), context.now_ms) for row in rows))
+
+
+def take_back_enrolment_changes(usernames: Iterable[str]) -> None:
+    """Call it after an undo. It deletes the newest record of each student who has that place again, so the
+    mistake counts for no meeting."""
+    wanted = list(usernames)
+    sections = sections_by_user(wanted)
+    newest = FormerEnrolment.select(fn.MAX(FormerEnrolment.number)).group_by(FormerEnrolment.student)
+    newest = newest.where(among(FormerEnrolment.student, wanted), FormerEnrolment.past_term == 0)
+    rows = FormerEnrolment.select(FormerEnrolment.number, User.username, FormerEnrolment.sections).join(User)
+    rows = rows.where(
+        FormerEnrolment.number.in_(newest),
+        FormerEnrolment.enrolled,
+        FormerEnrolment.disabled == User.disabled,
+    )
+    same = [(number,) for number, name, names in tuples(rows) if names == ",".join(sections[name])]
+    delete_rows([FormerEnrolment.number], same)

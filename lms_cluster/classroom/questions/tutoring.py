@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import islice
@@ -13,6 +13,7 @@ from peewee import JOIN, Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning, indexed_key
 from lms_cluster.classroom.names import shown_name
@@ -20,6 +21,7 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, READERS
 from lms_cluster.classroom.questions.model_server import model_server_for
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
+from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.times import timestamp, written
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
@@ -115,7 +117,6 @@ def _unquotable() -> CompiledSelect[Material]:
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="set the tutor's policy",
     label="the tutor's policy is changed",
-    correctable=True,
     has_effects=False,
     new_fields={
         "NewTutoring.code_check_off": 10,
@@ -145,6 +146,23 @@ def set_tutoring(data: lms.NewTutoring, context: ApplyContext) -> lms.PostRespon
     ]
     context.detail = " ".join([POLICIES[policy], *changes])
     return context.accepted(_tutoring_item(row))
+
+
+def _read_settings(names: Sequence[str]) -> Mapping[str, Any]:
+    settings = _tutoring_item(Tutoring.get_or_none()).tutoring
+    return {name: getattr(settings, name) for name in names}
+
+
+def _restore_settings(earlier: Mapping[str, Any], context: ApplyContext) -> None:
+    set_tutoring(lms.NewTutoring(**earlier), context)
+
+
+SETTINGS = Restorable("tutoring", _read_settings, _restore_settings, lambda _: [Effect("RESTORES_TUTORING")])
+
+
+@reverse_of("set_tutoring")
+def _set_tutoring_values(data: lms.NewTutoring, context: ApplyContext) -> Iterator[Keys]:
+    yield SETTINGS.at(["policy", *SWITCHES])
 
 
 def _switches(row: Tutoring | None) -> dict[str, Any]:

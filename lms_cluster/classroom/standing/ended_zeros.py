@@ -53,7 +53,6 @@ def _describe(earlier: Mapping[int, bool]) -> Iterator[Effect]:
 ENDED_ZEROS = Restorable("ended_zero", _read, _restore, _describe)
 
 
-def zeros_that_may_end(assignment: int | None = None) -> Keys:
-    """Of one assignment, or of all."""
+def zeros_that_may_end(*assignments: int) -> Keys:
     zeros = Submission.select(Submission.number).join(MissingWorkZero)
-    return ENDED_ZEROS.at(values(zeros.where(Submission.assignment == assignment) if assignment else zeros))
+    return ENDED_ZEROS.at(values(zeros.where(among(Submission.assignment, assignments))))

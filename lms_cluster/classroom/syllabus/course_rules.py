@@ -54,7 +54,6 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set late days and letter grades",
     label="the rules of the course are set",
-    correctable=True,
     since=9,
     new_fields={
         "NewCourseRules.regrade_days": 13,
@@ -151,7 +150,6 @@ def find_course_rules(search: Search) -> list[lms.Item]:
     assistants=lms.PERMISSION_EXTENSIONS,
     action="give extra late days",
     label="a student gets extra late days",
-    correctable=True,
     since=9,
 )
 def grant_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> lms.PostResponse:

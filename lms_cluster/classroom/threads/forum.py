@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
 from typing import Final
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
 from lms_cluster.classroom.questions.posts import HIDDEN, SHOWN, LoadedThread
 from lms_cluster.classroom.questions.visibility import is_about_feedback
+from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
@@ -37,7 +40,6 @@ def change_forum(**columns: int) -> None:
     roles=INSTRUCTOR,
     action="turn class threads on or off",
     label="the setting for class threads is changed",
-    correctable=True,
     has_effects=False,
     since=13,
 )
@@ -48,6 +50,20 @@ def set_forum_mode(data: lms.NewForumMode, context: ApplyContext) -> lms.PostRes
     context.detail = _MODES[data.mode]
     context.notify(lms.EVENT_KIND_THREAD_CHANGED, FORUM_ID, Audience.COURSE, context.author.username)
     return context.accepted(lms.Item(id=FORUM_ID))
+
+
+def _restore_mode(earlier: Mapping[str, lms.ForumMode.ValueType], context: ApplyContext) -> None:
+    set_forum_mode(lms.NewForumMode(mode=earlier[FORUM_ID]), context)
+
+
+MODE = Restorable(
+    "forum_mode", lambda _: {FORUM_ID: forum_mode()}, _restore_mode, lambda _: [Effect("RESTORES_FORUM_MODE")]
+)
+
+
+@reverse_of("set_forum_mode")
+def _set_forum_mode_values(data: lms.NewForumMode, context: ApplyContext) -> Iterator[Keys]:
+    yield MODE.at([FORUM_ID])
 
 
 def may_reply(thread: LoadedThread, reader: Principal, mode: int) -> bool:

@@ -1,0 +1,1 @@
+"""A module for each domain, with the cases of its reversible writes."""

@@ -1,0 +1,141 @@
+"""Each reversible write is done and undone. Afterwards every role reads what it has read before."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Coroutine
+from contextlib import closing
+from difflib import unified_diff
+from pathlib import Path
+from random import Random
+from typing import Any, TypeVar
+
+import pytest
+
+from lms_cluster.classroom.reversal import REVERSES
+from lms_cluster.classroom.write_reports import restored_by
+from protos.command_pb2 import Command, Outcome
+from raft import Entry, EntryKind, NotProposed, OutcomeUnknown
+from storage.state.classroom import Classroom
+from storage.state.events import entry_has_events
+from tests.lms_cluster.cluster import SECONDS, RunningCluster
+from tests.lms_cluster.course import START_MS, Course
+from tests.seeds import seeds
+from tests.undo.scenes import Case, Scene, all_cases
+from tests.undo.views import Views, views_of, without
+from tests.waiting import eventually
+
+pytestmark = pytest.mark.slow
+
+T = TypeVar("T")
+CASES = all_cases()
+
+
+def test_every_reversible_write_has_a_case() -> None:
+    assert {each.command for each in CASES} == REVERSES.keys(), "Add one in tests/undo/cases/."
+
+
+def differences(case: Case, before: Views, after: Views) -> list[str]:
+    old, new = without(case.history, before), without(case.history, after)
+    return [
+        "\n".join(unified_diff(old.get(name, "").split("\n"), new.get(name, "").split("\n"), name, n=2))
+        for name in sorted(old.keys() | new.keys())
+        if old.get(name) != new.get(name)
+    ]
+
+
+def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] = lambda: None) -> None:
+    """`interrupt` runs before the undo, or between it and its retry."""
+    course = scene.course
+    author, data = case.prepare(scene)
+    assert list(data) == [case.command]
+    before = views_of(course)
+    written = course.accepted(author, None, **data)
+    assert written.report.can_undo, case.name
+    assert differences(case, before, views_of(course)), f"{case.name} changes nothing that anybody reads"
+    with course.classroom.reading():
+        assert restored_by([written.report.undo_id]).restores, case.name
+    undo = course.command(author, undo={"undo_ids": [written.report.undo_id]})
+    if is_early := scene.pick(True, False):
+        interrupt()
+    [undone] = course.apply(undo)
+    assert undone.HasField("accepted"), f"{case.name}: {undone}"
+    if not is_early:
+        interrupt()
+    assert course.apply(undo) == [undone]
+    found = differences(case, before, views_of(course))
+    assert not found, "\n".join([case.name, *found[:5]])
+    with course.classroom.reading():
+        assert not entry_has_events(written.index), case.name
+
+
+@pytest.mark.parametrize("seed", seeds(10))
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
+def test_an_undo_restores_what_each_role_reads(case: Case, seed: int, tmp_path: Path) -> None:
+    course = Course(tmp_path / "classroom.db")
+    with closing(course.classroom):
+        do_and_undo(case, Scene(course, Random(seed)))
+
+
+class ReplicatedCourse(Course):
+    """A course on three real nodes. Use it from a thread, while the event loop runs."""
+
+    def __init__(self, cluster: RunningCluster, loop: asyncio.AbstractEventLoop) -> None:
+        self._cluster, self._loop = cluster, loop
+        self.now_ms, self.log = START_MS, []
+        self._leader = self._run(eventually(cluster.leader))
+        self._sign_everybody_in()
+
+    @property
+    def classroom(self) -> Classroom:  # type: ignore[override]
+        return self._cluster.nodes[self._leader]._classroom
+
+    def apply(self, *commands: Command) -> list[Outcome]:
+        self.log += [Entry(1, 0, EntryKind.COMMAND, b"") for _ in commands]
+        return [self._run(self._propose(each)) for each in commands]
+
+    def fail_over(self) -> None:
+        self._run(self._replace_leader())
+
+    async def _propose(self, command: Command) -> Outcome:
+        async def attempt() -> list[Outcome]:
+            node = self._cluster.nodes[self._leader]._raft_node
+            try:
+                return [
+                    Outcome.FromString((await node.propose(command.SerializeToString(), SECONDS)).response)
+                ]
+            except (NotProposed, OutcomeUnknown):
+                return []
+
+        return (await eventually(attempt))[0]
+
+    async def _replace_leader(self) -> None:
+        old = await eventually(self._cluster.leader)
+        await self._cluster.stop_node(old)
+        self._leader = await eventually(self._cluster.leader)
+        await self._cluster.start_node(old)
+
+    def _run(self, call: Coroutine[Any, Any, T]) -> T:
+        return asyncio.run_coroutine_threadsafe(call, self._loop).result(3 * SECONDS)
+
+
+@pytest.mark.parametrize("seed", seeds(5))
+async def test_a_new_leader_undoes_each_write_once(
+    seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("lms_cluster.node.scheduler.scheduled_commands", lambda _: [])  # it has another clock
+    cluster, loop, random = RunningCluster(tmp_path), asyncio.get_running_loop(), Random(seed)
+
+    def play() -> None:
+        course = ReplicatedCourse(cluster, loop)
+        scene = Scene(course, random)
+        for command in random.sample(sorted(REVERSES), len(REVERSES)):
+            case = random.choice([each for each in CASES if each.command == command])
+            do_and_undo(case, scene, course.fail_over)
+
+    await cluster.start()
+    try:
+        await asyncio.to_thread(play)
+        await eventually(lambda: len({node._classroom.state_hash() for node in cluster.nodes.values()}) == 1)
+    finally:
+        await cluster.stop()
