@@ -11,15 +11,20 @@ from io import BytesIO
 
 from PIL import Image
 
+from documents.jpeg import START, bare_jpeg, orientation_note
 from documents.large_files import Content, Output
 from documents.pictures import opened_picture, upright
+from protos.limits import CHUNK_BYTES
 
 SIDE_MAX = 2560
 """In pixels; Telegram's photos are not larger."""
 SHORT_SIDE_MIN = 1000
 """A long screenshot that is made narrower cannot be read."""
 PAGE_BYTES_MAX = 1_900_000
-"""Fifty pages fit into a student's default limit for a file."""
+"""Of a converted photo. Fifty such pages fit into a student's default limit for a file."""
+KEPT_BYTES_MAX = 8_000_000
+KEPT_PIXELS_MAX = 26_000_000
+"""Phones take 12 or 24 megapixels by default. A larger photo is reduced, or graders would wait for it."""
 PIXELS_MAX = 210_000_000
 """Phones have up to 200 megapixels. A JPEG is decoded at a fraction of its size."""
 QUALITIES = (85, 70, 50, 30, 10)
@@ -34,6 +39,10 @@ class Page:
     width: int
     height: int
     is_grey: bool
+    turns: int = 0
+    """The quarter turns that its camera has noted. `jpeg` lacks that note, which PDF viewers may follow."""
+    shares_chunks: bool = False
+    """The PDF has the photo at the same place within the nodes' chunks as `as_file` has."""
 
 
 def whole(content: Content) -> bytes:
@@ -44,16 +53,19 @@ def whole(content: Content) -> bytes:
 
 
 def ready_page(content: Content) -> Page | None:
-    """The photo as it is, if it needs no change. This reads only its header."""
-    if len(content) > PAGE_BYTES_MAX or not (jpeg := whole(content)).endswith(b"\xff\xd9"):
+    """The photo without its metadata, unless it has to be converted. This decodes nothing."""
+    photo = bare_jpeg(whole(content)) if len(content) <= 4 * KEPT_BYTES_MAX else None  # it may have a video
+    if photo is None or len(photo.content) > KEPT_BYTES_MAX:
         return None
-    try:
-        photo = Image.open(BytesIO(jpeg), formats=["JPEG"])
-    except UNREADABLE:
+    if photo.width * photo.height > KEPT_PIXELS_MAX or _is_too_long(photo.width, photo.height):
         return None
-    # A camera's notes can have a rotation, and the place where the photo was taken.
-    is_plain = photo.mode in {"RGB", "L"} and not photo.info.keys() & {"exif", "xmp", "adobe"}
-    return Page(content, *photo.size, photo.mode == "L") if is_plain and max(photo.size) <= SIDE_MAX else None
+    is_large = len(photo.content) > PAGE_BYTES_MAX  # a smaller one is not worth the padding
+    return Page(photo.content, photo.width, photo.height, photo.is_grey, photo.turns, is_large)
+
+
+def as_file(page: Page) -> Content:
+    """The JPEG of a page for itself, with its orientation."""
+    return START + orientation_note(page.turns) + whole(page.jpeg)[len(START) :] if page.turns else page.jpeg
 
 
 def as_page(content: Content, turns: int = 0) -> bytes:
@@ -77,48 +89,63 @@ def as_page(content: Content, turns: int = 0) -> bytes:
 
 def fits_on_page(photo: Image.Image) -> bool:
     """The page replaces the original, and a pasted picture can be anything."""
-    short, long = sorted(photo.size)
-    is_too_long = long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long
     # A camera's MPO file has further versions of the same photo.
     has_frames = photo.format != "MPO" and getattr(photo, "is_animated", False)
-    if is_too_long or has_frames or photo.mode.startswith(("I", "F")):
+    if _is_too_long(*photo.size) or has_frames or photo.mode.startswith(("I", "F")):
         return False
     return not photo.has_transparency_data or photo.convert("RGBA").getchannel("A").getextrema()[0] == 255
+
+
+def _is_too_long(width: int, height: int) -> bool:
+    short, long = sorted((width, height))
+    return long > SIDE_MAX and short * SIDE_MAX < SHORT_SIDE_MIN * long
 
 
 def pdf_of(pages: Sequence[tuple[Page, int]]) -> Iterator[bytes]:
     """The PDF in parts; each page comes with its quarter turns. Pillow and ReportLab would decode every
     photo, and keep the whole PDF in memory."""
     yield (part := b"%PDF-1.4\n%\xe2\xe3\xcf\xd3\n")
-    offsets = [len(part)]
-    for number, body in enumerate(_objects(pages), 1):
-        yield (part := b"%d 0 obj\n%b\nendobj\n" % (number, body))
-        offsets.append(offsets[-1] + len(part))
+    offsets, end = [], len(part)
+    for number, (body, photo) in enumerate(_objects(pages), 1):
+        part = b"%d 0 obj\n%b\nendobj\n" % (number, body)
+        if photo and photo.shares_chunks:
+            start = end + part.index(b"\nstream\n") + len(b"\nstream\n")
+            yield (padding := b"\n" * ((len(orientation_note(photo.turns)) - start) % CHUNK_BYTES))
+            end += len(padding)
+        yield part
+        offsets.append(end)
+        end += len(part)
+    offsets.append(end)
     yield b"xref\n0 %d\n0000000000 65535 f \n" % len(offsets)
     yield b"".join(b"%010d 00000 n \n" % each for each in offsets[:-1])
     yield b"trailer\n<</Size %d/Root 1 0 R>>\nstartxref\n%d\n%%%%EOF\n" % (len(offsets), offsets[-1])
 
 
-def _objects(pages: Sequence[tuple[Page, int]]) -> Iterator[bytes]:
+def _objects(pages: Sequence[tuple[Page, int]]) -> Iterator[tuple[bytes, Page | None]]:
+    """The body of each object, and the photo that it contains."""
+
     def stream(keys: str, content: bytes) -> bytes:
         return b"<<%b/Length %d>>\nstream\n%b\nendstream" % (keys.encode(), len(content), content)
 
     numbers = range(3, 3 * len(pages) + 1, 3)
-    yield b"<</Type/Catalog/Pages 2 0 R>>"
-    yield f"<</Type/Pages/Count {len(pages)}/Kids[{' '.join(f'{each} 0 R' for each in numbers)}]>>".encode()
+    yield b"<</Type/Catalog/Pages 2 0 R>>", None
+    kids = " ".join(f"{each} 0 R" for each in numbers)
+    yield f"<</Type/Pages/Count {len(pages)}/Kids[{kids}]>>".encode(), None
     for number, (page, turns) in zip(numbers, pages, strict=True):
         size = page.width, page.height
         width, height = (max(1, round(PAGE_POINTS * side / max(size))) for side in size)
-        yield (
-            f"<</Type/Page/Parent 2 0 R/MediaBox[0 0 {width} {height}]/Rotate {90 * turns}"
+        rotation = 90 * ((turns + page.turns) % 4)
+        leaf = (
+            f"<</Type/Page/Parent 2 0 R/MediaBox[0 0 {width} {height}]/Rotate {rotation}"
             f"/Contents {number + 1} 0 R/Resources<</XObject<</Photo {number + 2} 0 R>>>>>>"
-        ).encode()
-        yield stream("", f"{width} 0 0 {height} 0 0 cm /Photo Do".encode())
-        yield stream(
-            f"/Type/XObject/Subtype/Image/Width {page.width}/Height {page.height}/BitsPerComponent 8"
-            f"/ColorSpace/Device{'Gray' if page.is_grey else 'RGB'}/Filter/DCTDecode",
-            whole(page.jpeg),
         )
+        image = (
+            f"/Type/XObject/Subtype/Image/Width {page.width}/Height {page.height}/BitsPerComponent 8"
+            f"/ColorSpace/Device{'Gray' if page.is_grey else 'RGB'}/Filter/DCTDecode"
+        )
+        yield leaf.encode(), None
+        yield stream("", f"{width} 0 0 {height} 0 0 cm /Photo Do".encode()), None
+        yield stream(image, whole(page.jpeg)), page
 
 
 def pages_in(pdf: Content, output: Output, pages_max: int) -> list[tuple[int, int]]:

@@ -22,11 +22,11 @@ from bot.core.phrases import format_size
 from bot.core.previews.rehearsal import REHEARSING
 from documents.large_files import Content
 from protos import lms_pb2
+from protos.limits import CHUNK_BYTES
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import LmsServiceAsyncStub
 
-CHUNK_BYTES = 256 * 1024
 CALL_SECONDS_MIN = 30.0
 CALL_SECONDS_MAX = 600.0
 """Between these, a call has a second for each chunk."""

@@ -34,7 +34,7 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
 from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
-from storage.state.blobs import CHUNK_BYTES_MAX, file_size, owned_file_size, uploaded_chunks
+from storage.state.blobs import CHUNK_BYTES_MAX, file_size, owned_file_size, owns_chunk, uploaded_chunks
 from storage.state.bucket_chunks import current_use
 
 UPLOADS_PER_USER_MAX = 4
@@ -279,7 +279,8 @@ class FileTransfers:
                 whole.update(data)
         file = PutFile(sha256=header.sha256, size=header.size, chunk_sha256=earlier)
         version = self._proposer.rules_version()
-        pace = UploadPace(0 if self._uses_bucket() else header.size, self._slots)  # its bytes in the log
+        uses_bucket = self._uses_bucket()
+        pace = UploadPace(0 if uses_bucket else header.size, self._slots)  # its bytes in the log
         async with _tasks() as stored:
             async for piece in chunks:
                 whole.update(piece)
@@ -292,11 +293,19 @@ class FileTransfers:
                 chunk = PutChunk(data=piece)
                 if version >= LARGE_FILES_VERSION:
                     chunk.file_sha256, chunk.place = header.sha256, len(file.chunk_sha256)
-                file.chunk_sha256.append(sha256(piece).digest())
-                await pace.send(stored, partial(self._moves.store, chunk, token_sha256, deadline))
+                file.chunk_sha256.append(key := sha256(piece).digest())
+                if uses_bucket or not await self._has_from(principal.username, key):
+                    await pace.send(stored, partial(self._moves.store, chunk, token_sha256, deadline))
         if whole.hexdigest() != header.sha256:
             raise invalid_field("sha256", "CONTENT_DIFFERS")
         return Command(put_file=file)
+
+    async def _has_from(self, username: str, key: bytes) -> bool:
+        """Whether the nodes have the chunk intact in another file of this user, such as a photo of a draft
+        that is now a page. Another user's chunk is sent again, or the speed would reveal that it exists."""
+        if not self._reader.read_now(partial(owns_chunk, key, username)):
+            return False
+        return (await self._reader.contents.copies([key])).get(key) is not None
 
 
 def _arrived(header: lms.UploadHeader, username: str) -> tuple[int, list[bytes]]:

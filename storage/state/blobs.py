@@ -15,7 +15,7 @@ from operator import and_
 
 from peewee import SQL, Expression, chunked, fn
 
-from protos.limits import FILE_BYTES_MAX
+from protos.limits import CHUNK_BYTES, FILE_BYTES_MAX
 from protos.shared.context_values import ContextValue
 from storage.chunk_folder import ChunkFolder
 from storage.errors import StateCorrupted
@@ -24,7 +24,7 @@ from storage.state.models import references_to
 from storage.state.models.files import Chunk, FileChunk, FileOwner, StoredFile, UploadedChunk
 from storage.state.sets import among, insert_rows, values
 
-CHUNK_BYTES_MAX = 256 * 1024
+CHUNK_BYTES_MAX = CHUNK_BYTES
 _KEYS_A_STATEMENT = 500
 
 _USES = [column for column in references_to(StoredFile) if column.model not in {FileChunk, FileOwner}]
@@ -67,6 +67,11 @@ _owned_size = CompiledSelect(
 )
 _owned_files = CompiledSelect(
     FileOwner.select(FileOwner.file).where(FileOwner.file.in_(LIST_PARAMETER) & (FileOwner.user == PARAMETER))
+)
+_owned_chunk = CompiledStatement(
+    FileChunk.select(FileChunk.place)
+    .join(FileOwner, on=FileOwner.file == FileChunk.file)
+    .where((FileChunk.chunk == PARAMETER) & (FileOwner.user == PARAMETER))
 )
 _public_digests = CompiledSelect(
     StoredFile.select(StoredFile.sha256).where(
@@ -185,6 +190,11 @@ def owned_file_size(sha256: str, username: str) -> int | None:
 def owned_files(sha256: Sequence[str], username: str) -> set[str]:
     """The digests among `sha256` of the files that `username` has uploaded."""
     return {digest for (digest,) in _owned_files.tuples(list(sha256), username)}
+
+
+def owns_chunk(key: bytes, username: str) -> bool:
+    """Whether the chunk is in a file that `username` has uploaded."""
+    return _owned_chunk.first(key, username) is not None
 
 
 def public_digests(sha256: Sequence[str]) -> set[str]:

@@ -51,6 +51,7 @@ from documents.exercises.proposal import propose
 from documents.exercises.trees import unpacked
 from documents.formats import Format
 from documents.formulas.latex import formula_as_text
+from documents.jpeg import bare_jpeg
 from documents.student_copy import student_file
 from documents.without_metadata import without_metadata
 from lms_cluster.api.autograder_archives import archive_of
@@ -68,6 +69,7 @@ from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.course_folder import exports
+from tests.bot.files.photos import from_camera
 from tests.bot.quiz_formats import test_limits_groups_pictures as exams
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
@@ -410,6 +412,12 @@ PARSERS = (
             "RIFF\0\0\0\0WAVEdata\2\0\0\0ab",
             "ID3\4\0\0\0\0\0\1a" + "\xff\xf3\x14".ljust(24),
         ],
+        lambda text: text.encode("latin-1", "replace"),
+    ),
+    Parser(
+        "jpeg",
+        bare_jpeg,
+        [from_camera(1, (8, 8), progressive=True).decode("latin-1")],
         lambda text: text.encode("latin-1", "replace"),
     ),
     Parser("formula", formula_as_text, [r"\sqrt[n]{\frac{a}{b}}^{(x_1)} + \sin\bar x \text{ if } y"], str),

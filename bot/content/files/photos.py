@@ -17,17 +17,18 @@ from bot.client.uploads import described
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.files.file_content import Spool, digest_of, spooled
 from bot.core.i18n import _, ngettext
-from bot.core.messages import FileRef, FileUnavailable
+from bot.core.messages import ATTACHMENT_BYTES_MAX, FileRef, FileUnavailable, Role
 from bot.core.phrases import file_line, format_size
 from bot.core.previews.rehearsal import REHEARSING
 from bot.replies import ReadyFile, ready_file, upload_files, upload_ready
 from documents import worker
 from documents.errors import ExtractionError
+from documents.jpeg import START
 from documents.large_files import Content, Output
-from documents.photo_pages import PAGE_BYTES_MAX, Page, as_page, pdf_of, ready_page
+from documents.photo_pages import PAGE_BYTES_MAX, Page, as_file, as_page, pdf_of, ready_page
 from documents.released_photos import with_page
 from documents.without_metadata import write_without_metadata
-from protos.limits import FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
+from protos.limits import CHUNK_BYTES, FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 from protos.shared.text_caches import text_cache
 
 PDF_NAME = "photos.pdf"
@@ -37,6 +38,8 @@ _PICTURES = (".jpg", ".jpeg", ".png", ".webp", *_HEIC)
 
 _converting = ThreadPoolExecutor(2, "photos")
 """Decoding a photo from a phone's camera takes about 100 MB."""
+_stripping = ThreadPoolExecutor(2, "metadata")
+"""Each holds a whole photo twice."""
 
 
 class Work(NamedTuple):
@@ -96,11 +99,14 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
 
 
 async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
-    """The media type and the content to store. HEIC and huge photos become a JPEG when they arrive, so that
-    they delay no hand-in."""
-    is_needed = _is_heic(file) or (file.photo and len(content) > PAGE_BYTES_MAX)
-    page = await _page(content) if is_needed and not file.pressed_before_upgrade else None
-    return (JPEG, page.jpeg) if page else (file.media_type, content)
+    """The media type and the content to store. A photo loses its metadata. HEIC and huge photos become a JPEG
+    when they arrive, so that they delay no hand-in."""
+    if not is_photo(file) or file.pressed_before_upgrade:
+        return file.media_type, content
+    page = await _ready_page(content)
+    if page is None and (_is_heic(file) or len(content) > PAGE_BYTES_MAX or content.startswith(START)):
+        page = await _converted_page(content)
+    return (JPEG, await _as_file(page)) if page else (file.media_type, content)
 
 
 async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
@@ -183,7 +189,7 @@ async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
     """The PDF takes the place of the first photo. One that is no good as a page stays a file."""
     if _is_as_pressed(files):
         return await _released_work(chat, files)
-    pages, work = await _pages(chat, files), Work([], [], [])
+    pages, work = await _fitting(chat, await _pages(chat, files)), Work([], [], [])
     for at, file in enumerate(files):
         if at not in pages:
             stored, content = await _single(chat, file)
@@ -217,7 +223,8 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
         if len(rest) == 1:
             shorter.append((await _single(chat, files[rest[0]]))[0])
         else:
-            digest = await asyncio.to_thread(_pdf_digest, [pages[at] for at in rest])
+            fitting = await _fitting(chat, {at: pages[at] for at in rest})
+            digest = await asyncio.to_thread(_pdf_digest, list(fitting.values()))
             shorter.append(File(sha256=digest, name=PDF_NAME))
     return shorter
 
@@ -276,16 +283,46 @@ async def _pages(chat: Chat, files: Sequence[FileRef]) -> dict[int, tuple[Page, 
         if file in photos:
             async with chat.lms.room_for(min(file.size, FILE_BYTES_MAX)):
                 content = await spooled(await chat.content_of(file))
-            if page := await _page(content):
+            if page := await _page(file, content):
                 pages[at] = page, file.turns
     return pages if len(pages) > 1 else {}
 
 
-async def _page(content: Content) -> Page | None:
-    if page := await asyncio.to_thread(ready_page, content):
-        return page
+async def _page(file: FileRef, content: Content) -> Page | None:
+    """0.8.0 has converted every photo with metadata. In its drafts that still happens, because the nodes know
+    an earlier press by the digest of the PDF."""
+    page = await _ready_page(content)
+    if page and file.sha256 and is_photo(file):
+        stored = await asyncio.to_thread(lambda: digest_of(as_file(page)))
+        return page if stored == file.sha256 else await _converted_page(content)
+    return page or await _converted_page(content)
+
+
+async def _fitting(chat: Chat, pages: dict[int, tuple[Page, int]]) -> dict[int, tuple[Page, int]]:
+    """Converts the largest photos until the student may upload the PDF, and Telegram can send it."""
+    fitting = dict(pages)
+    large = sorted((at for at in pages if pages[at][0].shares_chunks), key=lambda at: -len(pages[at][0].jpeg))
+    limit = min(ATTACHMENT_BYTES_MAX, await chat.lms.file_bytes_max(Role.STUDENT)) if large else 0
+    for at in large:
+        if sum(len(page.jpeg) + CHUNK_BYTES for page, _turns in fitting.values()) + CHUNK_BYTES <= limit:
+            break
+        page, turns = pages[at]
+        fitting[at] = await _converted_page(await _as_file(page)) or page, turns
+    return fitting
+
+
+async def _ready_page(content: Content) -> Page | None:
+    page = await asyncio.wrap_future(_stripping.submit(ready_page, content))
+    return page and replace(page, jpeg=await spooled(page.jpeg))
+
+
+async def _as_file(page: Page) -> Content:
+    return await spooled(await asyncio.to_thread(as_file, page))
+
+
+async def _converted_page(content: Content) -> Page | None:
     kept = _kept_page(await asyncio.to_thread(digest_of, content))
-    if not kept and (page := await asyncio.to_thread(ready_page, await _converted(content))):
+    if not kept and (page := await _ready_page(await _converted(content))):
         kept.append(page)
     return kept[0] if kept else None
 

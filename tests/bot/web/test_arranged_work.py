@@ -7,11 +7,14 @@ from io import BytesIO
 
 import pytest
 import pytest_asyncio
-from PIL import Image
+from PIL import Image, ImageOps
 
-from bot.client import Submission
+from bot.client import LmsClient, Submission
 from bot.content.files import photos
-from tests.bot.files.photos import pages_of, photo
+from documents.photo_pages import as_page, pdf_of, ready_page
+from protos.limits import CHUNK_BYTES
+from storage.state import blobs
+from tests.bot.files.photos import PLACE, from_camera, large_photo, pages_of, photo
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room, handed_in
 
@@ -165,9 +168,75 @@ async def test_a_student_who_says_that_the_work_is_wrong_is_led_to_it(
 async def test_a_photo_is_converted_once(room: Room, ada: Page, monkeypatch) -> None:
     convert, converted = photos._converted, []
     monkeypatch.setattr(photos, "_converted", lambda content: converted.append(1) or convert(content))
-    first, second = (photo(number) + b"what a camera appends" for number in (1, 2))
+    first, second = (photo(number, kind="PNG") for number in (1, 2))
     await send_photos(ada, first, second)
     await hand_in(room, ada)
     await send_photos(ada, second, first)
     _text, (pdf,) = await hand_in(room, ada)
     assert (pages_of(pdf), len(converted)) == ([(2, 0), (1, 0)], 2)
+
+
+@pytest.mark.filterwarnings("ignore:.*malformed MPO")
+@pytest.mark.parametrize("progressive", [False, True])
+async def test_a_photo_loses_its_location_and_keeps_its_pixels(room: Room, ada: Page, progressive) -> None:
+    sent = [from_camera(n, orientation=each, progressive=progressive) for n, each in enumerate((6, 1, 3, 8))]
+    await send_photos(ada, *sent)
+    await act(ada, "rotate_file", 3, turns=2)
+    _text, (pdf,) = await hand_in(room, ada)
+    assert PLACE not in pdf
+    assert pages_of(pdf) == [(0, 90), (1, 0), (2, 180), (3, 90)]
+    assert all(photo(number, progressive=progressive) in pdf for number in range(4))
+    await send_photos(ada, sent[0])
+    _text, (jpeg,) = await hand_in(room, ada)
+    assert PLACE not in jpeg
+    shown, original = (ImageOps.exif_transpose(Image.open(BytesIO(each))) for each in (jpeg, sent[0]))
+    assert (shown.size, shown.tobytes()) == ((80, 60), original.tobytes())
+
+
+async def test_a_mirrored_photo_is_converted_and_an_incomplete_one_stays_a_file(
+    room: Room, ada: Page
+) -> None:
+    incomplete = photo(3)[:-30]
+    await send_photos(ada, from_camera(1, orientation=5), from_camera(2), incomplete)
+    _text, (pdf, kept) = await hand_in(room, ada)
+    assert (pages_of(pdf), PLACE in pdf, kept) == ([(1, 0), (2, 90)], False, incomplete)
+
+
+async def test_the_photos_of_a_draft_are_not_stored_again_for_the_pdf(
+    room: Room, ada: Page, monkeypatch
+) -> None:
+    await send_photos(ada, large_photo(1), large_photo(2))
+    stored, put_chunk = [], blobs.put_chunk
+    monkeypatch.setattr(blobs, "put_chunk", lambda data: stored.append(len(data)) or put_chunk(data))
+    _text, (pdf,) = await hand_in(room, ada)
+    assert [rotation for _number, rotation in pages_of(pdf)] == [90, 90]
+    assert len(pdf) > 19 * CHUNK_BYTES
+    assert len(stored) == 5  # the header, and the first and the last chunk of each photo
+
+
+async def test_photos_are_reduced_until_the_pdf_is_within_the_limit(
+    room: Room, ada: Page, monkeypatch
+) -> None:
+    sent = [large_photo(seed) for seed in range(3)]
+    await send_photos(ada, *sent)
+    limit = sum(map(len, sent)) + 3 * CHUNK_BYTES
+
+    async def file_bytes_max(*_role) -> int:
+        return limit
+
+    monkeypatch.setattr(LmsClient, "file_bytes_max", file_bytes_max)
+    _text, (pdf,) = await hand_in(room, ada)
+    assert len(pdf) <= limit
+    assert {rotation for _number, rotation in pages_of(pdf)} == {0, 90}  # a converted page is upright
+
+
+async def test_a_draft_of_the_last_release_becomes_the_same_pdf(room: Room, ada: Page, monkeypatch) -> None:
+    """That release has stored small photos as they came."""
+
+    async def unchanged(file, content):
+        return file.media_type, content
+
+    monkeypatch.setattr("bot.state.attempts.reduced", unchanged)
+    await send_photos(ada, *(sent := [from_camera(1), from_camera(2)]))
+    _text, (pdf,) = await hand_in(room, ada)
+    assert pdf == b"".join(pdf_of([(ready_page(as_page(each)), 0) for each in sent]))
