@@ -4,6 +4,7 @@ percentiles."""
 from __future__ import annotations
 
 import asyncio
+import os
 import tempfile
 import time
 import uuid
@@ -107,6 +108,19 @@ def cpu_seconds(pid: int | None) -> float:
     """The CPU time of a running process. Linux only."""
     assert pid is not None
     return time.clock_gettime(~pid << 3 | 2)  # the id that clock_getcpuclockid(3) returns
+
+
+def cpu_seconds_with_children(pid: int) -> float:
+    """Includes the processes that it has started, such as the workers for documents. Linux only."""
+    try:
+        ended = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[13:15]
+        total = cpu_seconds(pid) + sum(map(int, ended)) / os.sysconf("SC_CLK_TCK")
+    except OSError:  # it has just ended
+        return 0.0
+    for file in Path(f"/proc/{pid}/task").glob("*/children"):
+        with suppress(OSError):
+            total += sum(cpu_seconds_with_children(int(each)) for each in file.read_text().split())
+    return total
 
 
 async def announce(client: LmsClient, token: str) -> None:

@@ -12,6 +12,7 @@ from itertools import chain
 from pathlib import Path
 
 from bench import lecture
+from bench.lecture import earlier
 from bench.lecture.hall import FULL_HALL, LONE_STUDENTS, open_hall
 from bench.lecture.report import Result, show
 from bench.lecture.scenes import SCENES
@@ -21,15 +22,19 @@ from bench.lecture.web import Web
 from protos.limits import JOIN_REQUESTS_MAX
 
 STUDENTS_MAX = JOIN_REQUESTS_MAX - LONE_STUDENTS
+IN_PAGES = ("start", "timed", "poll")
+FOR_COSTS = ("file", "photos", "start")
+"""These scenes are played only if they are named."""
 
 
 async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]:
     """Raises NoReply."""
-    possible = [name for name in SCENES if arguments.web or name not in {"timed", "poll"}]
-    names = [name for name in possible if getattr(arguments, name)] or possible
+    possible = [name for name in SCENES if arguments.web or name not in IN_PAGES]
+    names = [name for name in possible if getattr(arguments, name)]
+    names = names or [name for name in possible if name not in FOR_COSTS]
     print(f"Starting a course with {arguments.students} students …", flush=True)
     results = {}
-    service = Web() if arguments.web else Telegram(arguments.round_trip / 1000)
+    service = Web(arguments.uplink * 1e6 / 8) if arguments.web else Telegram(arguments.round_trip / 1000)
     async with open_hall(
         folder,
         service,
@@ -49,8 +54,19 @@ async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]
     return results
 
 
+def run(arguments: argparse.Namespace) -> dict[str, Result]:
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            return asyncio.run(play(Path(folder), arguments))
+        except NoReply as missing:
+            sys.exit(f"FAULT: {missing}")
+
+
 def main() -> None:
-    parser = argparse.ArgumentParser(description=lecture.__doc__, epilog="Without a scene, all are played.")
+    parser = argparse.ArgumentParser(
+        description=lecture.__doc__,
+        epilog="Without a scene, all but --file, --photos and --start are played.",
+    )
     for name, scene in SCENES.items():
         parser.add_argument(f"--{name}", action="store_true", help=scene.__doc__)
     parser.add_argument(
@@ -62,17 +78,26 @@ def main() -> None:
     parser.add_argument(
         "--scans", type=float, default=0, metavar="MB", help="all hand in such a scan, in the full time"
     )
+    parser.add_argument(
+        "--uplink", type=float, default=0, metavar="MBIT", help="with --web: each page's speed for uploads"
+    )
+    parser.add_argument(
+        "--against", type=Path, metavar="CHECKOUT", help="first play the scenes with its servers"
+    )
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
     if not 1 <= arguments.students <= STUDENTS_MAX:
         parser.error(f"--students must be from 1 to {STUDENTS_MAX}")
-    if (arguments.timed or arguments.poll) and not arguments.web:
-        parser.error("--timed and --poll need --web")
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            results = asyncio.run(play(Path(folder), arguments))
-        except NoReply as missing:
-            sys.exit(f"FAULT: {missing}")
+    if any(getattr(arguments, name) for name in (*IN_PAGES, "uplink")) and not arguments.web:
+        parser.error("--start, --timed, --poll and --uplink need --web")
+    if arguments.against:
+        print(f"With the servers of {arguments.against}:")
+        with earlier.servers_of(arguments.against):
+            before = run(arguments)
+        print("\nWith this checkout:")
+    results = run(arguments)
+    if arguments.against:
+        earlier.compare(results, before)
     rows = {name: [asdict(row) for row in result.rows] for name, result in results.items()}
     for row in chain(*rows.values()) if arguments.web else ():
         del row["least_median"], row["least_p95"]  # they follow from Telegram's limits

@@ -1,17 +1,22 @@
-"""The scenes in which the hall hands in while the leader is killed."""
+"""The scenes in which the hall hands in."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import time
+from collections import Counter
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import partial
 from itertools import cycle
+from typing import cast
 
-from bench.lecture import work
+from pypdfium2 import PdfDocument
+
+from bench.lecture import camera, work
 from bench.lecture.hall import QUIET_SECONDS, Hall, request_id
+from bench.lecture.page import Page
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Step, Student, Waits, one_by_one, together
 from bot.client import Assignment, Submission
@@ -21,6 +26,10 @@ KILLED_BEFORE_SECONDS = 0.5
 LOOKED_BEFORE_SECONDS = 1.5
 SPARE_SECONDS = 5.0
 SENDING_SECONDS = 20.0
+REAL_DEADLINE_STUDENTS = 20
+"""A deadline lasts until the end of its minute. A smaller hall measures nothing, and does not wait for it."""
+CALM_SECONDS = 120
+"""The time in which a full hall hands in without a deadline."""
 
 
 class _HandingIn:
@@ -36,7 +45,8 @@ class _HandingIn:
         self.text = work.essay(hall.random) if kind == "text" else ""
         document = partial(work.scan, size=hall.scan_bytes) if hall.scan_bytes else work.document
         self.name, self.content = document(hall.random) if kind == "file" else ("", b"")
-        self._photos = [work.photo(hall.random) for _ in range(2 if kind == "photos" else 0)]
+        photo = work.photo if hall.service.reduces_photos else camera.photo
+        self._photos = [photo(hall.random) for _ in range(2 if kind == "photos" else 0)]
         self.pressed_at = 0.0
         """The first time, in seconds since the epoch."""
 
@@ -46,7 +56,11 @@ class _HandingIn:
             partial(self._send, assignment.id, caption.format(assignment.id)),
             f"Hand in {assignment.title}",
         )
-        if self.kind == "file" and not caption:
+        if self._hall.service.has_sheet and not self.text:
+            files = {self.name: self.content} if self.content else {}
+            open_sheet = partial(cast(Page, student.app).open_sheet, assignment.id, files, self._photos)
+            steps = [Step("open the sheet", pause, open_sheet, card)]
+        elif self.kind == "file" and not caption:
             choose = partial(student.press, assignment.title)
             steps = [
                 Step("send file", pause, send, "Which assignment"),
@@ -74,6 +88,44 @@ class _HandingIn:
         self.pressed_at = self.pressed_at or time.time()
         self._student.press("Hand in")
 
+    def is_whole(self, text: str, files: list[bytes]) -> bool:
+        """Whether a submission has this work. Photos must have lost their location."""
+        if self._photos:
+            return len(files) == 1 and len(PdfDocument(files[0])) == 2 and camera.PLACE not in files[0]
+        return (text, files) == (self.text, [self.content] if self.content else [])
+
+
+async def file(hall: Hall) -> Result:
+    """All hand in a file of about 100 KB, long before the deadline."""
+    return await _hand_in_calmly(hall, "file", "Clocks")
+
+
+async def photos(hall: Hall) -> Result:
+    """All hand in two photos, long before the deadline."""
+    return await _hand_in_calmly(hall, "photos", "Quorums")
+
+
+async def _hand_in_calmly(hall: Hall, kind: str, title: str) -> Result:
+    """Measures the cost of one kind of work, without that of a failover."""
+    due, caption = datetime.now(UTC) + timedelta(days=7), _HandingIn.CAPTIONS[0]
+    assignment = (await hall.lms.add_assignment(request_id(), title, "Explain.", 10, due)).item
+    handing_in = {each: await asyncio.to_thread(_HandingIn, hall, each, kind) for each in hall.students}
+    await hall.quiet()
+    alone = await one_by_one(
+        {each: _HandingIn(hall, each, kind).script(assignment, 0.0, caption) for each in hall.lone}
+    )
+    await hall.quiet()
+    scripts = {
+        each: own.script(assignment, hall.arrival(CALM_SECONDS, 1, 1), caption)
+        for each, own in handing_in.items()
+    }
+    with hall.counting() as cost:
+        waits = await together(scripts)
+        await hall.quiet()
+    result = Result(len(scripts), steps_in(scripts), cost, rows_of(scripts, waits, alone))
+    await _check_submissions(hall, result, assignment, due, handing_in)
+    return result
+
 
 async def deadline(hall: Hall) -> Result:
     """All hand in during the last minute, most of them near its end, when the leader is killed."""
@@ -99,8 +151,7 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
     message_for_all = 1.3 * len(hall.everybody) / hall.service.messages_per_second + 2 * QUIET_SECONDS
     sending = max(message_for_all, hall.scaled(SENDING_SECONDS)) if only_press else 0.0
     due = datetime.now(UTC) + timedelta(seconds=message_for_all + sending + seconds)
-    # A deadline lasts until the end of its minute. A small hall measures nothing, and need not wait.
-    if hall.is_full:
+    if is_real := hall.is_full or len(hall.students) >= REAL_DEADLINE_STUDENTS:
         due = due.replace(second=59, microsecond=999_000)
     title = "Snapshots" if only_press else "Leases"  # replies add the id to a title that occurs twice
     assignment = (await hall.lms.add_assignment(request_id(), title, "Explain.", 10, due)).item
@@ -141,7 +192,7 @@ async def _hand_in(hall: Hall, seconds: float, *, only_press: bool) -> Result:
     spare = [seconds - sum(step.pause for step in scripts[each]) for each in late]
     delayed = sum(each >= SPARE_SECONDS for each in spare)
     result.aim(f"late by waiting for replies, with {SPARE_SECONDS:g} s or more to spare", delayed, 0)
-    if not hall.is_full:
+    if not is_real:
         await move_into_the_past(hall.lms, assignment)
         await hall.quiet()
     await _check_late_work(hall, result, assignment, due)
@@ -195,18 +246,18 @@ async def _check_submissions(
     for student, own in handing_in.items():
         if (found := by_student.get(student.username)) is not None:
             files = [(await hall.lms.download(found.id, file.sha256))[1] for file in found.files]
-            has_files = files == [own.content] if own.content else bool(files or own.text)
-            whole += found.text == own.text and has_files
+            whole += own.is_whole(found.text, files)
             in_time += own.pressed_at <= due.timestamp() and not found.late
     pressed = sum(own.pressed_at <= due.timestamp() for own in handing_in.values())
-    result.check("submissions stored", len(stored), len(handing_in))
+    counts = Counter(each.student for each in stored)
+    result.check("stored once, so neither lost nor doubled", list(counts.values()).count(1), len(handing_in))
     result.check("downloaded as sent", whole, len(handing_in))
     receipts = [each.count(f"Handed in {assignment.title}, attempt") for each in handing_in]
     result.check("got one receipt", receipts.count(1), len(handing_in))
     result.check("pressed in time and not late", in_time, pressed)
+    late = {each.student for each in stored if each.late}
     result.notes.append(
-        f"pressed after the deadline: {len(handing_in) - pressed}; late: {sum(each.late for each in stored)}"
+        f"could press only after the deadline: {len(handing_in) - pressed}; late: {len(late)}"
     )
     result.notes.append(f"MB handed in: {sum(file.size for each in stored for file in each.files) / 1e6:.0f}")
-    late = {each.student for each in stored if each.late}
     return [student for student in handing_in if student.username in late]

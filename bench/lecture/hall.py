@@ -13,7 +13,7 @@ from pathlib import Path
 from random import Random
 from typing import Protocol
 
-from bench.cluster import connect, cpu_seconds, metrics_of, with_metrics
+from bench.cluster import connect, cpu_seconds_with_children, metrics_of, with_metrics
 from bench.lecture.students import Student
 from bench.tutor import wait_for_models
 from bot.client import LmsClient, RosterRow, Session
@@ -63,6 +63,10 @@ class Service(Protocol):
     name: str
     is_rate_limited: bool
     shows_quiz_as_page: bool
+    reduces_photos: bool
+    """Telegram's apps do. A browser sends what the camera has made."""
+    has_sheet: bool
+    """Students choose their files and press *Hand in* on a sheet, without waiting for a card."""
     messages_per_second: float
     """The scenes allow time for this rate."""
     typed_share: float
@@ -133,7 +137,7 @@ class Hall:
 
     def kill(self, node_id: str) -> None:
         self._killed_reads += metrics_of(self.cluster, node_id)[READS]
-        self._killed_cpu_seconds += cpu_seconds(self.cluster.node(node_id).pid())
+        self._killed_cpu_seconds += cpu_seconds_with_children(self.cluster.node(node_id).pid() or 0)
         self.cluster.node(node_id).kill()
 
     @contextmanager
@@ -157,7 +161,7 @@ class Hall:
 
     def _cpu_seconds(self) -> dict[str, float]:
         def of(*processes: Process) -> float:
-            return sum(cpu_seconds(pid) for process in processes if (pid := process.pid()))
+            return sum(cpu_seconds_with_children(pid) for process in processes if (pid := process.pid()))
 
         return {
             "bot": of(self.bot),

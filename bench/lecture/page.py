@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import asyncio
+import hashlib
 import math
 import mimetypes
+import re
 import time
 import uuid
 from collections import Counter
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterable, Mapping, Sequence
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass, field
 from functools import partial
@@ -26,8 +28,10 @@ TRANSIT_SECONDS = 45.0
 OUTBOX_MAX = 100
 WHOLE_BYTES_MAX, PART_BYTES = 1 << 20, 8 << 20
 """As in the page's uploads.js."""
+UPLINK_STEP_SECONDS = 0.1
 SAVED_MARK = "Saved"
 """What a field of a quiz shows instead of a reply."""
+_START = re.compile(r"quiz:(A\d+):question=1/(\d+)/(\d+):step=start")
 
 
 class Refused(Exception):
@@ -71,8 +75,21 @@ class _Unsent:
     uploads: list[_Upload] = field(default_factory=list)
 
 
+@dataclass(slots=True)
+class _Sheet:
+    assignment: str
+    effects: str
+    files: Sequence[_Upload]
+    uploading: asyncio.Task[list[object]]
+    is_pressed: bool = False
+
+
 class Page:
-    def __init__(self, traffic: Traffic, random: Random) -> None:
+    def __init__(self, traffic: Traffic, random: Random, uplink_bytes_per_second: float = 0.0) -> None:
+        self.starts_by_action = False
+        self._uplink = uplink_bytes_per_second
+        self._sheet: _Sheet | None = None
+        self._tasks: set[asyncio.Task[None]] = set()
         self.on_shown: Callable[[PageMessage], None] = lambda message: None
         self.poll_shown = asyncio.Event()
         self._traffic = traffic
@@ -100,11 +117,71 @@ class Page:
             self._outbox.put_nowait(_Unsent({"text": caption}, self._albums[album]))
         self._albums[album].append(_Upload({"name": "image.jpg", "photo": "1"}, content))
 
+    def open_sheet(self, assignment: str, files: Mapping[str, bytes], photos: Sequence[bytes]) -> None:
+        """Chooses the files as soon as the sheet is shown. It is a message with the id 0 here."""
+        chosen = [_Upload({"name": name}, content) for name, content in files.items()]
+        chosen += [_Upload({"name": "image.jpg", "photo": "1"}, content) for content in photos]
+
+        async def show() -> None:
+            body = {"owner": self._snapshot["owner"], "data": {"assignment": assignment}}
+            sheet = (await self._request("POST", "api/actions/work_sheet", json=body))["result"]
+            uploading = asyncio.create_task(self._upload_all(chosen))
+            self._sheet = _Sheet(assignment, sheet["card"]["effects"], chosen, uploading)
+            self.on_shown(PageMessage(0, f"Hand in {sheet['title']}", {"Hand in": ""}))
+
+        self._begin(show())
+
     def tap(self, message: PageMessage, label: str) -> None:
         """As in the real page, a message takes no second press while the first is under way."""
-        if message.id not in self._pressed:
+        if self._sheet and not message.id:
+            if not self._sheet.is_pressed:
+                self._sheet.is_pressed = True
+                self._begin(self._hand_in(self._sheet))
+        elif message.id not in self._pressed:
             self._pressed.add(message.id)
-            self._outbox.put_nowait(_Unsent({"press": message.buttons[label], "pressedOn": message.id}))
+            if self.starts_by_action and (start := _START.fullmatch(message.buttons[label])):
+                self._begin(self._start(start, message.id))
+            else:
+                self._outbox.put_nowait(_Unsent({"press": message.buttons[label], "pressedOn": message.id}))
+
+    async def _start(self, button: re.Match[str], message: int) -> None:
+        shown = {"quiz": button[1], "attempt": int(button[2]), "version": int(button[3])}
+        await self._act("start_quiz", {"shown": shown, "message": message})
+
+    async def _hand_in(self, sheet: _Sheet) -> None:
+        files = [
+            {
+                "name": each.query["name"],
+                "sha256": hashlib.sha256(each.content).hexdigest(),
+                "photo": "photo" in each.query,
+                "turns": 0,
+            }
+            for each in sheet.files
+        ]
+        work = {"assignment": sheet.assignment, "text": "", "files": files}
+        stamp = (await self._act("press_hand_in", work))["stamp"]
+        data = {"work": work, "uploads": await sheet.uploading, "stamp": stamp}
+        result = await self._act("hand_in", data, effects=sheet.effects)
+        self.on_shown(PageMessage(0, _texts_in(result["receipt"])))
+
+    async def _act(self, name: str, data: Json, **fields: object) -> Any:
+        """Returns the result. Raises Refused, also if the server asks about changed effects."""
+        body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "data": data, **fields}
+        outcome = await self._request("POST", f"api/actions/{name}", json=body)
+        if outcome.keys() & {"refusal", "question"}:
+            raise Refused(f"{name} was refused: {outcome}")
+        return outcome.get("result")
+
+    def _begin(self, work: Coroutine[None, None, None]) -> None:
+        async def run() -> None:
+            self._traffic.changes += 1
+            try:
+                await work
+            except Refused as refused:
+                self.on_shown(PageMessage(0, str(refused)))
+
+        self._tasks.add(task := asyncio.create_task(run()))
+        task.add_done_callback(self._tasks.discard)
 
     def vote(self, message: PageMessage, option: int) -> None:
         """Chooses a radio button of a quiz's first question."""
@@ -112,7 +189,7 @@ class Page:
         async def save() -> None:
             self.on_shown(PageMessage(0, await self.save(message.quiz, 0, option, time.time())))
 
-        self._voting = asyncio.create_task(save())
+        self._begin(save())
 
     async def save(self, quiz: Json, question: int, option: int, clicked_at: float) -> str:
         """Returns the mark below the question. Raises Refused."""
@@ -145,6 +222,10 @@ class Page:
         await self._request("POST", "api/actions/quiz_attempt", json=body)
 
     # --- the protocol ---
+
+    async def has_action(self, name: str) -> bool:
+        async with self._http.post(f"api/actions/{name}", json={}) as response:
+            return response.status != HTTPStatus.NOT_FOUND
 
     @asynccontextmanager
     async def opened(self, url: str, files: Iterable[str]) -> AsyncIterator[None]:
@@ -228,11 +309,14 @@ class Page:
                 body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "blocks": True}
                 body |= unsent.body
                 if unsent.uploads:
-                    body["files"] = await asyncio.gather(*map(self._upload, unsent.uploads))
+                    body["files"] = await self._upload_all(unsent.uploads)
                 await self._request("POST", "api/messages", json=body)
             except Refused as refused:
                 self.on_shown(PageMessage(0, str(refused)))
             self._pressed.discard(unsent.body.get("pressedOn", 0))
+
+    async def _upload_all(self, uploads: Sequence[_Upload]) -> list[object]:
+        return [await self._upload(each) for each in uploads]
 
     async def _upload(self, upload: _Upload) -> object:
         headers = {"Content-Type": mimetypes.guess_type(upload.query["name"])[0] or ""}
@@ -252,8 +336,9 @@ class Page:
             if changed_at:
                 options["json"]["waitedMs"] = int(1000 * (time.time() - changed_at))
             self._traffic.requests[path.split("/")[1]] += 1
+            sent = options | self._throttled(options) if self._uplink and "data" in options else options
             try:
-                async with self._http.request(method, path, **options) as response:
+                async with self._http.request(method, path, **sent) as response:
                     body: Json = await response.json()
             except aiohttp.ClientError:
                 await asyncio.sleep(RETRY_SECONDS)
@@ -265,6 +350,27 @@ class Page:
                 await asyncio.sleep(float(response.headers["Retry-After"]))
             elif response.status != HTTPStatus.ACCEPTED:
                 raise Refused(f"{path} was refused with {response.status}: {body['error']}")
+
+    def _throttled(self, options: Json) -> Json:
+        """The options that send the request's content at the speed of the uplink."""
+        content, step = options["data"], math.ceil(self._uplink * UPLINK_STEP_SECONDS)
+
+        async def pieces() -> AsyncIterator[bytes]:
+            began = time.monotonic()
+            for start in range(0, len(content), step):
+                end = min(start + step, len(content))
+                await asyncio.sleep(began + end / self._uplink - time.monotonic())
+                self._traffic.changes += 1
+                yield content[start:end]
+
+        return {"data": pieces(), "headers": options["headers"] | {"Content-Length": str(len(content))}}
+
+
+def _texts_in(value: object) -> str:
+    """The words of a result, whichever blocks it has."""
+    if isinstance(value, dict):
+        return str(value["text"]) if isinstance(value.get("text"), str) else _texts_in(list(value.values()))
+    return "".join(map(_texts_in, value)) if isinstance(value, list) else ""
 
 
 def _shown(quiz: Json) -> Json:

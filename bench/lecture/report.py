@@ -53,6 +53,11 @@ class Result:
     notes: list[str] = field(default_factory=list)
     faults: list[str] = field(default_factory=list)
 
+    @property
+    def cpu_ms(self) -> float:
+        """Of the bot and the nodes, for each student."""
+        return 1000 * (self.work.cpu_seconds["bot"] + self.work.cpu_seconds["nodes"]) / self.students
+
     def check(self, what: str, found: int, expected: int) -> None:
         (self.notes if found == expected else self.faults).append(f"{what}: {found} of {expected}")
 

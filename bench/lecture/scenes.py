@@ -10,13 +10,13 @@ from collections.abc import Awaitable, Callable, Sequence
 from datetime import UTC, datetime, timedelta
 from functools import partial
 
-from bench.lecture.deadlines import deadline, rush
+from bench.lecture.deadlines import deadline, file, photos, rush
 from bench.lecture.hall import Hall, request_id
 from bench.lecture.live_poll import poll
 from bench.lecture.page import SAVED_MARK
 from bench.lecture.report import Result, rows_of, steps_in
 from bench.lecture.students import Scripts, Step, Student, Waits, one_by_one, together
-from bench.lecture.timed_quiz import timed
+from bench.lecture.timed_quiz import start, timed
 from bot.client import (
     AssignmentRules,
     NewExtension,
@@ -244,5 +244,6 @@ async def _notified_alone(hall: Hall) -> Waits:
 
 
 SCENES: dict[str, Callable[[Hall], Awaitable[Result]]] = {
-    scene.__name__: scene for scene in (invitation, quiz, timed, poll, deadline, rush, tutor, announcement)
+    scene.__name__: scene
+    for scene in (invitation, quiz, timed, poll, file, photos, deadline, rush, tutor, announcement, start)
 }

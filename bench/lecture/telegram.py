@@ -30,6 +30,8 @@ class Telegram:
     name = "Telegram"
     is_rate_limited = True
     shows_quiz_as_page = False
+    reduces_photos = True
+    has_sheet = False
     messages_per_second: float = EVERYWHERE_MAX
     typed_share = 0.35
 

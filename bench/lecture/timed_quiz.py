@@ -15,7 +15,7 @@ from bench.lecture.hall import Hall
 from bench.lecture.page import SAVED_MARK, Page, PageMessage
 from bench.lecture.report import Result, Row
 from bench.lecture.students import REPLY_SECONDS_MAX, Step, Student, together
-from bot.client import NewSentTimeAcceptance, QuizQuestion, Submission
+from bot.client import NewSentTimeAcceptance, QuizQuestion, Submission, TimedAttempt
 from tests.bot.web.timed_quizzes import publish
 
 QUESTIONS = [
@@ -70,10 +70,25 @@ class _Writer:
         await self._page.read_attempt(self._quiz)
 
 
-async def timed(hall: Hall) -> Result:
-    """With --web: all start a timed quiz within ten seconds, answer 20 questions, and run out of time. The
-    leader is killed during their last answers."""
-    minutes = max(1, round(hall.scaled(LIMIT_SECONDS) / 60))
+async def start(hall: Hall) -> Result:
+    """With --web: all start a timed quiz within ten seconds."""
+    quiz = await _offer(hall, 60)
+    lone, writers = ([_Writer(hall, each) for each in some] for some in (hall.lone, hall.students))
+    for each in lone:
+        await each.start(0.1)
+    await hall.quiet()
+    with hall.counting() as cost:
+        await asyncio.gather(*(each.start(hall.arrival(START_SECONDS, 2, 2)) for each in writers))
+        await hall.quiet()
+    row = row_of("start", [each.start_wait for each in writers], [each.start_wait for each in lone])
+    result = Result(len(writers), len(writers), cost, [row])
+    started = await hall.lms.get_all(TimedAttempt, assignment_id=quiz)
+    result.check("attempts started", len(started), len(hall.everybody))
+    return result
+
+
+async def _offer(hall: Hall, minutes: int) -> str:
+    """Publishes a quiz, whose card everybody opens."""
     quiz = await publish(hall.lms, datetime.now(UTC) + timedelta(days=7), minutes, QUESTIONS)
     await together(
         {
@@ -84,6 +99,14 @@ async def timed(hall: Hall) -> Result:
             for each in hall.everybody
         }
     )
+    return quiz
+
+
+async def timed(hall: Hall) -> Result:
+    """With --web: all start a timed quiz within ten seconds, answer 20 questions, and run out of time. The
+    leader is killed during their last answers."""
+    minutes = max(1, round(hall.scaled(LIMIT_SECONDS) / 60))
+    quiz = await _offer(hall, minutes)
     lone, writers = ([_Writer(hall, each) for each in some] for some in (hall.lone, hall.students))
     for each in lone:
         await each.start(0)

@@ -40,16 +40,19 @@ class Web:
     name = "pages"
     is_rate_limited = False
     shows_quiz_as_page = True
+    reduces_photos = False
     messages_per_second = 250.0
     typed_share = 0.0
 
-    def __init__(self) -> None:
+    def __init__(self, uplink_bytes_per_second: float = 0.0) -> None:
+        self.has_sheet = False
+        self._uplink = uplink_bytes_per_second
         self._traffic = Traffic()
         self._pages: dict[Student, Page] = {}
         self._first_load: dict[str, int] = {}
 
     def student(self, number: int, username: str, name: str) -> Student:
-        page = Page(self._traffic, Random(number))
+        page = Page(self._traffic, Random(number), self._uplink)
         student = Student(page, number, username, name)
         page.on_shown, self._pages[student] = student.show, page
         return student
@@ -78,6 +81,10 @@ class Web:
             await instructor.take(
                 Step("", 0, partial(page.say, course.teacher_password, secret=True), "Signed in as")
             )
+            self.has_sheet = await page.has_action("hand_in")  # 0.8.0 has neither action
+            starts_by_action = await page.has_action("start_quiz")
+            for each in self._pages.values():
+                each.starts_by_action = starts_by_action
             if signed_in:
                 await _open_links(course, students)
             yield course.cluster.web.process
