@@ -68,6 +68,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 R = TypeVar("R")
 V = TypeVar("V", bound=Readable)
+W = TypeVar("W", bound=Readable)
 
 NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL", "BUCKET_DOWN"})
 """Errors that can concern only one node. Another node may accept the write."""
@@ -519,6 +520,20 @@ class Calls:
         new = to_message(getattr(lms_pb2, field.message_type.name), request)
         response = await self._post(post_request(request_id, new))
         return receipt(response, _result_in(response, field))
+
+    async def post_and_read(
+        self, request_id: str, request: Post[T], id_: str, first: type[V], second: type[W]
+    ) -> tuple[Receipt[T], V, W]:
+        """Makes a write, and reads two items with this id in the same call."""
+        field = POST_FIELDS[type(request).__name__]
+        posted = post_request(request_id, to_message(getattr(lms_pb2, field.message_type.name), request))
+        for kind in (first, second):
+            posted.then_read.add(kind=KINDS[kind.__name__], id=id_)
+        response = await self._post(posted)
+        saved = receipt(response, _result_in(response, field))
+        if not response.read:
+            return saved, await self.get(first, id_), await self.get(second, id_)
+        return saved, item_of(first, response.read[0]), item_of(second, response.read[1])
 
     async def get(self, kind: type[V], id_: str) -> V:
         """Raises LmsError NOT_FOUND if the user can read no such item."""

@@ -150,6 +150,8 @@ class Engine:
                         self._chats.save(chat, after)
                 if after.settings != before.settings:
                     self.on_session(chat, after.session)
+            if conversation.time_left_ms:
+                self.on_writing(chat, conversation.time_left_ms)
             if draft := conversation.changed_draft:
                 await self._show_draft(replace(incoming, pressed_on=draft.shown.card, sent_at=0.0), draft)
                 if self.attempts:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Iterable
 from dataclasses import dataclass, replace
 
 from lms_cluster.api.anonymous_files import AnonymousFiles
@@ -236,7 +236,10 @@ class LmsService(LmsServiceServicer):
             if request.push_subscription.endpoint:
                 self.push.check(request.push_subscription)
             await self.anonymous_files.replace_in(request, token_sha256, deadline)
-            return await self.writes.post(request, token_sha256, deadline)
+            response = await self.writes.post(request, token_sha256, deadline)
+            if request.then_read and not (request.preview or request.preview_effects):
+                response.read.extend(await self.reads.after_post(request.then_read, token_sha256, deadline))
+            return response
 
     @unary
     async def Get(self, request: lms.GetRequest, context: Context) -> lms.GetResponse:  # noqa: N802
@@ -307,6 +310,20 @@ class Reads:
             response = await self._items(request, token_sha256, deadline, meaning)
         response.stale = stale
         return response
+
+    async def after_post(
+        self, names: Iterable[lms.ItemName], token_sha256: bytes, deadline: Deadline
+    ) -> list[lms.Item]:
+        """Needs no read index, because this node has just applied the post. An error must not hide that the
+        post is stored, so there are no items then."""
+        items: list[lms.Item] = []
+        try:
+            for name in (each for each in names if each.id):
+                request = lms.GetRequest(kind=name.kind, id=name.id)
+                items += (await self._items(request, token_sha256, deadline, WORDS_ALONE)).items
+        except LmsError:
+            return []
+        return items
 
     async def _search_hits(
         self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline

@@ -82,6 +82,7 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "This question belongs to an attempt at {assignment} that is finished.",
     ),
+    "QUIZ_CHANGED": (Code.ABORTED, "The quiz has changed. Your time has not started yet."),
     "QUESTION_CHANGED": (
         Code.ABORTED,
         "{assignment} was changed after you saw this question. Your answer was not saved: answer again.",

@@ -19,7 +19,7 @@ CONFIRM_NOTHING = {
     *("name_week", "delete_week", "order_weeks", "put_in_week", "rename_item"),
     "send_review",
     "subscribe_calendar",
-    *("save_answer", "hand_in_quiz"),
+    *("start_quiz", "save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),
     "set_push",
     "tick_attendance",  # Each tick names the status that the page has shown.

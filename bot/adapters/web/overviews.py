@@ -50,8 +50,9 @@ class _Entry:
     is_paused: bool = False
     """The change for the latest submissions is still to be reported."""
 
-    def note_writes(self, commands: Iterable[str]) -> bool:
-        changes = [self.overview.note_write(command) for command in commands]
+    def note_writes(self, writer: ChatConversation) -> bool:
+        commands = writer.outcome.saved_by
+        changes = [self.overview.note_write(command, writer.saved_work) for command in commands]
         return any(changes)
 
 
@@ -148,7 +149,7 @@ class Overviews:
             latest = sorted((conversation.state.looked_at | looks).items(), key=lambda each: each[1])
             conversation.state = replace(conversation.state, looked_at=dict(latest[-LOOKS_MAX:]))
         if entry := self._entries.get(chat):
-            if entry.note_writes(outcome.saved_by) or _shown_of(before) != _shown_of(conversation.state):
+            if entry.note_writes(conversation) or _shown_of(before) != _shown_of(conversation.state):
                 self._changed(chat, entry)
             elif looks:
                 self._changed(chat, entry, ())
@@ -160,7 +161,7 @@ class Overviews:
         group = _group_of(writer.session)
         for chat in self._chats_by_group.get(group, set()) - {writer.incoming.chat}:
             entry = self._entries.get(chat)
-            if entry and _group_of(entry.session) == group and entry.note_writes(writer.outcome.saved_by):
+            if entry and _group_of(entry.session) == group and entry.note_writes(writer):
                 self._changed(chat, entry)
 
     def note_change(self, chat: str) -> None:

@@ -84,6 +84,7 @@ class NewQuizHandIn(Post["Submission"]):
 class NewQuizStart(Post["None"]):
     assignment_id: str
     attempt: int
+    version: int | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

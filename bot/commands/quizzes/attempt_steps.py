@@ -8,10 +8,7 @@ from dataclasses import replace
 from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, NewQuizAnswer, NewQuizHandIn, NewQuizStart, Quiz
-from bot.commands.quizzes import (
-    changed_questions,
-    review,
-)
+from bot.commands.quizzes import review
 from bot.commands.quizzes.answer_results import result_card
 from bot.commands.quizzes.next_reply import new_attempt, next_reply
 from bot.commands.quizzes.saving import ANSWERED, CLOSED
@@ -23,25 +20,23 @@ from bot.replies import as_saved
 _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
 
 
-async def start_attempt(chat: Chat, assignment: Assignment, asked: Sequence[int]) -> Reply:
-    """After a change of the quiz, the button's message may name a time that no longer holds."""
-    if changed_questions.has_changed(assignment, asked):
-        quiz = await chat.lms.get(Quiz, assignment.id)
-        changed = (
-            [_("The quiz has changed. Your time has not started yet.")]
-            if quiz.needs_start and not quiz.finished
-            else []
-        )
-        return await next_reply(chat, assignment, quiz, changed, again=asked[1] == quiz.attempt)
+async def start_attempt(chat: Chat, quiz_id: str, attempt: int, version: int | None = None) -> Reply:
+    """A whole class does this at once, so it is one call. After a change of the quiz, the card of `version`
+    may name a time that no longer holds, and the student gets a new one."""
+    start = NewQuizStart(assignment_id=quiz_id, attempt=attempt, version=version)
     try:
-        receipt = await chat.lms.post(
-            chat.request_id, NewQuizStart(assignment_id=assignment.id, attempt=asked[1])
+        receipt, assignment, quiz = await chat.lms.post_and_read(
+            chat.request_id, start, quiz_id, Assignment, Quiz
         )
     except LmsError as error:
-        if error.reason not in ANSWERED | CLOSED:
+        if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
             raise
-        return await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id))
-    return as_saved(await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id)), receipt)
+        assignment, quiz = await chat.lms.get(Assignment, quiz_id), await chat.lms.get(Quiz, quiz_id)
+        has_changed = error.reason == "QUIZ_CHANGED"
+        remarks = [error.message] if has_changed and quiz.needs_start else []
+        return await next_reply(chat, assignment, quiz, remarks, again=has_changed)
+    chat.saved_work[quiz_id] = assignment
+    return as_saved(await next_reply(chat, assignment, quiz), receipt)
 
 
 async def take_step(

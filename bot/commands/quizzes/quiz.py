@@ -193,7 +193,7 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
 
 async def _for_student(chat: Chat, assignment: Assignment, values: QuizArgs) -> Reply:
     if values["step"] == review.START and values["question"]:
-        return await start_attempt(chat, assignment, values["question"])
+        return await start_attempt(chat, assignment.id, *values["question"][1:])
     quiz = await chat.lms.get(Quiz, assignment.id)
     if quiz.needs_start and values["question"] and values["question"][1] == quiz.attempt:
         return replace(await next_reply(chat, assignment, quiz, again=True), refused=bool(values["answer"]))

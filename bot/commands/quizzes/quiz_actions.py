@@ -17,7 +17,7 @@ from bot.arguments import assignment_rules
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, NewQuizAnswer, Quiz, QuizAnswer
 from bot.commands.quizzes import changed_questions, quiz_clock, review, router
-from bot.commands.quizzes.attempt_steps import hand_in, take_step
+from bot.commands.quizzes.attempt_steps import hand_in, start_attempt, take_step
 from bot.commands.quizzes.quiz_page import NO_CHOICE, FieldAnswer, Kind, deadlines_ms, field_answers, words_of
 from bot.commands.quizzes.text_answers import present_answers
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
@@ -57,6 +57,13 @@ class SaveAnswer:
     replaces: LargeInt
     checks: bool = False
     """The result has the feedback of a practice quiz."""
+
+
+@dataclass(frozen=True, slots=True)
+class StartQuiz:
+    shown: ShownAttempt
+    message: LargeInt
+    """The card with the button. The questions take its place, or a new card if the quiz has changed."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +119,14 @@ async def read_attempt(chat: Chat, request: ShownAttempt) -> StoredAttempt:
     if request.version != assignment.version:
         raise ActionRefused(_("The quiz has changed. Your saved answers are kept."), stored)
     return replace(stored, answers=field_answers(quiz))
+
+
+@router.action("start_quiz", STUDENTS)
+async def start_quiz(chat: Chat, request: StartQuiz) -> Nothing:
+    shown = request.shown
+    reply = await start_attempt(chat, shown.quiz, shown.attempt, shown.version)
+    await chat.send_in_place(reply, str(request.message))
+    return Nothing()
 
 
 @router.action("hand_in_quiz", STUDENTS)

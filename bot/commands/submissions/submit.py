@@ -408,6 +408,7 @@ async def submit(chat: Chat, values: SubmitArgs) -> Reply:
             raise await _with_local_dates(chat, values["assignment"], error) from error
         raise
     submission = receipt.item
+    chat.saved_work[submission.assignment_id] = None
     convert_if_idle(chat, submission)
     title = values.get(PREPARED, "").partition("\n")[2]
     label = phrases.item_label(submission.assignment_id, title)

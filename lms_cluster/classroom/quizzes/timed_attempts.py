@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from peewee import fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.assignments.assignments import changeable_assignment, existing_student
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import require_open
@@ -59,6 +60,7 @@ declare_event(
     has_effects=False,
     audit=AuditPolicy.NOT,
     since=13,
+    new_fields={"NewQuizStart.version": 15},
 )
 def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostResponse:
     assignment, student = changeable_assignment(data.assignment_id), context.author.username
@@ -69,6 +71,9 @@ def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostRespons
         return context.accepted()
     extensions = Extensions([assignment.number], student)
     require_open(assignment, extensions.dates(assignment, student), ordinal, context.now_ms)
+    earlier = earlier_version(assignment, data.version) if data.HasField("version") else None
+    if earlier and earlier.quiz != quiz:
+        raise lms_error("QUIZ_CHANGED")
     is_timed = needs_start(assignment, attempt, unfinished_rows(assignment, student)[0])
     if quiz.practice and (exam := quiz_without_help(student, context.now_ms)):
         raise lms_error("TUTOR_PAUSED", assignment=exam)

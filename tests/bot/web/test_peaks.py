@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from datetime import UTC, datetime, timedelta
 
 import pytest
 
 from bot.adapters.web import adapter, overviews
-from bot.client import NewQuizStart, Quiz
-from bot.client.connection import Calls
+from bot.client import NewQuizStart, Quiz, TimedAttempt
+from bot.client.connection import Calls, post_request
 from protos import lms_pb2
 from storage.sqlite import Connection
-from tests.bot.web.client import text_of
+from tests.bot.web.client import Json, Page, buttons_of, text_of
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.web.test_overview import changed, hand_in, overview
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
@@ -30,7 +31,7 @@ def record_calls(room: Room, username: str, monkeypatch) -> list[str]:
 
     def recording(self, method, request, *rest, **options):
         if self._token == token and isinstance(request, lms_pb2.GetRequest):
-            found.append(lms_pb2.Kind.Name(request.kind))
+            found.append(f"{lms_pb2.Kind.Name(request.kind)} {request.id}".strip())
         elif self._token == token and isinstance(request, lms_pb2.PostRequest):
             found.append("preview" if request.preview_effects else str(request.WhichOneof("data")))
         elif self._token == token:
@@ -47,14 +48,69 @@ async def timed_quiz(room: Room) -> str:
     return await publish(staff, datetime.now(UTC) + timedelta(days=7), questions=choices)
 
 
-async def test_start_takes_three_calls(room, monkeypatch) -> None:
+async def start_card(page: Page, quiz: str) -> Json:
+    """Returns the data of the action behind its button."""
+    card = await page.say(f"/quiz {quiz}", blocks=True)
+    (start,) = buttons_of(card)
+    _question, attempt, version = map(int, re.findall(r"\d+", start["data"].partition("=")[2]))
+    return {"shown": {"quiz": quiz, "attempt": attempt, "version": version}, "message": card["id"]}
+
+
+async def test_start_takes_one_call_and_the_overview_none(room, monkeypatch) -> None:
     quiz, ada = await timed_quiz(room), await room.open("ada")
-    await ada.say(f"/quiz {quiz}", blocks=True)
-    (start,) = (each for row in ada.last["buttons"] for each in row if each["label"].startswith("Start"))
+    data, before = await start_card(ada, quiz), await overview(ada)
     calls = record_calls(room, "ada", monkeypatch)
-    await ada.post(press=start["data"], pressedOn=ada.last["id"], blocks=True)
+    await ada.act("start_quiz", data, id=(request_id := "0" * 32))
+    after = await changed(ada, before)
     await ada.shows("Who elects a leader?")
-    assert calls == ["KIND_ASSIGNMENT", "quiz_start", "KIND_QUIZ"]
+    assert calls == ["quiz_start"]
+    assert ada.last["id"] == data["message"]
+    assert before["blocks"] != after["blocks"] == (await ada.request("GET", "api/overview?fresh=1"))["blocks"]
+    lms = room.classroom.client.as_user(room.classroom.open_session("ada"))
+    (attempt,) = await lms.get_all(TimedAttempt)
+    assert "refusal" not in await ada.act("start_quiz", data, id=request_id)
+    assert "refusal" not in await ada.act("start_quiz", data)
+    assert [each.ends_at for each in await lms.get_all(TimedAttempt)] == [attempt.ends_at]
+
+
+@pytest.mark.parametrize(
+    ("change", "starts"), [("/changequiz A1 minutes=5", False), ("/changeassignment A1 title=Paxos", True)]
+)
+async def test_a_changed_quiz_brings_a_new_card_instead_of_the_start(room, change, starts) -> None:
+    quiz, ada, grace = await timed_quiz(room), await room.open("ada"), await room.open("grace")
+    data = await start_card(ada, quiz)
+    await grace.say(change)
+    if any(each["data"].startswith("confirm:") for each in buttons_of(grace.last)):
+        await grace.say(press=buttons_of(grace.last)[0]["data"], pressedOn=grace.last["id"])
+    assert grace.last["kind"] == "saved"
+    await ada.act("start_quiz", data)
+    await ada.load()
+    shown = text_of(ada.messages[data["message"]])
+    lms = room.classroom.client.as_user(room.classroom.open_session("ada"))
+    assert bool(await lms.get_all(TimedAttempt)) == ("Who elects" in shown) == starts
+    assert starts or ("You have 5 min" in shown and "Your time has not started yet" in shown)
+
+
+async def test_a_post_is_confirmed_although_an_item_cannot_be_read_after_it(room) -> None:
+    quiz, client = await timed_quiz(room), room.classroom.client
+    ada = client.as_user(await sign_in(client, "ada"))
+    request = post_request("start-of-ada-0001", lms_pb2.NewQuizStart(assignment_id=quiz, attempt=1))
+    for id_ in (quiz, "A99"):
+        request.then_read.add(kind=lms_pb2.KIND_QUIZ, id=id_)
+    assert not (await ada._post(request)).read
+    assert (await ada.get(Quiz, quiz)).timed_attempt
+
+
+async def test_after_a_hand_in_the_overview_reads_one_assignment(room, monkeypatch) -> None:
+    await set_assignment(await room.open("grace"))
+    ada = await room.open("ada")
+    before = await overview(ada)
+    await hand_in(ada)
+    calls = record_calls(room, "ada", monkeypatch)
+    after = await changed(ada, before)
+    assert calls == ["KIND_ASSIGNMENT A1"]
+    assert "Essay" in text_of(before)
+    assert "Nothing is left to do" in text_of(after)
 
 
 async def test_reading_a_started_quiz_takes_few_statements(room, monkeypatch) -> None:
@@ -83,7 +139,7 @@ async def test_a_hand_in_takes_seven_calls(room, monkeypatch) -> None:
     calls = record_calls(room, "ada", monkeypatch)
     await ada.say("/submit A1", files=[await ada.upload("essay.txt", b"My answer")])
     assert ada.chat["recipient"]["name"] == "Your work for Essay"
-    assert calls == ["KIND_ASSIGNMENT", "GetDrafts", "preview", "KIND_SUBMISSION", "ChangeDraft"]
+    assert calls == ["KIND_ASSIGNMENT A1", "GetDrafts", "preview", "KIND_SUBMISSION", "ChangeDraft"]
     calls.clear()
     assert "Handed in Essay" in text_of(await ada.press("Hand in"))
     assert calls == ["GetDrafts", "submission"]

@@ -45,6 +45,7 @@ export interface Actions {
   set_forum_mode: { data: SetForumMode; result: Record<string, never> };
   set_push: { data: BrowserSubscription; result: Record<string, never> };
   set_region: { data: SetRegion; result: MarkedRegions };
+  start_quiz: { data: StartQuiz; result: Record<string, never> };
   start_thread: { data: StartThread; result: ChangedThread };
   subscribe_calendar: { data: Record<string, never>; result: CalendarLinks };
   take_back_comment: { data: TakeBackComment; result: DeskResult };
@@ -1276,6 +1277,11 @@ export interface StackUpload {
   upload: string;
   examPages?: number;
   blank?: string;
+}
+
+export interface StartQuiz {
+  shown: ShownAttempt;
+  message: number;
 }
 
 export interface StartThread {

@@ -29,6 +29,7 @@ const WAITING_MAX = 200;
  * @property {number} [card] a message that already shows its effect: a later press on it waits for the outcome
  * @property {boolean} [isTransient] it ends with the page, because it has no work of the user
  * @property {boolean} [hasOwnUndo] its screen can take it back, so the page offers no Undo
+ * @property {boolean} [replies] its outcome is a message, to which the conversation scrolls
  * @property {any} [note] JSON that is kept with it, and not sent
  */
 

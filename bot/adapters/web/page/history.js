@@ -1,5 +1,6 @@
 // The list of messages.
 
+import { actions } from "./actions.js";
 import { chat, loadOlder } from "./chat.js";
 import { icon } from "./icons.js";
 import { keepLastRead, storedLastRead } from "./last_read.js";
@@ -37,6 +38,10 @@ function useArrivals(scrolling) {
     if (!added || added.task || outbox.state.items.length <= before.items.length) return;
     expectsReply.current = true;
     if (!added.pressedOn) scrolling.toEnd();
+  });
+  useChanges(actions, (before) => {
+    const added = actions.state.items.at(-1);
+    if (added?.replies && !before.items.includes(added)) expectsReply.current = true;
   });
   useChanges(chat, (before) => {
     const { news, writing } = chat.state;

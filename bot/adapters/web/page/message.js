@@ -8,6 +8,7 @@ import { input } from "./focus.js";
 import { icon } from "./icons.js";
 import { choose, openPlace, setTask } from "./navigation.js";
 import { addDraftToCard, hasUnsent, outbox, sendCommand, sendLine, takeBack, taskField } from "./outbox.js";
+import { startQuiz } from "./quiz_start.js";
 import { side } from "./side.js";
 import { leavesPage } from "./sign_in.js";
 import { Spans } from "./spans.js";
@@ -108,6 +109,7 @@ function takeWritten({ id, buttons }, data, hasField) {
 export function SentMessage({ message, pressed, onOpen, task, field }) {
   const language = locale();
   const [isWhole, setWhole] = useState(!side.state.isWide);
+  const [starting, setStarting] = useState(/** @type {string | undefined} */ (undefined));
   return useMemo(() => {
     const { id, own, spans, files, mark } = message;
     const subject = subjectOf(message);
@@ -125,14 +127,17 @@ export function SentMessage({ message, pressed, onOpen, task, field }) {
     function pressHere(data) {
       if (!takeWritten(message, data, Boolean(field))) return;
       if (data.startsWith("materials:read=")) setWhole(true); // the next page replaces this one
-      if (!leavesPage(data)) choose(data, id);
+      if (starting) return;
+      const started = startQuiz(data, id)?.then(() => setStarting(undefined));
+      if (started) setStarting(data);
+      else if (!leavesPage(data)) choose(data, id);
     }
     /** @type {Controls} */
     const controls = {
       id,
       offers: (button) => message.buttons.flat().some(({ data }) => data === button.data),
       press: pressHere,
-      pressed,
+      pressed: pressed ?? starting,
       send: (line, files, values) => sendLine(line, id, files, values),
       onCommand: own ? undefined : sendCommand,
       isWhole: isWhole || !subject,
@@ -177,7 +182,7 @@ export function SentMessage({ message, pressed, onOpen, task, field }) {
           </div>
         </div>
       </div>`;
-  }, [message, pressed, onOpen, language, zones.state, isWhole, field]);
+  }, [message, pressed, starting, onOpen, language, zones.state, isWhole, field]);
 }
 
 /** @param {Message} message */
