@@ -1552,6 +1552,33 @@ RAFT_MESSAGE_TYPE_SNAPSHOT: RaftMessageType.ValueType  # 9
 RAFT_MESSAGE_TYPE_TIMEOUT_NOW: RaftMessageType.ValueType  # 10
 Global___RaftMessageType: _TypeAlias = RaftMessageType  # noqa: Y015
 
+class _PublicationState:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _PublicationStateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_PublicationState.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    PUBLICATION_STATE_UNSPECIFIED: _PublicationState.ValueType  # 0
+    PUBLICATION_STATE_PUBLISHED: _PublicationState.ValueType  # 1
+    PUBLICATION_STATE_SCHEDULED: _PublicationState.ValueType  # 2
+    """Unpublished until a time."""
+    PUBLICATION_STATE_UNPUBLISHED: _PublicationState.ValueType  # 3
+    """Only staff see it. If it is in a week, it is published with that."""
+    PUBLICATION_STATE_WITHDRAWN: _PublicationState.ValueType  # 4
+    """As after NewMaterialWithdrawal or NewAssignmentWithdrawal. Other items do not have this state."""
+
+class PublicationState(_PublicationState, metaclass=_PublicationStateEnumTypeWrapper): ...
+
+PUBLICATION_STATE_UNSPECIFIED: PublicationState.ValueType  # 0
+PUBLICATION_STATE_PUBLISHED: PublicationState.ValueType  # 1
+PUBLICATION_STATE_SCHEDULED: PublicationState.ValueType  # 2
+"""Unpublished until a time."""
+PUBLICATION_STATE_UNPUBLISHED: PublicationState.ValueType  # 3
+"""Only staff see it. If it is in a week, it is published with that."""
+PUBLICATION_STATE_WITHDRAWN: PublicationState.ValueType  # 4
+"""As after NewMaterialWithdrawal or NewAssignmentWithdrawal. Other items do not have this state."""
+Global___PublicationState: _TypeAlias = PublicationState  # noqa: Y015
+
 class _TestLayout:
     ValueType = _typing.NewType("ValueType", _builtins.int)
     V: _TypeAlias = ValueType  # noqa: Y015
@@ -2628,7 +2655,7 @@ class Material(_message.Message):
     unquotable: _builtins.bool
     """The tutor does not get the text, for example of a solution."""
     withdrawn: _builtins.bool
-    """Only instructors still see it."""
+    """Only staff see it. If a Scheduled has its id, it is unpublished or scheduled."""
     earlier_versions: _builtins.int
     """How many versions came before this one."""
     @_builtins.property
@@ -2913,6 +2940,8 @@ class Assignment(_message.Message):
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     CLOSED_BY_GRADE_FIELD_NUMBER: _builtins.int
     AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
+    PUBLISH_AT_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
@@ -2992,7 +3021,9 @@ class Assignment(_message.Message):
     closed_by_grade: _builtins.bool
     """For a student: that setting is why they have no attempt left."""
     awaited_week_id: _builtins.str
-    """It is unpublished: students learn nothing of it until this Week is published."""
+    """It is unpublished: students learn nothing of it until it or this Week is published."""
+    unpublished: _builtins.bool
+    """It is unpublished, and in no week. In both cases, a student who has work for it finds its title and dates by its id."""
     group: _builtins.str
     """The name of the GradeGroup in which it counts. Empty: none."""
     @_builtins.property
@@ -3081,6 +3112,10 @@ class Assignment(_message.Message):
     def reviews_end(self) -> _timestamp_pb2.Timestamp:
         """The deadline for reviews. A student's later due date moves it by the same time."""
 
+    @_builtins.property
+    def publish_at(self) -> _timestamp_pb2.Timestamp:
+        """For staff: it is unpublished until this time. Not in responses to posts."""
+
     def __init__(
         self,
         *,
@@ -3149,11 +3184,13 @@ class Assignment(_message.Message):
         final_grade: _builtins.bool = ...,
         closed_by_grade: _builtins.bool = ...,
         awaited_week_id: _builtins.str = ...,
+        unpublished: _builtins.bool = ...,
+        publish_at: _timestamp_pb2.Timestamp | None = ...,
         group: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "publish_at", b"publish_at", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -7237,6 +7274,8 @@ class Scheduled(_message.Message):
     AUTHOR_FIELD_NUMBER: _builtins.int
     MATERIAL_FIELD_NUMBER: _builtins.int
     ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
+    ITEM_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
     MATERIAL_ID_FIELD_NUMBER: _builtins.int
     STOPPED_FIELD_NUMBER: _builtins.int
     AWAITED_ID_FIELD_NUMBER: _builtins.int
@@ -7247,6 +7286,10 @@ class Scheduled(_message.Message):
     PLACEMENT_FIELD_NUMBER: _builtins.int
     AWAITS_WEEK_FIELD_NUMBER: _builtins.int
     author: _builtins.str
+    item_id: _builtins.str
+    """An unpublished assignment or announcement. It is published as it is at that time."""
+    title: _builtins.str
+    """With `item_id`: the title of the assignment, or the beginning of the announcement."""
     material_id: _builtins.str
     """The published material that returns with this content, if any."""
     stopped: _builtins.bool
@@ -7260,7 +7303,7 @@ class Scheduled(_message.Message):
     text: _builtins.str
     """The text of a material, if one item is requested by its id."""
     awaits_week: _builtins.bool
-    """It is published with the Week of its placement. `at` is then in the year 9999."""
+    """It is unpublished, without a time: `at` is in the year 9999. If its placement has a Week, it is published with that."""
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp:
         """Absent once it is cancelled."""
@@ -7290,6 +7333,8 @@ class Scheduled(_message.Message):
         author: _builtins.str = ...,
         material: Global___NewMaterial | None = ...,
         announcement: Global___NewAnnouncement | None = ...,
+        item_id: _builtins.str = ...,
+        title: _builtins.str = ...,
         material_id: _builtins.str = ...,
         stopped: _builtins.bool = ...,
         awaited_id: _builtins.str = ...,
@@ -7300,11 +7345,11 @@ class Scheduled(_message.Message):
         placement: Global___Placement | None = ...,
         awaits_week: _builtins.bool = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "at", b"at", "content", b"content", "delayed_until", b"delayed_until", "material", b"material", "placement", b"placement"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "at", b"at", "content", b"content", "delayed_until", b"delayed_until", "item_id", b"item_id", "material", b"material", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "material", b"material", "material_id", b"material_id", "placement", b"placement", "stopped", b"stopped", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "item_id", b"item_id", "material", b"material", "material_id", b"material_id", "placement", b"placement", "stopped", b"stopped", "text", b"text", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["material", "announcement"]  # noqa: Y015
+    _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["material", "announcement", "item_id"]  # noqa: Y015
     _WhichOneofArgType_content: _TypeAlias = _typing.Literal["content", b"content"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_content) -> _WhichOneofReturnType_content | None: ...
 
@@ -7320,10 +7365,14 @@ class Announcement(_message.Message):
     EDITS_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
     RECIPIENTS_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
+    PUBLISH_AT_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     author: _builtins.str
     recipients: _builtins.int
     """Only so many students can read it: see NewAnnouncement.without_work. For one of them it is 1. 0: no such limit."""
+    unpublished: _builtins.bool
+    """Only staff see it."""
     @_builtins.property
     def announced_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -7334,6 +7383,10 @@ class Announcement(_message.Message):
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Empty: for the whole class, or for `recipients`."""
 
+    @_builtins.property
+    def publish_at(self) -> _timestamp_pb2.Timestamp:
+        """It is unpublished until this time. Not in responses to posts."""
+
     def __init__(
         self,
         *,
@@ -7343,10 +7396,12 @@ class Announcement(_message.Message):
         edits: _abc.Iterable[Global___TextEdit] | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
         recipients: _builtins.int = ...,
+        unpublished: _builtins.bool = ...,
+        publish_at: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "publish_at", b"publish_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "recipients", b"recipients", "sections", b"sections", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announced_at", b"announced_at", "author", b"author", "edits", b"edits", "publish_at", b"publish_at", "recipients", b"recipients", "sections", b"sections", "text", b"text", "unpublished", b"unpublished"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9123,6 +9178,7 @@ class NewAssignment(_message.Message):
     RATINGS_DUE_FIELD_NUMBER: _builtins.int
     RATING_CRITERIA_FIELD_NUMBER: _builtins.int
     AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
     QUIZ_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     ON_PAPER_FIELD_NUMBER: _builtins.int
@@ -9143,6 +9199,8 @@ class NewAssignment(_message.Message):
     """Up to five names, with commas between them. Empty: students rate the contribution as a whole."""
     awaited_week_id: _builtins.str
     """Adds it to this Week, unpublished. Ignored in a change."""
+    unpublished: _builtins.bool
+    """Saves it unpublished, also without a week. Ignored in a change."""
     hundredths: _builtins.int
     """0 to 99, in addition to `points`. Only a quiz has them. Ignored in a change without `quiz`."""
     on_paper: _builtins.bool
@@ -9202,6 +9260,7 @@ class NewAssignment(_message.Message):
         ratings_due: _timestamp_pb2.Timestamp | None = ...,
         rating_criteria: _builtins.str = ...,
         awaited_week_id: _builtins.str = ...,
+        unpublished: _builtins.bool = ...,
         quiz: Global___NewQuiz | None = ...,
         hundredths: _builtins.int = ...,
         on_paper: _builtins.bool = ...,
@@ -9213,7 +9272,7 @@ class NewAssignment(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz", "ratings_due", b"ratings_due", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title", "unpublished", b"unpublished"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -14309,6 +14368,7 @@ class PostRequest(_message.Message):
     WEEK_CHANGE_FIELD_NUMBER: _builtins.int
     WEEK_ORDER_FIELD_NUMBER: _builtins.int
     WEEK_PUBLICATION_FIELD_NUMBER: _builtins.int
+    PUBLICATION_FIELD_NUMBER: _builtins.int
     INVITATION_FIELD_NUMBER: _builtins.int
     JOIN_DECISIONS_FIELD_NUMBER: _builtins.int
     CLAIM_FIELD_NUMBER: _builtins.int
@@ -14588,6 +14648,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def week_publication(self) -> Global___NewWeekPublication: ...
     @_builtins.property
+    def publication(self) -> Global___NewPublication: ...
+    @_builtins.property
     def invitation(self) -> Global___NewInvitation: ...
     @_builtins.property
     def join_decisions(self) -> Global___NewJoinDecisions: ...
@@ -14763,6 +14825,7 @@ class PostRequest(_message.Message):
         week_change: Global___NewWeekChange | None = ...,
         week_order: Global___NewWeekOrder | None = ...,
         week_publication: Global___NewWeekPublication | None = ...,
+        publication: Global___NewPublication | None = ...,
         invitation: Global___NewInvitation | None = ...,
         join_decisions: Global___NewJoinDecisions | None = ...,
         claim: Global___NewClaim | None = ...,
@@ -14802,13 +14865,13 @@ class PostRequest(_message.Message):
         check_solutions: _builtins.bool = ...,
         then_read: _abc.Iterable[Global___ItemName] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -14936,6 +14999,7 @@ class PostResponse(_message.Message):
     PREVIEW_FIELD_NUMBER: _builtins.int
     REPORT_FIELD_NUMBER: _builtins.int
     READ_FIELD_NUMBER: _builtins.int
+    PUBLICATION_FIELD_NUMBER: _builtins.int
     index: _builtins.int
     """The log entry of the post. A dry run has none, and names the last entry that it has seen."""
     term: _builtins.int
@@ -15022,6 +15086,10 @@ class PostResponse(_message.Message):
     def read(self) -> _containers.RepeatedCompositeFieldContainer[Global___Item]:
         """The items of PostRequest.then_read as they are now, also for a repeated post. Empty if one of them could not be read."""
 
+    @_builtins.property
+    def publication(self) -> Global___PublicationResult:
+        """For NewPublication."""
+
     def __init__(
         self,
         *,
@@ -15051,10 +15119,11 @@ class PostResponse(_message.Message):
         preview: Global___Preview | None = ...,
         report: Global___WriteReport | None = ...,
         read: _abc.Iterable[Global___Item] | None = ...,
+        publication: Global___PublicationResult | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "preview", b"preview", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -18860,6 +18929,136 @@ class NewWeekPublication(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewWeekPublication: _TypeAlias = NewWeekPublication  # noqa: Y015
+
+@_typing.final
+class Publication(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEM_ID_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    AT_FIELD_NUMBER: _builtins.int
+    item_id: _builtins.str
+    """A material, week, assignment, quiz, announcement or scheduled item."""
+    state: Global___PublicationState.ValueType
+    @_builtins.property
+    def at(self) -> _timestamp_pb2.Timestamp:
+        """For PUBLICATION_STATE_SCHEDULED. It must be in the future."""
+
+    def __init__(
+        self,
+        *,
+        item_id: _builtins.str = ...,
+        state: Global___PublicationState.ValueType = ...,
+        at: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "item_id", b"item_id", "state", b"state"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Publication: _TypeAlias = Publication  # noqa: Y015
+
+@_typing.final
+class NewPublication(_message.Message):
+    """Gives items another state. They keep their ids, files, submissions and grades.
+    A week is published or scheduled as by NewWeekPublication. Unpublishing it unpublishes its items, and removes its time.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEMS_FIELD_NUMBER: _builtins.int
+    SILENT_FIELD_NUMBER: _builtins.int
+    SOLUTION_IDS_FIELD_NUMBER: _builtins.int
+    SOLVED_IDS_FIELD_NUMBER: _builtins.int
+    silent: _builtins.bool
+    """Students are not notified of what is published now. They are never notified that something is unpublished."""
+    @_builtins.property
+    def items(self) -> _containers.RepeatedCompositeFieldContainer[Global___Publication]: ...
+    @_builtins.property
+    def solution_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The accepting node sets these two, as in NewWeekPublication."""
+
+    @_builtins.property
+    def solved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        items: _abc.Iterable[Global___Publication] | None = ...,
+        silent: _builtins.bool = ...,
+        solution_ids: _abc.Iterable[_builtins.str] | None = ...,
+        solved_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["items", b"items", "silent", b"silent", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPublication: _TypeAlias = NewPublication  # noqa: Y015
+
+@_typing.final
+class PublicationChange(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEM_ID_FIELD_NUMBER: _builtins.int
+    TITLE_FIELD_NUMBER: _builtins.int
+    BEFORE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    item_id: _builtins.str
+    """The id after the change: a scheduled item gets another one when it is first published. A week is listed only for its time."""
+    title: _builtins.str
+    before: Global___PublicationState.ValueType
+    after: Global___PublicationState.ValueType
+    def __init__(
+        self,
+        *,
+        item_id: _builtins.str = ...,
+        title: _builtins.str = ...,
+        before: Global___PublicationState.ValueType = ...,
+        after: Global___PublicationState.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "before", b"before", "item_id", b"item_id", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PublicationChange: _TypeAlias = PublicationChange  # noqa: Y015
+
+@_typing.final
+class PublicationResult(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    CHANGES_FIELD_NUMBER: _builtins.int
+    OPENED_FIELD_NUMBER: _builtins.int
+    OPENED_KNOWN_FIELD_NUMBER: _builtins.int
+    NOTIFIED_FIELD_NUMBER: _builtins.int
+    opened: _builtins.int
+    """At least so many students had opened one of the items that they no longer get: they have read a material, or have work for an assignment."""
+    opened_known: _builtins.bool
+    """False if none of these items is a material or an assignment. Nobody records who reads an announcement."""
+    notified: _builtins.bool
+    """Students are notified."""
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___PublicationChange]:
+        """Empty: the request has changed nothing."""
+
+    def __init__(
+        self,
+        *,
+        changes: _abc.Iterable[Global___PublicationChange] | None = ...,
+        opened: _builtins.int = ...,
+        opened_known: _builtins.bool = ...,
+        notified: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "notified", b"notified", "opened", b"opened", "opened_known", b"opened_known"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PublicationResult: _TypeAlias = PublicationResult  # noqa: Y015
 
 @_typing.final
 class Placement(_message.Message):

@@ -187,6 +187,7 @@ ACTIONS = {
     "set_invitation": "invite the class",
     "set_mail": "turn their e-mail on or off",
     "set_password": "change their password",
+    "set_publication": "publish or unpublish items",
     "set_push_subscription": "turn notifications on a device on or off",
     "set_region": "mark regions",
     "set_register": "change registers of attendance",

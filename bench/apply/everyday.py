@@ -426,6 +426,9 @@ def _publications(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, publish_week=lms.NewWeekPublication(week_id="W1", at=on_day(7)))
     course.now_ms = day_ms(7)
     course.send(CLUSTER, "with one material", publish_scheduled_week=lms.NewWeekPublication(week_id="W1"))
+    for state in (lms.PUBLICATION_STATE_UNPUBLISHED, lms.PUBLICATION_STATE_PUBLISHED):
+        week = lms.NewPublication(items=[lms.Publication(item_id="W1", state=state)])
+        course.send(INSTRUCTOR, "a week with one material", set_publication=week)
     course.send(CLUSTER, "a material", publish_scheduled=log.PublishScheduled(scheduled_id=id_))
     sections = [log.Section(place="page 1", text=size.lecture)]
     again = log.ReextractMaterial(material_id="M1", version=1, extraction=99, sections=sections)

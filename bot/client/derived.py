@@ -91,9 +91,13 @@ class Assignment(AssignmentFields):
         return self.duty == "missing"
 
     @property
+    def is_published(self) -> bool:
+        return not (self.rules.unpublished or self.rules.awaited_week_id)
+
+    @property
     def has_opened(self) -> bool:
         """False while it is unpublished, or waits for its opening date."""
-        return not (self.opens_later or self.rules.awaited_week_id)
+        return self.is_published and not self.opens_later
 
     @property
     def can_hand_in(self) -> bool:

@@ -15,6 +15,7 @@ from lms_cluster.classroom.course.early_solutions import OpenWork, open_work
 from lms_cluster.classroom.course.schedule import content_of, publication_ms
 from lms_cluster.classroom.effect import Effect, preview_message
 from lms_cluster.classroom.permissions import Principal, principal_of
+from lms_cluster.classroom.publishing.publications import materials_to_publish
 from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods
 from lms_cluster.classroom.times import instant_ms
@@ -25,7 +26,13 @@ from protos.effects import SHOWS_SOLUTION, digest_of
 from storage.state.models.materials import Material
 from storage.state.models.schedule import Scheduled
 
-PUBLISHING_POSTS: Final = ("material", "material_version", "scheduled_material", "schedule_change")
+PUBLISHING_POSTS: Final = (
+    "material",
+    "material_version",
+    "scheduled_material",
+    "schedule_change",
+    "publication",
+)
 STUDENTS_NAMED: Final = 10
 
 
@@ -58,15 +65,23 @@ class EarlySolution:
 def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -> EarlySolution | None:
     """Reads what one of the PUBLISHING_POSTS would give away. Raises LmsError without a session."""
     author = principal_of(token_sha256)
-    material, at_ms = _publication(request)
-    if material is None or at_ms is None or not author.is_staff:
+    if not author.is_staff:
         return None
-    if not (work := open_work(material, max(now_ms, at_ms and publication_ms(at_ms, arrival_periods())))):
+    is_list = request.HasField("publication")
+    found = [
+        (material, at_ms, work)
+        for material, at_ms in (
+            materials_to_publish(request.publication) if is_list else [_publication(request)]
+        )
+        if material is not None and at_ms is not None
+        for work in open_work(material, max(now_ms, at_ms and publication_ms(at_ms, arrival_periods())))
+    ]
+    if not found:
         return None
     return EarlySolution(
-        preview_message([_effect(material, each, author) for each in work]),
-        [digest for each in work for digest in each.digests()],
-        is_at_once=at_ms <= now_ms,
+        preview_message([_effect(material, work, author) for material, _, work in found]),
+        [digest for *_, work in found for digest in work.digests()],
+        is_at_once=all(at_ms <= now_ms for _, at_ms, _ in found),
         is_retry=has_stored_outcome(author.username, request.request_id),
     )
 
@@ -78,8 +93,9 @@ def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int 
     if request.HasField("material_version"):
         new = request.material_version
         old = Material.get_or_none(number=ids.MATERIAL.number(new.material_id), only_term=0)
-        # Another title or topic gives nothing away.
-        return None if old and old.file_id == new.material.file.sha256 else new.material, 0
+        # Another title or topic gives nothing away, and the publication of a hidden one checks it.
+        is_harmless = old and (old.withdrawn or old.file_id == new.material.file.sha256)
+        return None if is_harmless else new.material, 0
     if request.scheduled_material.awaited_week_id:
         return None, None  # the publication of the week checks it
     if request.HasField("scheduled_material"):

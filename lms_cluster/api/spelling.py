@@ -400,12 +400,14 @@ def _may_be_slip(word: str) -> bool:
 
 
 def _changed_texts() -> set[tuple[str, int]]:
-    """The ids and versions of materials that were hidden or replaced, and of corrected texts."""
+    """The ids and versions of items that were hidden or replaced, and of corrected texts."""
     materials = Material.select(Material.number, Material.version)
     materials = materials.where(Material.version > 1)
     changed = {(ids.MATERIAL.id(number), version) for number, version in materials.tuples().iterator()}
     hidden = Material.select(Material.number).where(_HIDDEN)
     changed |= {(ids.MATERIAL.id(number), -1) for (number,) in hidden.tuples().iterator()}
+    unpublished = Announcement.select(Announcement.number).where(Announcement.unpublished)
+    changed |= {(ids.ANNOUNCEMENT.id(number), -1) for (number,) in unpublished.tuples().iterator()}
     # A material leaves this set when its file is read again.
     older = Material.select(Material.number).where(Material.extraction < EXTRACTION_VERSION)
     changed |= {(ids.MATERIAL.id(number), 0) for (number,) in older.tuples().iterator()}

@@ -29,6 +29,7 @@ from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
 from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
 from lms_cluster.classroom.validation import Fields
@@ -147,6 +148,9 @@ class Writes:
             await self.reader.barrier(deadline)
             find = partial(with_solutions, request.week_publication, self.reader.now_ms())
             request.week_publication.CopyFrom(await self.reader.read(find))
+        if kind == "publication":
+            complete = partial(with_solutions_of_weeks, request.publication, self.reader.now_ms())
+            request.publication.CopyFrom(await self.reader.read(complete))
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, mode, request, command, deadline)
         await self.reader.barrier(deadline)

@@ -20,6 +20,16 @@ class MailText(NamedTuple):
     de: str
 
 
+class Showing(NamedTuple):
+    """How students get an item that was unpublished or withdrawn."""
+
+    notifies: bool = True
+    is_new: bool = True
+    """It gets the date of this publication. After an undo it has its earlier one."""
+    author: str = ""
+    """The user who is not notified."""
+
+
 @dataclass(frozen=True, slots=True)
 class EventType:
     collection: lms.Kind.ValueType

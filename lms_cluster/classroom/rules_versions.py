@@ -203,3 +203,6 @@ CODE_PAGES_VERSION: Final = 15
 """The text extraction has version 8, which reads the code pages of Windows."""
 UNDO_VERSION: Final = 15
 """Staff get a report of each write, and can undo some. One that changes nothing notifies nobody."""
+PUBLICATION_VERSION: Final = 15
+"""A published item can be unpublished, and a withdrawn one restored. Staff can set the teams and extensions
+of an unpublished assignment."""

@@ -21,11 +21,13 @@ from lms_cluster.classroom.old_logs.handlers import handler_for
 from lms_cluster.classroom.old_logs.scores_before_rules_10 import run_by_earlier_rules
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
+from lms_cluster.classroom.publishing.notifications import keep_preparation_silent
 from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
 from lms_cluster.classroom.rules_versions import (
     EXERCISES_VERSION,
     FIXED_UNICODE_VERSION,
     LARGE_FILES_VERSION,
+    PUBLICATION_VERSION,
     SHORT_REFUSALS_VERSION,
     STANDING_VERSION,
     WHOLE_MINUTES_VERSION,
@@ -214,6 +216,8 @@ def _run_by_current_rules(
     watched = WatchedWrite(declared, data, context) if gets_report(declared, context) else None
     with recording() as touched:
         accepted = handler_for(declared, context.version)(data, context)
+    if is_by_staff and context.version >= PUBLICATION_VERSION:
+        keep_preparation_silent(context)
     if touched.to_test:
         queue_new_work(touched.to_test, accepted, context)
     if touched.overruled and context.version >= EXERCISES_VERSION:

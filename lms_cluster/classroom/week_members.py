@@ -11,7 +11,9 @@ from lms_cluster.errors import lms_error
 from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, is_waiting
+from storage.state.models.sync import Origin
 from storage.state.models.weeks import Week, WeekItem
+from storage.state.sets import among, values
 
 
 def week_number(week_id: str) -> int:
@@ -38,9 +40,7 @@ def append_items(week: Week, item_ids: Sequence[str]) -> None:
             .execute()
         ):
             WeekItem.create(item_id=item_id, week=week.number, position=position)
-        if (number := ids.ASSIGNMENT.number(item_id)) is not None:
-            waiting = Assignment.update(awaited_week_id=ids.WEEK.id(week.number))
-            waiting.where(Assignment.number == number, ~IS_PUBLISHED).execute()
+        _note_awaited_week(item_id, week.number)
     if (
         unpublished_materials(week.number).count() + unpublished_assignments(week.number).count()
         > WEEK_ITEMS_MAX
@@ -59,6 +59,31 @@ def follow_folder(item_id: str, week: int) -> None:
     """The folder has moved the item to this week, which replaces an earlier choice of the staff."""
     if WeekItem.select().where(WeekItem.item_id == item_id).exists():
         put_in_week(ids.WEEK.id(week), item_id)
+    else:
+        _note_awaited_week(item_id, week)
+
+
+def _note_awaited_week(item_id: str, week: int) -> None:
+    if (number := ids.ASSIGNMENT.number(item_id)) is not None:
+        waiting = Assignment.update(awaited_week_id=ids.WEEK.id(week))
+        waiting.where(Assignment.number == number, ~IS_PUBLISHED).execute()
+
+
+def week_of(item_id: str) -> int | None:
+    if member := WeekItem.get_or_none(WeekItem.item_id == item_id):
+        return int(member.week_id)
+    origin = Origin.get_or_none(Origin.item_id == item_id)
+    return None if origin is None else origin.week
+
+
+def members_of(week: int) -> list[str]:
+    """The ids of the items that staff or the folder have put into the week, in all terms."""
+    placed = WeekItem.select(WeekItem.item_id)
+    synced = Origin.select(Origin.item_id).where(Origin.week == week, Origin.item_id.not_in(placed))
+    return [
+        *values(placed.where(WeekItem.week == week).order_by(WeekItem.position, WeekItem.item_id)),
+        *values(synced.order_by(Origin.number)),
+    ]
 
 
 def change_item_id(old_id: str, new_id: str) -> None:
@@ -75,8 +100,9 @@ def unpublished_materials(week: int) -> ModelSelect[Scheduled]:
         Value(ids.MATERIAL.letter).concat(Scheduled.material),
         Value(ids.SCHEDULED.letter).concat(Scheduled.number),
     )
-    members = WeekItem.select(WeekItem.item_id).where(WeekItem.week == week)
-    rows = Scheduled.select().where(is_waiting(), Scheduled.at_ms == WITH_WEEK_MS, own_id.in_(members))
+    rows = Scheduled.select().where(
+        is_waiting(), Scheduled.at_ms == WITH_WEEK_MS, among(own_id, members_of(week))
+    )
     return rows.order_by(Scheduled.number)
 
 
@@ -86,12 +112,13 @@ def unpublished_assignments(week: int) -> ModelSelect[Assignment]:
 
 
 def carry_weeks_into_new_term(copies: Mapping[str, str], ended_term: int) -> None:
-    """Unpublished items stay unpublished, without the time that was meant for the last class. `copies` has
+    """Unpublished materials and assignments stay unpublished,
+    without the time that was meant for the last class. `copies` has
     the new ids of the assignments by the old ones."""
     for old_id, new_id in copies.items():
         if old := WeekItem.get_or_none(WeekItem.item_id == old_id):
             WeekItem.create(item_id=new_id, week=old.week_id, position=old.position)
     Week.update(publish_ms=None, author=None, stopped=False).execute()
     Scheduled.update(past_term=0).where(
-        Scheduled.past_term == ended_term, Scheduled.at_ms == WITH_WEEK_MS
+        Scheduled.past_term == ended_term, Scheduled.at_ms == WITH_WEEK_MS, Scheduled.file.is_null(False)
     ).execute()

@@ -45,7 +45,11 @@ ERRORS = {
     "MATERIAL_WITHDRAWN": (Code.FAILED_PRECONDITION, "{material} was already withdrawn."),
     "UNPUBLISHED": (
         Code.FAILED_PRECONDITION,
-        "{assignment} is not published yet. It is published with its week.",
+        "{assignment} is not published at the moment. Try again when it is. Saved work is kept.",
+    ),
+    "CONTENT_GONE": (
+        Code.FAILED_PRECONDITION,
+        "{item} was cancelled or has another id now. A cancelled item is not kept: add it again.",
     ),
     "WEEK_FULL": (Code.FAILED_PRECONDITION, "A week can have at most {max} items. Use another week."),
     "WEEK_NOT_EMPTY": (Code.FAILED_PRECONDITION, "The week is not empty. Move or delete its items first."),
@@ -86,6 +90,7 @@ FIELD_ERRORS = {
     # Text extraction: complete sentences, which say what to do
     "NO_TEXT": "{file} has no text; if it has scanned pages or pictures of text, send a version with text",
     "TOO_MUCH_TEXT": "{file} has more than {max} MB of text; split it",
+    "UNKNOWN_STATE": "must be published, scheduled or unpublished",
     "UNKNOWN_FORMAT": "{file} is not a kind of file I can read; send one of {formats}",
     "PICTURE": "{file} is a picture, and I can only read text; send a document",
     "BROKEN_MEMBER": "{file} contains {member}, which I cannot read; send that file alone to see why",

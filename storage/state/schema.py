@@ -47,6 +47,10 @@ def _convert_to_13(database: Database) -> None:
     sheet_index.create(database)
 
 
+def _date_unpublished_assignments(database: Database) -> None:
+    database.execute_sql("UPDATE assignment SET unpublished_ms = created_ms WHERE awaited_week_id != ''")
+
+
 _PREPARATIONS: Final[Mapping[int, Migration]] = {13: set_questions_aside}
 """By version: what a migration does before it adds tables."""
 _CONVERSIONS: Final[Mapping[int, Migration]] = {
@@ -55,6 +59,7 @@ _CONVERSIONS: Final[Mapping[int, Migration]] = {
     11: unspaced_index.create,
     12: index_questions,
     13: _convert_to_13,
+    14: _date_unpublished_assignments,
 }
 """By version: what a migration does besides adding tables and columns."""
 _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
@@ -76,6 +81,9 @@ _INDEXES: Final[Mapping[int, Mapping[str, str]]] = {
         "post_held": f"post (state) WHERE state = {POST_STATE_HELD}",
         "thread_mark_me_too": "thread_mark (thread, me_too) WHERE me_too = 1",
         "known_answer_newest": "known_answer (provisional, known_ms)",
+    },
+    14: {
+        "announcement_time": "announcement (announced_ms)",
     },
 }
 """The indexes that no model declares, by version and name."""
@@ -142,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="ee65484c7fe0b70d01a7d25abd5f9508732b6fe14bc5a44752eabcba9b6f182e",
+    digest="e7db7a3f35b8d5078441712edadc4bf13419a16185a65aa683e35278e0513dcc",
 )

@@ -35,6 +35,7 @@ class AssignmentRules:
     ratings_due: datetime | None = None
     rating_criteria: str = ""
     awaited_week_id: str = ""
+    unpublished: bool = False
     on_paper: bool = False
     best_attempt: bool = False
     pass_percent: int = 0
@@ -109,6 +110,7 @@ class AssignmentFields:
     limit_minutes: int = 0
     scores_held: bool = False
     closed_by_grade: bool = False
+    publish_at: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

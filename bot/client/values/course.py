@@ -23,6 +23,8 @@ class Announcement:
     edits: tuple[TextEdit, ...] = ()
     sections: tuple[str, ...] = ()
     recipients: int = 0
+    unpublished: bool = False
+    publish_at: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -62,6 +64,8 @@ class Scheduled:
     author: str = ""
     material: NewMaterial | None = None
     announcement: NewAnnouncement | None = None
+    item_id: str | None = None
+    title: str = ""
     material_id: str = ""
     stopped: bool = False
     awaited_id: str = ""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from enum import Enum
 from typing import TYPE_CHECKING
 from bot.client.contract import Post
 
@@ -82,6 +83,14 @@ class NewMaterialWithdrawal(Post["Material"]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class NewPublication(Post["PublicationResult"]):
+    items: Sequence[Publication] = ()
+    silent: bool = False
+    solution_ids: Sequence[str] = ()
+    solved_ids: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class NewScheduleChange(Post["Scheduled"]):
     scheduled_id: str
     at: datetime | None = None
@@ -146,6 +155,36 @@ class Placement:
     week_title: str = ""
     week_position: int | None = None
     position: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Publication:
+    item_id: str
+    state: PublicationState | None = None
+    at: datetime | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PublicationChange:
+    item_id: str = ""
+    title: str = ""
+    before: PublicationState
+    after: PublicationState
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PublicationResult:
+    changes: tuple[PublicationChange, ...] = ()
+    opened: int = 0
+    opened_known: bool = False
+    notified: bool = False
+
+
+class PublicationState(Enum):
+    PUBLISHED = "published"
+    SCHEDULED = "scheduled"
+    UNPUBLISHED = "unpublished"
+    WITHDRAWN = "withdrawn"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,6 +9,7 @@ from zoneinfo import ZoneInfo
 from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.amendments.assignment_publication import clear_time
 from lms_cluster.classroom.assignments.assignment_versions import (
     changed_fields,
     changes_of,
@@ -239,7 +240,6 @@ def _rescoring(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="withdraw assignments",
     label="{author} withdraws {assignment_id}",
-    correctable=True,
     since=8,
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:
@@ -247,6 +247,7 @@ def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext
     assignment = editable_assignment(data.assignment_id)
     assignment.withdrawn_ms = context.now_ms
     assignment.save()
+    clear_time(assignment)
     notify_class(lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, assignment, context)
     return context.accepted(assignment_item(assignment, submissions=newest_attempts(assignment).count()))
 
@@ -281,7 +282,7 @@ def _checked(
     files |= {(file.sha256, file.name): file for file in all_attached(new, context, fields)}
     after = lms.NewAssignment()
     after.CopyFrom(data)
-    after.awaited_week_id = before.awaited_week_id
+    after.awaited_week_id, after.unpublished = before.awaited_week_id, before.unpublished
     after.ClearField("group")
     after.ClearField("files")
     after.files.extend(files[file.sha256, file.name] for file in data.files)
@@ -355,7 +356,7 @@ def _store(assignment: Assignment, after: lms.NewAssignment, context: ApplyConte
     whether they are notified."""
     for name, value in columns_of(after).items():
         setattr(assignment, name, value)
-    is_known = assignment.announced_ms is not None
+    is_known = assignment.is_announced
     notified = is_known or has_opened(assignment, context.now_ms)
     if notified and (new_due or not is_known):
         assignment.announced_ms = context.now_ms

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_item,
-    changeable_assignment,
+    assignment_to_prepare,
     existing_student,
     extend_due_date,
     extension_item,
@@ -52,7 +52,7 @@ declare_event(
 def grant_extension(data: lms.NewExtension, context: ApplyContext) -> lms.PostResponse:
     """A date in the past excuses late work. The assignment's own date revokes an extension. The other members
     of a team get the same date, unless they have a later one of their own."""
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = assignment_to_prepare(data.assignment_id, context)
     student = existing_student(data.student)
     before_ms = due_ms_for(assignment, student.username)
     extensions = [extend_due_date(assignment, student, data.due, context)]
@@ -90,7 +90,7 @@ def extended_members(assignment: Assignment, student: str, before_ms: int, new_m
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:
     """The other members of a team also get one, because they would keep the earlier work otherwise. A new due
     date applies to earlier attempts as well."""
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = assignment_to_prepare(data.assignment_id, context)
     student = existing_student(data.student)
     id_ = ids.ASSIGNMENT.id(assignment.number)
     if not data.HasField("due") and can_submit(assignment, student.username, context.now_ms):

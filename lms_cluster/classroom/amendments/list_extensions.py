@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
-    changeable_assignment,
+    assignment_to_prepare,
     extended_due_ms,
     extension_item,
 )
@@ -32,7 +32,7 @@ from storage.state.sets import insert_rows, next_number, records, tuples, values
     since=14,
 )
 def grant_extensions(data: lms.NewExtensionList, context: ApplyContext) -> lms.PostResponse:
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = assignment_to_prepare(data.assignment_id, context)
     due_ms, students = extended_due_ms(assignment, data.due), students_to_extend(assignment, data)
     first, author = next_number(Extension), context.author.username
     insert_rows(

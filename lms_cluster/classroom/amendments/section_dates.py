@@ -80,7 +80,7 @@ def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostR
     moved = put_section_dues(assignment, dict.fromkeys(sections, dates), context)
     response = context.accepted(assignment_item(assignment, submissions=0), changed=len(moved))
     response.item.assignment.section_dues.extend(due_messages(assignment, section_dues([assignment.number])))
-    response.effects.notified = assignment.announced_ms is not None
+    response.effects.notified = assignment.is_announced
     context.detail = ", ".join(sections)
     return response
 
@@ -97,7 +97,7 @@ def put_section_dues(
     after = Extensions([assignment.number])
     students = values(class_list().order_by(User.username))
     moved = [each for each in students if before.due_ms(assignment, each) != after.due_ms(assignment, each)]
-    if assignment.announced_ms is not None:
+    if assignment.is_announced:
         id_ = ids.ASSIGNMENT.id(assignment.number)
         context.notify_each(lms.EVENT_KIND_SECTION_DUE_CHANGED, [(id_, each) for each in moved])
     return moved
@@ -126,7 +126,7 @@ def keep_passed_dates(moves: Mapping[str, Sequence[str]], context: ApplyContext)
     passed = Assignment.select().where(
         Assignment.number.in_(SectionDue.select(SectionDue.assignment))
         & (Assignment.past_term == 0)
-        & IS_PUBLISHED
+        & (IS_PUBLISHED | Assignment.announced_ms.is_null(False))
         & (Assignment.due_ms < first_ms(context.now_ms))
     )
     assignments = [_PassedDates(row, moves) for row in passed.order_by(Assignment.number)]

@@ -24,6 +24,7 @@ from storage.state.models.assignments import (
     AssignmentVersion,
     AssignmentVersionFile,
     RubricLine,
+    is_published,
 )
 from storage.state.models.people import User
 from storage.state.sets import grouped
@@ -31,7 +32,7 @@ from storage.state.sets import grouped
 CONTENT_FIELDS = tuple(
     name
     for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
-    if name not in {"hundredths", "awaited_week_id", "group"}
+    if name not in {"hundredths", "awaited_week_id", "unpublished", "group"}
 )
 """The hundredths count as part of "points", a publication is no change, and the total has the group."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
@@ -68,6 +69,7 @@ def fields_of(row: Assignment) -> dict[str, Any]:
     """The reverse of `columns_of`, for NewAssignment and for the item."""
     return {
         **{field.name: getattr(row, field.name) for field in _STORED_AS_POSTED},
+        "unpublished": not (is_published(row) or row.awaited_week_id),
         "due": timestamp(row.due_ms),
         "reviews_until": None if row.reviews_until_ms is None else timestamp(row.reviews_until_ms),
         "opens": None if row.opens_ms is None else timestamp(row.opens_ms),
@@ -205,7 +207,7 @@ def _change(
     if reader.sees_only_open:
         both_open = was_open(before, row.replaced_ms) and was_open(after, row.replaced_ms)
         hidden = _TEXTS if both_open else _TEXTS | {"rubric"}
-        if before.awaited_week_id:
+        if before.awaited_week_id or before.unpublished:
             fields = []  # students never had that version
     shown = [name for name in fields if name not in hidden]
     return lms.AssignmentChange(

@@ -9,7 +9,7 @@ from types import MappingProxyType
 from typing import Any
 
 from google.protobuf.timestamp_pb2 import Timestamp
-from peewee import ModelSelect, fn
+from peewee import Expression, ModelSelect, fn
 
 from documents.student_copy import student_text
 from lms_cluster.classroom import ids
@@ -41,9 +41,13 @@ from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.quiz_content.pictures import check_pictures
 from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
-from lms_cluster.classroom.rules_versions import ASSIGNMENT_GROUPS_VERSION, CRITERION_NAMES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    ASSIGNMENT_GROUPS_VERSION,
+    CRITERION_NAMES_VERSION,
+    PUBLICATION_VERSION,
+)
 from lms_cluster.classroom.standing.expectations import Expectations, lacking_zeros
-from lms_cluster.classroom.standing.grade_versions import count_grades
+from lms_cluster.classroom.standing.grade_versions import count_grades, is_newest
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.resits import resit_takers
@@ -73,11 +77,15 @@ from storage.state.models.assignments import (
     Extension,
     ExtraAttempt,
     RubricLine,
+    is_of_published,
+    is_published,
 )
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.autograding import Autograder
+from storage.state.models.grading import GradeVersion
 from storage.state.models.people import User
 from storage.state.models.quizzes import HeldScore, QuizAnswer
+from storage.state.models.schedule import publication_times
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
 
@@ -102,6 +110,7 @@ NEW_CONTENT_FIELDS = {
     "NewQuiz.groups": 13,
     "NewQuiz.settings": 13,
     "NewAssignment.awaited_week_id": 14,
+    "NewAssignment.unpublished": PUBLICATION_VERSION,
     "NewAssignment.ratings_due": 14,
     "NewAssignment.rating_criteria": 14,
     "NewAssignment.hundredths": 9,
@@ -188,7 +197,9 @@ def extend_due_date(
 def find_extensions(search: Search) -> list[lms.Item]:
     query = Extension.select()
     if search.own:
-        query = query.where(Extension.student == search.principal.username)
+        query = query.where(
+            Extension.student == search.principal.username, is_of_published(Extension.assignment)
+        )
     if search.filter.student:
         query = query.where(Extension.student == search.filter.student)
     query = search.of_assignment(query, Extension.assignment)
@@ -244,7 +255,9 @@ def add_assignment(
 ) -> Assignment:
     """`data` is valid. `settings` are columns that it does not contain."""
     columns = {**settings, **columns_of(data)}
-    waits = data.awaited_week_id or (columns["opens_ms"] or 0) > context.now_ms
+    is_unpublished = bool(data.awaited_week_id or data.unpublished)
+    columns["unpublished_ms"] = context.now_ms if is_unpublished else None
+    waits = is_unpublished or (columns["opens_ms"] or 0) > context.now_ms
     assignment = Assignment.create(
         **columns,
         author=context.author.username,
@@ -259,7 +272,7 @@ def add_assignment(
 
 def notify_class(kind: lms.EventKind.ValueType, assignment: Assignment, context: ApplyContext) -> None:
     """Notifies the students, unless they do not know the assignment yet."""
-    if assignment.announced_ms is not None:
+    if assignment.is_announced:
         context.notify(kind, ids.ASSIGNMENT.id(assignment.number), Audience.STUDENTS, context.author.username)
 
 
@@ -316,18 +329,18 @@ def put_parts(assignment: Assignment, rubric: Iterable[lms.RubricLine], files: I
 
 
 def require_published(assignment: Assignment) -> None:
-    """Raises LmsError UNPUBLISHED. A grade, an extension or a team would tell students of the assignment."""
-    if assignment.awaited_week_id:
+    """Raises LmsError UNPUBLISHED. Students hand in nothing for it, and a grade would tell them of it."""
+    if not is_published(assignment):
         raise lms_error("UNPUBLISHED", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
 def require_changeable(assignment: Assignment) -> None:
     """Raises LmsError UNPUBLISHED, WITHDRAWN, PAST_TERM."""
     require_published(assignment)
-    _require_current(assignment)
+    require_current(assignment)
 
 
-def _require_current(assignment: Assignment) -> None:
+def require_current(assignment: Assignment) -> None:
     """Raises LmsError WITHDRAWN, PAST_TERM."""
     require_not_withdrawn(assignment)
     if assignment.past_term:
@@ -349,7 +362,7 @@ def editable_assignment(assignment_id: str) -> Assignment:
     """For changes that staff can also make before it is published. Raises LmsError NO_SUCH_ITEM, WITHDRAWN,
     PAST_TERM."""
     assignment = existing_assignment(assignment_id)
-    _require_current(assignment)
+    require_current(assignment)
     return assignment
 
 
@@ -360,12 +373,23 @@ def changeable_assignment(assignment_id: str) -> Assignment:
     return assignment
 
 
+def assignment_to_prepare(assignment_id: str, context: ApplyContext) -> Assignment:
+    """For teams, extensions and extra attempts. Raises LmsError as `editable_assignment`."""
+    find = editable_assignment if context.version >= PUBLICATION_VERSION else changeable_assignment
+    return find(assignment_id)
+
+
 def assignment_for_work(assignment_id: str) -> Assignment:
     """Raises LmsError as `changeable_assignment`, and IS_QUIZ."""
     assignment = changeable_assignment(assignment_id)
+    require_no_quiz(assignment)
+    return assignment
+
+
+def require_no_quiz(assignment: Assignment) -> None:
+    """Raises LmsError IS_QUIZ."""
     if quizzes_of([assignment.number]):
         raise lms_error("IS_QUIZ", assignment=ids.ASSIGNMENT.id(assignment.number))
-    return assignment
 
 
 def _check_rubric(data: lms.NewAssignment, fields: Fields, version: int) -> None:
@@ -404,7 +428,8 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
 )
 def find_assignments(search: Search) -> list[lms.Item]:
     """Before an assignment opens, students see its title and dates, but no instructions, rubric and files.
-    After it was withdrawn, they find it only by its id."""
+    After it was withdrawn, they find it only by its id. So do those who have work for an unpublished one,
+    which has not opened."""
     student = search.principal.sees_only_open
     whose = _whose_state(search)
     rows = search.rows(readable_assignments, Assignment.number)
@@ -471,7 +496,17 @@ def find_assignments(search: Search) -> list[lms.Item]:
     if student and whose:
         _mark_begun_quizzes(found, whose)
         _mark_resits(found, rows, whose)
-    return _with_groups(_with_autograders(found, shown), search)
+    return _with_times(_with_groups(_with_autograders(found, shown), search), search)
+
+
+def _with_times(items: list[lms.Item], search: Search) -> list[lms.Item]:
+    """Adds for staff when the scheduled ones are published."""
+    hidden = {
+        each.id: each for each in items if each.assignment.unpublished or each.assignment.awaited_week_id
+    }
+    for id_, at_ms in publication_times(hidden if search.principal.is_staff else ()).items():
+        hidden[id_].assignment.publish_at.FromMilliseconds(at_ms)
+    return items
 
 
 def _describe_duty(
@@ -510,16 +545,33 @@ def readable_assignments(search: Search) -> ModelSelect[Assignment]:
     """Those that the reader may see and the filter selects. The caller restricts the term."""
     query = search.of_assignment(Assignment.select(), Assignment.number)
     query = search.since(query, Assignment.created_ms)
-    if search.principal.sees_only_open:
-        query = query.where(IS_PUBLISHED)
     if search.principal.sees_only_open and search.keys is None:
-        query = query.where(Assignment.withdrawn_ms.is_null())
+        query = query.where(IS_PUBLISHED, Assignment.withdrawn_ms.is_null())
+    elif search.principal.sees_only_open:
+        query = query.where(IS_PUBLISHED | _has_work_of(search.principal.username))
     if search.filter.lacks_zeros:
         rows = list(search.matching(query, Assignment.number))
         query = query.where(among(Assignment.number, lacking_zeros(rows, search)))
     elif search.filter.sections:
         raise invalid_field("filter.sections", "UNKNOWN_FILTER")
     return query
+
+
+def _has_work_of(student: str) -> Expression:
+    """A condition on Assignment: the student has a receipt, a released grade, a draft or an attempt."""
+    own = Submission.select().where(Submission.assignment == Assignment.number, Submission.student == student)
+    released = GradeVersion.select().where(
+        GradeVersion.submission == Submission.number, is_newest(released=True)
+    )
+    begun = Attempt.select().where(
+        Attempt.student == student,
+        OUTSIDE_LECTURES,
+        without_index(Attempt.assignment) == Assignment.number,
+        without_index(Attempt.ended_ms) == 0,
+    )
+    has_receipt = (Submission.attempt != 0) | fn.EXISTS(released)
+    condition: Expression = fn.EXISTS(own.where(has_receipt)) | fn.EXISTS(begun)
+    return condition
 
 
 def _whose_state(search: Search) -> str:

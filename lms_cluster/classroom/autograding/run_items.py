@@ -20,7 +20,7 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.submissions.submissions import of_students
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_of_published
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
@@ -38,6 +38,8 @@ from storage.state.sets import among
 def find_test_runs(search: Search) -> list[lms.Item]:
     work = Submission.number, Submission.assignment, Submission.student, Submission.attempt
     query = of_students(runs(SubmissionRun, *work, can_count().alias("can_count")), search)
+    if search.own:
+        query = query.where(is_of_published(Submission.assignment))
     if not (rows := list(search.page(query, SubmissionRun.submission))):
         return []
     tested = Autograder.select(Autograder, Assignment).join(Assignment)

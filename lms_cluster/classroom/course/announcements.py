@@ -12,12 +12,12 @@ from peewee import JOIN, ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
-from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.events import MailText, Showing, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import READERS, STAFF, Principal, require_allowed
-from lms_cluster.classroom.questions.outdated_answers import mark_replaced
+from lms_cluster.classroom.questions.outdated_answers import mark_replaced, mark_withdrawn
 from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members, sections_of
 from lms_cluster.classroom.standing.expectations import Expectations
@@ -31,6 +31,7 @@ from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.course import Announcement
 from storage.state.models.people import User
+from storage.state.models.schedule import publication_times
 from storage.state.models.sections import (
     AnnouncementRecipient,
     AnnouncementSection,
@@ -50,6 +51,9 @@ _recipients = CompiledSelect(
     .order_by(AnnouncementRecipient.user)
 )
 _any_recipient = CompiledSelect(AnnouncementRecipient.select(AnnouncementRecipient.announcement).limit(1))
+_any_unpublished = CompiledSelect(
+    Announcement.select(Announcement.number).where(Announcement.unpublished > 0).limit(1)
+)
 _count_recipients = CompiledSelect(
     AnnouncementRecipient.select(fn.COUNT(AnnouncementRecipient.user)).where(
         AnnouncementRecipient.announcement == PARAMETER
@@ -81,7 +85,6 @@ class Readers(NamedTuple):
     roles=STAFF,
     action="announce",
     label="{author} makes an announcement",
-    correctable=True,
     new_fields={"NewAnnouncement.sections": 9, "NewAnnouncement.without_work": 12},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
@@ -157,6 +160,34 @@ def _sections_of(row: Announcement) -> list[str]:
     return [section for (section,) in _sections.tuples(row.number)]
 
 
+def readers_of(row: Announcement) -> Readers:
+    return Readers(_sections_of(row), [username for (username,) in _recipients.tuples(row.number)])
+
+
+def require_may_change(row: Announcement, user: Principal) -> None:
+    """Raises LmsError NOT_ALLOWED, NOT_OWN_SECTIONS."""
+    if row.author_id != user.username:
+        require_allowed(user, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
+    readers = readers_of(row)
+    if not readers.recipients:
+        require_own_sections(readers.sections, user)
+
+
+def hide_announcement(row: Announcement) -> None:
+    row.unpublished = True
+    row.save()
+    mark_withdrawn(ids.ANNOUNCEMENT.id(row.number))
+
+
+def show_announcement(row: Announcement, how: Showing, context: ApplyContext) -> None:
+    row.unpublished = False
+    if how.is_new:
+        row.announced_ms = context.now_ms
+    row.save()
+    if how.notifies:
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, row, readers_of(row), how.author, context)
+
+
 @command(
     "edit_announcement",
     posted="announcement_edit",
@@ -170,11 +201,7 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     row = ids.ANNOUNCEMENT.existing(Announcement, data.announcement_id)
     if row.past_term:
         raise lms_error("PAST_TERM", item=data.announcement_id)
-    if row.author_id != context.author.username:
-        require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "edit_announcement")
-    readers = Readers(_sections_of(row), [username for (username,) in _recipients.tuples(row.number)])
-    if not readers.recipients:
-        require_own_sections(readers.sections, context.author)
+    require_may_change(row, context.author)
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
     id_ = ids.ANNOUNCEMENT.id(row.number)
     replace_text(id_, ITEM, row.text, data.text, context, data.edits)
@@ -182,9 +209,10 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     row.text = data.text
     row.save()
     mark_replaced(id_, row.text)
-    if not data.silent:
-        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, readers, context.author.username, context)
-    return context.accepted(_stored_item(row, context.author, edits_of([id_])[id_, ITEM]))
+    if not (data.silent or row.unpublished):
+        author = context.author.username
+        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, readers_of(row), author, context)
+    return context.accepted(announcement_item(row, context.author, edits_of([id_])[id_, ITEM]))
 
 
 @collection(
@@ -199,9 +227,13 @@ def find_announcements(search: Search) -> list[lms.Item]:
     page = list(search.page(query, Announcement.number, total))
     edits = edits_of(ids.ANNOUNCEMENT.id(row.number) for row in page)
     items = [
-        _stored_item(row, search.principal, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ()))
+        announcement_item(row, search.principal, edits.get((ids.ANNOUNCEMENT.id(row.number), ITEM), ()))
         for row in page
     ]
+    times = publication_times([item.id for item in items if item.announcement.unpublished])
+    for item in items:
+        if item.id in times:
+            item.announcement.publish_at.FromMilliseconds(times[item.id])
     if search.keys is not None:
         student = not search.principal.is_staff
         for item in items:
@@ -226,6 +258,8 @@ def readable_announcements(search: Search) -> tuple[ModelSelect[Announcement], i
         )
         is_own = Announcement.number.in_(_for_sections_of(search)) | Announcement.number.in_(received)
         query, total = query.where(is_for_class() | is_own), None
+    if search.principal.sees_only_open and _any_unpublished.first():
+        query, total = query.where(~Announcement.unpublished), None
     return query, total
 
 
@@ -253,7 +287,7 @@ def _numbers_of_term(past_term: int) -> range:
     return numbers[bisect_left(numbers, term, key=term_of) : bisect_right(numbers, term, key=term_of)]
 
 
-def _stored_item(row: Announcement, reader: Principal, edits: Sequence[lms.TextEdit]) -> lms.Item:
+def announcement_item(row: Announcement, reader: Principal, edits: Sequence[lms.TextEdit]) -> lms.Item:
     ((recipients,),) = _count_recipients.tuples(row.number)
     item = _item(row, row.author, _sections_of(row), recipients if reader.is_staff else min(recipients, 1))
     item.announcement.edits.extend(edits)
@@ -267,5 +301,6 @@ def _item(row: Announcement, author: User | Principal, sections: Sequence[str], 
         announced_at=timestamp(row.announced_ms),
         sections=sections,
         recipients=recipients,
+        unpublished=row.unpublished,
     )
     return lms.Item(id=ids.ANNOUNCEMENT.id(row.number), announcement=data)

@@ -21,7 +21,7 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.standing.late_days import load_late_days
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.quizzes import Quiz
 from storage.state.models.submissions import Submission
 from storage.state.sets import tuples, values
@@ -80,7 +80,7 @@ def _still_at_work(assignment: Assignment, time_ms: int) -> Iterator[tuple[str, 
     for student in values(class_list()):
         dates = extensions.dates(assignment, student)
         access = access_by_dates(assignment, dates, used.get(student, 0) + 1, time_ms)
-        if access not in {lms.ACCESS_OPEN, lms.ACCESS_NOT_OPEN}:
+        if is_published(assignment) and access not in {lms.ACCESS_OPEN, lms.ACCESS_NOT_OPEN}:
             continue
         percent, days = late_days.cost(assignment, student, dates.due_ms, time_ms)
         # Without a cut-off, late work never ends, so only free late days are waited for.

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
-from lms_cluster.classroom.course.schedule import changeable_item, content_of, replaced_files
+from lms_cluster.classroom.course.schedule import changeable_item, content_of, replaced_files, title_of
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.materials.captions import only_joins
 from lms_cluster.classroom.materials.material_changes import current_material_effects
@@ -23,8 +23,7 @@ def _change_schedule_effects(
 ) -> Iterator[Effect]:
     if data.scheduled_id:
         row = changeable_item(data.scheduled_id, context)
-        content = content_of(row)
-        text = content.material.title or content.announcement.text
+        content, text = content_of(row), title_of(row)
         if row.at_ms == WITH_WEEK_MS:
             yield Effect("CURRENT_UNPUBLISHED", content, text=text)
         else:

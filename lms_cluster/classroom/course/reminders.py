@@ -29,7 +29,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
 from protos.shared.deadlines import first_ms
 from storage.state.events import Audience
-from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension, Reminder
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension, Reminder, is_published
 from storage.state.models.people import User
 from storage.state.models.sections import SectionDue
 from storage.state.models.submissions import Submission
@@ -66,6 +66,7 @@ def due_reminders(now_ms: int) -> list[tuple[str, str]]:
         & (Assignment.announced_ms <= Assignment.due_ms - REMIND_AHEAD_MS)
         & (Assignment.opens_ms.is_null() | (Assignment.opens_ms <= now_ms))
         & Assignment.withdrawn_ms.is_null()
+        & IS_PUBLISHED
         & (Assignment.past_term == 0)
     )
     dates = [(number, "", due_ms) for number, due_ms in assignments.tuples().iterator()]
@@ -89,6 +90,7 @@ def _own_dates(now_ms: int) -> list[tuple[int, str, int]]:
     is_announced = (
         Assignment.withdrawn_ms.is_null()
         & (Assignment.past_term == 0)
+        & IS_PUBLISHED
         & Assignment.announced_ms.is_null(False)
     )
     wanted = Assignment.number.in_(known) | Assignment.number.in_([number for number, _, _ in extended])
@@ -125,7 +127,7 @@ def _extended_dates(now_ms: int) -> list[tuple[int, str, int]]:
         )
         .join(Assignment)
         .where(Extension.number.in_(newest) & Assignment.withdrawn_ms.is_null() & (Assignment.past_term == 0))
-        .where((Extension.due_ms > now_ms) | (Assignment.due_ms > now_ms))
+        .where(IS_PUBLISHED, (Extension.due_ms > now_ms) | (Assignment.due_ms > now_ms))
     )
     dates = []
     for number, student, extended_ms, granted_ms, due_ms, announced_ms in extensions.tuples().iterator():
@@ -180,7 +182,8 @@ def remind_of_due(data: RemindOfDue, context: ApplyContext) -> lms.PostResponse:
     assignment = existing_assignment(data.assignment_id)
     due_ms = due_ms_for(assignment, data.student)
     soon = context.now_ms < due_ms <= context.now_ms + REMIND_AHEAD_MS and assignment.withdrawn_ms is None
-    if not soon or assignment.past_term or _is_reminded(assignment.number, data.student, due_ms):
+    is_given = is_published(assignment) and not assignment.past_term
+    if not (soon and is_given) or _is_reminded(assignment.number, data.student, due_ms):
         raise lms_error("NO_REMINDER", assignment=data.assignment_id)
     Reminder.create(assignment=assignment, student=data.student, due_ms=due_ms, reminded_ms=context.now_ms)
     reminded = [

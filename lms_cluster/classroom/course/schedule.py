@@ -2,7 +2,7 @@
 
 They wait in a table of their own and become a material or an announcement only at their time. So lists, the
 search, the tutor and downloads need no rule for them. The rights of the author are checked again at that
-time.
+time. An item that was published before, and an assignment, stay in their own tables: the row here names them.
 """
 
 from __future__ import annotations
@@ -13,17 +13,20 @@ from typing import Any, Final
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.amendments.assignment_publication import is_due_before, show_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.announcements import (
     Readers,
     add_announcement,
     checked_announcement,
     notify_readers,
+    require_may_change,
     require_own_sections,
+    show_announcement,
 )
 from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
 from lms_cluster.classroom.course.sync_records import move_origin
-from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.events import MailText, Showing, declare_event
 from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, own_files
 from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
 from lms_cluster.classroom.materials.materials import (
@@ -43,7 +46,8 @@ from lms_cluster.classroom.permissions import (
     require_allowed,
 )
 from lms_cluster.classroom.placements import Placements, embedded_files
-from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.questions.outdated_answers import current_text
+from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, PUBLICATION_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms, timestamp
@@ -51,11 +55,14 @@ from lms_cluster.classroom.week_members import change_item_id, member_id, put_in
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, PublishScheduled, ScheduleMaterial
+from protos.limits import TITLE_CHARACTERS_MAX
 from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
+from storage.state.models.course import Announcement
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.schedule import WITH_WEEK_MS, Scheduled, ScheduledText, is_waiting
-from storage.state.search import passages_of
+from storage.state.search import passages_of, replace_passages, stored_passages
 from storage.state.sets import tuples
 
 SCHEDULED_MAX: Final = 2_000
@@ -145,18 +152,23 @@ def _new_or_replaced(
         row = changeable_item(data.scheduled_id, context)
         if not content_of(row).HasField(kind):  # type: ignore[arg-type]
             raise lms_error("NO_SUCH_ITEM", kind=kind, id=data.scheduled_id)
-    elif Scheduled.select().where(is_waiting()).count() < SCHEDULED_MAX:
-        row = Scheduled()
     else:
-        raise lms_error("TOO_MANY_SCHEDULED", max=SCHEDULED_MAX)
+        require_room()
+        row = Scheduled()
     if isinstance(data, ScheduleMaterial) and data.awaited_week_id:
         row.at_ms = WITH_WEEK_MS
     elif data.HasField("at"):
         row.at_ms = _checked_time(data.at)
-    else:
+    elif row.at_ms != WITH_WEEK_MS or context.version < PUBLICATION_VERSION:
         raise invalid_field("at", "EMPTY")
     row.author_id, row.stopped = context.author.username, False
     return row
+
+
+def require_room() -> None:
+    """Raises LmsError TOO_MANY_SCHEDULED."""
+    if Scheduled.select().where(is_waiting()).count() >= SCHEDULED_MAX:
+        raise lms_error("TOO_MANY_SCHEDULED", max=SCHEDULED_MAX)
 
 
 def _checked_time(at: Timestamp) -> int:
@@ -173,7 +185,7 @@ def _save(row: Scheduled, content: lms.Scheduled, context: ApplyContext) -> lms.
 
 
 def _changed_item(row: Scheduled, author_name: str, context: ApplyContext) -> lms.Item:
-    return _item(row, author_name, arrival_periods() if context.version >= RIGHTS_VERSION else [])
+    return scheduled_item(row, author_name, arrival_periods() if context.version >= RIGHTS_VERSION else [])
 
 
 @command(
@@ -186,22 +198,32 @@ def _changed_item(row: Scheduled, author_name: str, context: ApplyContext) -> lm
     since=9,
 )
 def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.PostResponse:
-    """After a cancellation, a material that was to return stays withdrawn. Whoever moves an item that its
-    author may no longer publish becomes its author."""
+    """After a cancellation, a material that was to return stays withdrawn, and an assignment or announcement
+    unpublished. Whoever moves an item that its author may no longer publish becomes its author."""
     row = changeable_item(data.scheduled_id, context)
     row.at_ms = _checked_time(data.at) if data.HasField("at") else None
     if row.at_ms is not None and context.version >= RIGHTS_VERSION:
-        _require_right(context.author, content_of(row))
-        row.stopped = False
-        _set_awaited(row, "", context.agreed_dates)
-        if not _author_may_publish(row):
-            row.author = User.get_by_id(context.author.username)
+        move(row, row.at_ms, context)
     item = _changed_item(row, shown_name(row.author), context)
     if row.at_ms is None:
-        _clear_content(row)
+        cancel(row, context)
     else:
         row.save()
     return context.accepted(item)
+
+
+def move(row: Scheduled, at_ms: int, context: ApplyContext) -> None:
+    """Gives the row another time, and ends its hold. Raises LmsError if the author may not publish it."""
+    _require_right(context.author, content_of(row))
+    row.at_ms, row.stopped = at_ms, False
+    set_awaited(row, "", context.agreed_dates)
+    if not _author_may_publish(row):
+        row.author = User.get_by_id(context.author.username)
+    row.save()
+
+
+def cancel(row: Scheduled, context: ApplyContext) -> None:
+    _end(row, ids.MATERIAL.id(row.material_id) if row.material_id else row.item_id, context)
 
 
 def changeable_item(scheduled_id: str, context: ApplyContext) -> Scheduled:
@@ -209,6 +231,8 @@ def changeable_item(scheduled_id: str, context: ApplyContext) -> Scheduled:
     row = _waiting(scheduled_id)
     if content_of(row).HasField("material"):
         require_allowed(context.author, lms.PERMISSION_MATERIALS, "change_schedule")
+    elif content_of(row).item_id:
+        _require_right(context.author, content_of(row))
     elif row.author_id != context.author.username:
         require_allowed(context.author, lms.PERMISSION_ANNOUNCEMENTS, "change_schedule")
     return row
@@ -218,6 +242,11 @@ def _require_right(user: Principal, content: lms.Scheduled) -> None:
     """Raises the LmsError that the user would get for publishing this now."""
     if content.HasField("material"):
         COMMANDS["publish_material"].require_role(user)
+    elif ids.ASSIGNMENT.number(content.item_id) is not None:
+        COMMANDS["create_assignment"].require_role(user)
+    elif content.item_id:
+        COMMANDS["announce"].require_role(user)
+        require_may_change(ids.ANNOUNCEMENT.existing(Announcement, content.item_id), user)
     else:
         COMMANDS["announce"].require_role(user)
         require_own_sections(content.announcement.sections, user)
@@ -290,46 +319,53 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
     if context.version >= RIGHTS_VERSION and not _author_may_publish(row):
         return _stop(row, context)
     if data.awaited_id:
-        _set_awaited(row, data.awaited_id)
+        set_awaited(row, data.awaited_id)
         return _stop(row, context)
-    content = content_of(row)
-    if content.HasField("material"):
-        context.object = ids.MATERIAL.id(_publish_material(row, content.material, context))
-    else:
-        announcement = add_announcement(content.announcement, row.author_id, context)
-        readers = Readers(content.announcement.sections)
-        notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, readers, "", context)
-        context.object = ids.ANNOUNCEMENT.id(announcement.number)
+    if (assignment := _assignment_of(row)) and is_due_before(assignment, context.now_ms):
+        return _stop(row, context)
+    context.object = publish_row(row, Showing(notifies=not content_of(row).material.silent), context)
     context.detail = ids.SCHEDULED.id(row.number)
-    _replace_by(row, context.object)
     return context.accepted()
 
 
-def publish_silently(row: Scheduled, context: ApplyContext) -> str:
-    """Publishes a scheduled material without an event, and returns the material's id."""
-    new = content_of(row).material
-    new.silent = True
-    material_id = ids.MATERIAL.id(_publish_material(row, new, context))
-    _replace_by(row, material_id)
-    return material_id
+def publish_row(row: Scheduled, how: Showing, context: ApplyContext) -> str:
+    """Publishes a waiting row, and returns the id of its item."""
+    content = content_of(row)
+    item_id = content.item_id
+    if content.HasField("material"):
+        content.material.silent = not how.notifies
+        item_id = ids.MATERIAL.id(_publish_material(row, content.material, how, context))
+    elif assignment := _assignment_of(row):
+        show_assignment(assignment, how, context)
+    elif item_id:
+        show_announcement(ids.ANNOUNCEMENT.existing(Announcement, item_id), how, context)
+    else:
+        announcement = add_announcement(content.announcement, row.author_id, context)
+        if how.notifies:
+            readers = Readers(content.announcement.sections)
+            notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, announcement, readers, how.author, context)
+        item_id = ids.ANNOUNCEMENT.id(announcement.number)
+    move_origin(ids.SCHEDULED.id(row.number), item_id)
+    change_item_id(ids.SCHEDULED.id(row.number), item_id)
+    _end(row, item_id, context)
+    return item_id
+
+
+def _assignment_of(row: Scheduled) -> Assignment | None:
+    number = ids.ASSIGNMENT.number(row.item_id)
+    return None if number is None else Assignment.get_by_id(number)
 
 
 def hold_solution(row: Scheduled, assignment_id: str, context: ApplyContext) -> None:
     """The material no longer waits for its week, but for the decision of an instructor."""
     row.at_ms, row.stopped = context.now_ms, True
     row.save()
-    _set_awaited(row, assignment_id)
+    set_awaited(row, assignment_id)
     id_ = ids.SCHEDULED.id(row.number)
     context.notify(lms.EVENT_KIND_SCHEDULED_STOPPED, id_, Audience.INSTRUCTORS_ONLY, "")
 
 
-def _replace_by(row: Scheduled, published_id: str) -> None:
-    move_origin(ids.SCHEDULED.id(row.number), published_id)
-    change_item_id(ids.SCHEDULED.id(row.number), published_id)
-    _clear_content(row)
-
-
-def _set_awaited(row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = ()) -> None:
+def set_awaited(row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = ()) -> None:
     content = content_of(row)
     if (content.awaited_id, tuple(content.agreed_dates)) != (assignment_id, agreed_dates):
         content.agreed_dates[:] = agreed_dates
@@ -346,12 +382,11 @@ def _stop(row: Scheduled, context: ApplyContext) -> lms.PostResponse:
     return context.accepted()
 
 
-def _publish_material(row: Scheduled, new: lms.NewMaterial, context: ApplyContext) -> int:
+def _publish_material(row: Scheduled, new: lms.NewMaterial, how: Showing, context: ApplyContext) -> int:
     """Returns the material's number. A material that returns unchanged gets no new version."""
-    version = _stored_text(row)
-    has_older_text = context.version >= HIDDEN_PARTS_VERSION and row.extraction < extraction_of(context)
-    if has_older_text and not new.file.name.endswith(_WITHOUT_HIDDEN_PARTS):
-        # The text may contain solutions. The leader reads the file again within seconds.
+    stored = _stored_text(row)
+    version = stored or PublishMaterial()
+    if _may_have_hidden_parts(new.file.name, row.extraction, context):
         del version.sections[:]
     version.material.CopyFrom(new)
     changes: dict[str, Any] = {"extraction": row.extraction}
@@ -361,8 +396,12 @@ def _publish_material(row: Scheduled, new: lms.NewMaterial, context: ApplyContex
         material = Material.get_by_id(row.material_id)
         old = material.title, material.topic, material.file_id, material.file_name, material.unquotable
         is_same = old == (new.title, new.topic, new.file.sha256, new.file.name, new.unquotable)
-        if is_same and (material.captions_id or "") == new.captions.sha256:
-            changes = {"published_ms": context.now_ms}
+        if stored is None or (is_same and (material.captions_id or "") == new.captions.sha256):
+            changes = {"published_ms": context.now_ms} if how.is_new else {}
+            if stored is None and _may_have_hidden_parts(
+                material.text_file_name, material.extraction, context
+            ):
+                changes["passages"] = replace_passages(material.number, [])
         else:
             put_version(material, version, row.author_id, context)
         if not new.silent:
@@ -372,13 +411,25 @@ def _publish_material(row: Scheduled, new: lms.NewMaterial, context: ApplyContex
     return int(material.number)
 
 
-def _stored_text(row: Scheduled) -> PublishMaterial:
-    return PublishMaterial.FromString(bytes(ScheduledText.get_by_id(row.number).sections))
+def _may_have_hidden_parts(file_name: str, extraction: int, context: ApplyContext) -> bool:
+    """Such a text may contain solutions, and is dropped. The leader reads the file again within seconds."""
+    is_older = context.version >= HIDDEN_PARTS_VERSION and extraction < extraction_of(context)
+    return is_older and not file_name.endswith(_WITHOUT_HIDDEN_PARTS)
 
 
-def _clear_content(row: Scheduled) -> None:
+def _stored_text(row: Scheduled) -> PublishMaterial | None:
+    """None for a material that returns as it is."""
+    text = ScheduledText.get_or_none(ScheduledText.scheduled == row.number)
+    return None if text is None else PublishMaterial.FromString(bytes(text.sections))
+
+
+def _end(row: Scheduled, item_id: str, context: ApplyContext) -> None:
+    """Clears the row. `item_id` is the item that its id stands for from now on, if any."""
     ScheduledText.delete().where(ScheduledText.scheduled == row.number).execute()
-    emptied = Scheduled.update(at_ms=None, content=b"", file=None, captions=None, material=None)
+    known = item_id if context.version >= PUBLICATION_VERSION else ""
+    emptied = Scheduled.update(
+        at_ms=None, content=b"", file=None, captions=None, material=None, item_id=known
+    )
     emptied.where(Scheduled.number == row.number).execute()
 
 
@@ -398,7 +449,7 @@ def find_scheduled(search: Search) -> list[lms.Item]:
     query = Scheduled.select(Scheduled, User).join(User).where(is_waiting())
     items, periods = [], arrival_periods()
     for row in search.page(query, Scheduled.number):
-        item = _item(row, shown_name(row.author), periods)
+        item = scheduled_item(row, shown_name(row.author), periods)
         if item.scheduled.awaits_week:
             item.scheduled.awaited_id = awaited_in_week(item.scheduled.material, search.now_ms)
         elif not row.stopped and publication_ms(row.at_ms or 0, periods) <= search.now_ms:
@@ -408,9 +459,7 @@ def find_scheduled(search: Search) -> list[lms.Item]:
             row.stopped or bool(item.scheduled.awaited_id) or not _author_may_publish(row)
         )
         if search.in_full and item.scheduled.HasField("material"):
-            sections = _stored_text(row).sections
-            item.scheduled.text = "\n\n".join(section.text for section in sections)
-            item.scheduled.headings.extend(headings_of(passages_of(sections)))
+            _add_text(item.scheduled, row)
         items.append(item)
     materials = {
         each.scheduled.material_id or each.id: each.scheduled
@@ -423,14 +472,35 @@ def find_scheduled(search: Search) -> list[lms.Item]:
     return items
 
 
+def _add_text(scheduled: lms.Scheduled, row: Scheduled) -> None:
+    if (stored := _stored_text(row)) is not None:
+        scheduled.text = "\n\n".join(section.text for section in stored.sections)
+        scheduled.headings.extend(headings_of(passages_of(stored.sections)))
+    elif row.material_id is not None:
+        scheduled.text = current_text(row.material_id)
+        scheduled.headings.extend(headings_of(stored_passages(row.material_id)))
+
+
+def title_of(row: Scheduled) -> str:
+    """The title of the waiting item, or the text of an announcement."""
+    content = content_of(row)
+    if assignment := _assignment_of(row):
+        return assignment.title
+    if content.item_id:
+        return ids.ANNOUNCEMENT.existing(Announcement, content.item_id).text
+    return content.material.title or content.announcement.text
+
+
 def content_of(row: Scheduled) -> lms.Scheduled:
     return lms.Scheduled.FromString(bytes(row.content))
 
 
-def _item(row: Scheduled, author_name: str, periods: Sequence[tuple[int, int]]) -> lms.Item:
+def scheduled_item(row: Scheduled, author_name: str, periods: Sequence[tuple[int, int]]) -> lms.Item:
     data = content_of(row)
     data.author = author_name
     data.awaits_week = row.at_ms == WITH_WEEK_MS
+    if data.item_id:
+        data.title = title_of(row)[:TITLE_CHARACTERS_MAX]
     if row.at_ms is not None:
         data.at.CopyFrom(timestamp(row.at_ms))
         if (delayed_ms := publication_ms(row.at_ms, periods)) > row.at_ms:

@@ -13,7 +13,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.shared.dates import moved, moved_cutoff
-from storage.state.models.assignments import Assignment, AssignmentFile, RubricLine
+from storage.state.models.assignments import Assignment, AssignmentFile, RubricLine, is_published
 from storage.state.models.course import CourseTerm
 
 
@@ -71,8 +71,8 @@ def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInf
     due = moved(utc(row.due_ms), by, zone)
     opened = utc(row.created_ms).replace(minute=0, second=0) if row.opens_ms is None else utc(row.opens_ms)
     opens = max(starts, moved(opened, by, zone))
-    if row.awaited_week_id and row.opens_ms is None:
-        opens = starts  # The publication of its week decides.
+    if not is_published(row) and row.opens_ms is None:
+        opens = starts  # Its publication decides.
     dates = lms.CopiedAssignment(assignment_id=ids.ASSIGNMENT.id(row.number))
     dates.due.FromDatetime(due)
     if not _is_only_a_column(row):

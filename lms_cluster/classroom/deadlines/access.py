@@ -12,14 +12,16 @@ from lms_cluster.classroom.times import utc
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms, last_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
+
+_BY_DATES = (lms.ACCESS_OPEN, lms.ACCESS_CLOSED, lms.ACCESS_ATTEMPTS_USED)
 
 
 def access_by_dates(
     assignment: Assignment, dates: DueDates, attempt: int, time_ms: int
 ) -> lms.Access.ValueType:
     """Whether the student's dates and number of attempts allow this attempt."""
-    if assignment.awaited_week_id or time_ms < (assignment.opens_ms or 0):
+    if time_ms < (assignment.opens_ms or 0):
         return lms.ACCESS_NOT_OPEN
     if dates.is_closed(time_ms):
         return lms.ACCESS_CLOSED
@@ -37,7 +39,8 @@ def _access(assignment: Assignment, dates: DueDates, attempt: int, time_ms: int)
 
 
 def require_open(assignment: Assignment, dates: DueDates, attempt: int, time_ms: int) -> None:
-    """Raises LmsError, whose reason is the name of the Access."""
+    """Raises LmsError, whose reason is the name of the Access. The caller has checked that the assignment is
+    published, or that the student may go on without that."""
     id_ = ids.ASSIGNMENT.id(assignment.number)
     match _access(assignment, dates, attempt, time_ms):
         case lms.ACCESS_WITHDRAWN:
@@ -61,6 +64,8 @@ def require_open(assignment: Assignment, dates: DueDates, attempt: int, time_ms:
 def describe_access(item: lms.Assignment, row: Assignment, dates: DueDates, used: int, now_ms: int) -> None:
     """Adds the dates and the state for a student who has `used` so many attempts."""
     item.access, item.past_due = _access(row, dates, used + 1, now_ms), dates.is_late(now_ms)
+    if not is_published(row) and item.access in _BY_DATES:
+        item.access = lms.ACCESS_NOT_OPEN
     item.past_due_for_class = has_passed_ms(row.due_ms, now_ms)
     item.late_from.FromMilliseconds(last_ms(dates.due_ms) + 1)
     item.due_section, item.attempts_max = dates.section, dates.attempts_max
@@ -70,7 +75,7 @@ def describe_access(item: lms.Assignment, row: Assignment, dates: DueDates, used
         item.attempts_left = max(0, dates.attempts_max - used)
         item.closed_by_grade = dates.has_final_grade and not item.attempts_left
         item.closed_by_review = dates.is_reviewing and not item.attempts_left
-    if not (has_opened(row, now_ms) or row.awaited_week_id):
+    if is_published(row) and not has_opened(row, now_ms):
         item.opens_later.CopyFrom(item.opens)
     if dates.cutoff_ms is not None:
         item.closes.FromMilliseconds(dates.cutoff_ms)

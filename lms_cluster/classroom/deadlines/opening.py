@@ -9,7 +9,7 @@ from __future__ import annotations
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledStatement
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.course import CourseTerm
 
 _term_end = CompiledStatement(CourseTerm.select(CourseTerm.ended_ms).where(CourseTerm.number == PARAMETER))
@@ -27,7 +27,7 @@ def opening_clock_ms(assignment: Assignment, now_ms: int) -> int:
 
 def has_opened(assignment: Assignment, now_ms: int) -> bool:
     """Whether students may read its instructions, rubric, files and questions."""
-    if assignment.awaited_week_id:
+    if not is_published(assignment):
         return False
     return assignment.opens_ms is None or assignment.opens_ms <= opening_clock_ms(assignment, now_ms)
 

@@ -13,7 +13,7 @@ from lms_cluster.classroom.materials.materials import checked_version, columns_o
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, mark_withdrawn
-from lms_cluster.classroom.rules_versions import SCRIPTS_VERSION
+from lms_cluster.classroom.rules_versions import PUBLICATION_VERSION, SCRIPTS_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, ScheduleMaterial
@@ -21,6 +21,7 @@ from storage.state.events import Audience
 from storage.state.models.course import Audit
 from storage.state.models.log import Event
 from storage.state.models.materials import Material, MaterialVersion
+from storage.state.models.schedule import Scheduled, ScheduledText, is_waiting
 from storage.state.models.weeks import WeekItem
 from storage.state.search import replace_passages
 
@@ -40,7 +41,6 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="withdraw materials",
     label="{author} withdraws {material_id}",
-    correctable=True,
     since=8,
 )
 def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
@@ -68,7 +68,25 @@ def current_material_effects(
 def hide(material: Material) -> None:
     material.withdrawn = True
     material.save()
-    mark_withdrawn(material.number)
+    mark_withdrawn(ids.MATERIAL.id(material.number))
+
+
+def waiting_row(material: Material) -> Scheduled | None:
+    """The row that makes a hidden material unpublished or scheduled, and not withdrawn."""
+    return Scheduled.get_or_none(is_waiting(), Scheduled.material == material.number)
+
+
+def return_as_it_is(row: Scheduled, material: Material) -> None:
+    """Gives the row the material's current content, and saves it."""
+    new = material_item(material).material
+    content = lms.NewMaterial(title=new.title, topic=new.topic, file=new.file, unquotable=new.unquotable)
+    if new.HasField("captions"):
+        content.captions.CopyFrom(new.captions)
+    row.content = lms.Scheduled(material=content).SerializeToString(deterministic=True)
+    row.material_id, row.item_id = material.number, ids.MATERIAL.id(material.number)
+    row.file_id, row.captions_id, row.extraction = material.file_id, material.captions_id, material.extraction
+    row.save()
+    ScheduledText.delete().where(ScheduledText.scheduled == row.number).execute()
 
 
 def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
@@ -89,10 +107,12 @@ def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
 )
 def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostResponse:
     """The material keeps its id. Its earlier version is kept, but no longer searched or quoted."""
-    material = published_material(data.material_id)
+    material = _replaceable_material(data.material_id, context)
     version = checked_version(data.version, context, [material.file_id, material.captions_id])
     put_version(material, version, context.author.username, context)
-    if not data.version.material.silent:
+    if material.withdrawn and (row := waiting_row(material)):
+        return_as_it_is(row, material)
+    elif not data.version.material.silent:
         id_ = ids.MATERIAL.id(material.number)
         context.notify(lms.EVENT_KIND_MATERIAL_UPDATED, id_, Audience.STUDENTS, context.author.username)
     return context.accepted(material_item(material))
@@ -100,7 +120,7 @@ def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostRe
 
 @effects_of("replace_material")
 def _replace_material_effects(data: ReplaceMaterial, context: ApplyContext) -> Iterator[Effect]:
-    old, new = published_material(data.material_id), data.version.material
+    old, new = _replaceable_material(data.material_id, context), data.version.material
     if only_joins(new, old.file_id, old.captions_id):
         return
     reason, name = "REPLACES_MATERIAL", old.file_name
@@ -124,6 +144,13 @@ def put_version(material: Material, version: PublishMaterial, author: str, conte
     )
     material.save()
     mark_replaced(ids.MATERIAL.id(material.number), current_text(material.number))
+
+
+def _replaceable_material(material_id: str, context: ApplyContext) -> Material:
+    """It may be unpublished or scheduled. Raises LmsError as `published_material`."""
+    material = ids.MATERIAL.existing(Material, material_id)
+    is_waiting_material = context.version >= PUBLICATION_VERSION and waiting_row(material) is not None
+    return material if is_waiting_material else published_material(material_id)
 
 
 def published_material(material_id: str) -> Material:

@@ -91,7 +91,6 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="publish materials",
     label="{author} publishes a material",
-    correctable=True,
     has_effects=False,
     fingerprint=lambda data: data.material,
     new_fields=CAPTIONS_FIELD,

@@ -12,7 +12,7 @@ from documents.solution_sections import KEYS
 from lms_cluster.classroom.deadlines.opening import has_opened
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import first_ms
-from storage.state.models.assignments import Assignment, AssignmentVersion
+from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 
 _WORD: Final = rf"(?:{KEYS}|{SOLUTION}|sols?|lsg|keys?)"
 _NAMED: Final = re.compile(rf"(?<![a-z]){_WORD}(?![a-z])")
@@ -71,7 +71,7 @@ def _refers_to(name: str, title: str) -> bool:
 def _guessed(name: str, assignments: Sequence[Assignment], time_ms: int) -> list[Assignment]:
     """A solution that names no assignment may belong to one with its number, to the one with the nearest due
     date, or to any that was to be due by now. It does not belong to one with another number."""
-    opened = [each for each in assignments if each.awaited_week_id or has_opened(each, time_ms)]
+    opened = [each for each in assignments if not is_published(each) or has_opened(each, time_ms)]
     nearest = min((abs(each.due_ms - first_ms(time_ms)) for each in opened), default=0)
     own = _NUMBER_OF_TASK.search(name)
 

@@ -17,7 +17,7 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_of_published
 from storage.state.models.peer_review import PeerReview, ReviewScore
 from storage.state.models.submissions import Submission, SubmissionFile
 from storage.state.sets import among, grouped, rows_by_key
@@ -58,7 +58,9 @@ def _is_about(student: str) -> Expression:
 def find_reviews(search: Search) -> list[lms.Item]:
     """Filter.student selects the reviews by and of a student. For students it is ignored, because it would
     tell them who is who."""
-    query = reviews_of(search.principal.username) if search.own else PeerReview.select()
+    query = PeerReview.select()
+    if search.own:
+        query = reviews_of(search.principal.username).where(is_of_published(PeerReview.assignment))
     if (student := search.filter.student) and not search.own:
         query = query.where((PeerReview.reviewer == student) | _is_about(student))
     rows = list(search.page(search.of_assignment(query, PeerReview.assignment), PeerReview.number))

@@ -21,7 +21,7 @@ from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.classroom.quizzes.quiz_items import quiz_for_student
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.polls import Poll
 from storage.state.models.quizzes import Quiz
 from storage.state.models.tutor import Tutoring
@@ -60,7 +60,9 @@ def _practice_sets(search: Search) -> Iterator[lms.Item]:
             quiz = quiz_for_student(opened[number], quizzes[number], student, now_ms)
             data = lms.PracticeSet(title=quiz.title, questions=_offered(quiz.questions, in_use))
             yield lms.Item(id=quiz_id, practice_set=data)
-    excluded = running | {row.number for row in of_term if row.withdrawn_ms is not None}
+    excluded = running | {
+        row.number for row in of_term if row.withdrawn_ms is not None or not is_published(row)
+    }
     for poll in polls if may_reuse else ():
         if poll.shows_answer and poll.quiz_id not in excluded and search.includes(POLL.id(poll.number)):
             data = lms.PracticeSet(questions=_offered([poll.question], in_use))

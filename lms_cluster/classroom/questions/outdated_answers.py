@@ -18,9 +18,9 @@ from storage.state.search import PassagePlaces, delete_known_answers
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
 
-def mark_withdrawn(material: int) -> None:
-    """Marks all answers that cite the material."""
-    _mark(_citations_of([ids.MATERIAL.id(material)]), lms.OUTDATED_WITHDRAWN)
+def mark_withdrawn(item_id: str) -> None:
+    """Marks all answers that cite the material or announcement."""
+    _mark(_citations_of([item_id]), lms.OUTDATED_WITHDRAWN)
 
 
 def mark_replaced(item_id: str, text: str) -> None:
@@ -146,8 +146,10 @@ def _is_outdated(citation: lms.Citation) -> bool:
         return _left_faq(thread, citation.quote)
     announcement = ids.ANNOUNCEMENT.number(citation.material_id)
     if announcement is not None:
-        text = Announcement.select(Announcement.text).where(Announcement.number == announcement).scalar()
-        return _was_corrected(citation.material_id, text or "", citation.quote)
+        row = Announcement.get_or_none(Announcement.number == announcement)
+        return row is not None and (
+            row.unpublished or _was_corrected(citation.material_id, row.text, citation.quote)
+        )
     number = ids.MATERIAL.number(citation.material_id)
     material = None if number is None else Material.get_or_none(Material.number == number)
     if material is None or material.withdrawn:

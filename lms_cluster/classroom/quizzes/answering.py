@@ -5,7 +5,6 @@ from __future__ import annotations
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import count_changes, earlier_version
-from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.access import require_open
@@ -23,6 +22,7 @@ from lms_cluster.classroom.quiz_content.stored_draws import draw_in, earlier_dra
 from lms_cluster.classroom.quizzes.answer_times import possible_made_ms, time_of_typing, times_of_answer
 from lms_cluster.classroom.quizzes.attempt_rows import (
     Deadline,
+    assignment_to_answer,
     attempt_for_late_answer,
     begin_attempt,
     deadline_of,
@@ -80,7 +80,7 @@ ANSWER_AGAIN_MS = 15 * 60_000
     optional="version",
 )
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = assignment_to_answer(data.assignment_id, context.author.username)
     quiz, student = quiz_of(assignment), context.author.username
     attempt = find_attempt(assignment, student, data.attempt)
     is_exercise = quiz.practice and not (assignment.limit_minutes or data.was_offline)

@@ -7,6 +7,11 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.assignments import (
+    existing_assignment,
+    require_current,
+    require_published,
+)
 from lms_cluster.classroom.attempts import new_attempt
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -17,7 +22,7 @@ from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
 from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
@@ -42,7 +47,7 @@ _begun = CompiledSelect(
 _timed = (
     Attempt.select(Attempt, Assignment)
     .join(Assignment)
-    .where(Attempt.deadline_ms > 0, Assignment.withdrawn_ms.is_null())
+    .where(Attempt.deadline_ms > 0, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED)
     .order_by(Attempt.number)
 )
 _timed_of_student = CompiledSelect(
@@ -112,6 +117,16 @@ def open_attempts(assignment: Assignment, students: Iterable[str]) -> list[Attem
     return list(_open.rows(assignment.number, list(students)))
 
 
+def assignment_to_answer(assignment_id: str, student: str) -> Assignment:
+    """Somebody who is writing a quiz when it is unpublished can still save and hand in their answers. Raises
+    LmsError as `changeable_assignment`."""
+    assignment = existing_assignment(assignment_id)
+    if not (is_published(assignment) or open_attempts(assignment, [student])):
+        require_published(assignment)
+    require_current(assignment)
+    return assignment
+
+
 def needs_start(assignment: Assignment, attempt: Attempt | None, answers: Sequence[QuizAnswer]) -> bool:
     """Who had saved answers before the quiz got its limit goes on without one."""
     return bool(assignment.limit_minutes) and not (answers or (attempt and attempt.deadline_ms))
@@ -125,7 +140,8 @@ def begin_attempt(
 
 
 def timed_attempts(only: Assignment | None = None) -> list[tuple[Attempt, int]]:
-    """The open attempts with a time limit, read-only, each with its end."""
+    """The open attempts with a time limit, read-only, each with its end. Those at an unpublished quiz stand
+    still, and are left out."""
     query = _timed.select(Attempt).where(Attempt.ended_ms == 0)
     rows = records(query.where(Attempt.assignment == only.number) if only else query)
     if not rows:

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import changeable_assignment
 from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.access import require_open
@@ -22,7 +21,12 @@ from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quiz_content.stored_draws import draw_in, stored_draw
 from lms_cluster.classroom.quizzes.answer_times import Times, latest_times, times_of_answer
-from lms_cluster.classroom.quizzes.attempt_rows import current_ordinal, find_attempt, unfinished_rows
+from lms_cluster.classroom.quizzes.attempt_rows import (
+    assignment_to_answer,
+    current_ordinal,
+    find_attempt,
+    unfinished_rows,
+)
 from lms_cluster.classroom.quizzes.drafts import confirm_drafts, delete_answers, require_unanswered
 from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.late_answers import end_attempts
@@ -79,7 +83,7 @@ def require_replaceable(
 )
 def hand_in_quiz(data: lms.NewQuizHandIn, context: ApplyContext) -> lms.PostResponse:
     """The attempt counts from its latest answer, as at the close, so the button makes nobody late."""
-    assignment = changeable_assignment(data.assignment_id)
+    assignment = assignment_to_answer(data.assignment_id, context.author.username)
     quiz, student = quiz_of(assignment), context.author.username
     ordinal = current_ordinal(assignment, student, data.attempt)
     attempt, (rows, undecided) = (

@@ -57,7 +57,7 @@ from protos.command_pb2 import CloseQuiz
 from protos.limits import ANSWER_DELAY_MAX_MS
 from protos.shared.deadlines import first_ms
 from storage.state.connection import CompiledStatement
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.attempts import Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.submissions import Submission
@@ -79,7 +79,9 @@ def quizzes_to_close(now_ms: int) -> list[str]:
     """Ids of the quizzes that have closed for students with an unfinished attempt, or with a held score."""
     unfinished = QuizAnswer.select(QuizAnswer.assignment).where(QuizAnswer.submission.is_null())
     begun = Assignment.select().where(Assignment.number.in_(unfinished) & Assignment.withdrawn_ms.is_null())
-    ended = list(begun.where(Assignment.cutoff_ms < first_ms(now_ms)).order_by(Assignment.number))
+    ended = list(
+        begun.where(IS_PUBLISHED, Assignment.cutoff_ms < first_ms(now_ms)).order_by(Assignment.number)
+    )
     timed = timed_attempts()
     numbers = {row.assignment_id for row, end_ms in timed if _is_over(row, end_ms, now_ms)}
     writing = {(row.assignment_id, row.student_id) for row, _ in timed}
@@ -183,7 +185,7 @@ def close_quiz(data: CloseQuiz, context: ApplyContext) -> lms.PostResponse:
     if not students and assignment.number in quizzes_to_release(now_ms):
         release_scores(assignment, context)
         return context.accepted()
-    if not students or assignment.withdrawn_ms is not None:
+    if not students or assignment.withdrawn_ms is not None or not is_published(assignment):
         raise lms_error("NO_UNFINISHED_QUIZ", assignment=data.assignment_id)
     close_attempts(assignment, sorted(students), context)
     return context.accepted()

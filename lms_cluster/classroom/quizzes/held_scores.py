@@ -10,7 +10,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.quizzes import HeldScore
 from storage.state.models.submissions import Submission
 from storage.state.sets import insert_rows, values
@@ -48,5 +48,6 @@ def quizzes_to_release(now_ms: int) -> set[int]:
     rows = Assignment.select().where(
         Assignment.number.in_(Submission.select(Submission.assignment).where(held)),
         Assignment.withdrawn_ms.is_null(),
+        IS_PUBLISHED,
     )
     return {row.number for row in list(rows) if not holds_scores(row, quiz_of(row), now_ms)}

@@ -27,7 +27,7 @@ from protos.limits import OUTAGE_MIN_MS
 from protos.shared.deadlines import last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment, AssignmentVersion
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, Uptime
 from storage.state.models.people import User
 from storage.state.models.quizzes import QuizAnswer
@@ -91,7 +91,10 @@ def needs_mark(now_ms: int) -> bool:
     """Also for an attempt whose time is up: an extension can make it run again."""
     (since_ms,) = _last_mark.first() or (0,)
     return bool(_hit_after.first(since_ms) or any(_overdue_starts(since_ms, now_ms))) or bool(
-        Attempt.select().join(Assignment).where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()).exists()
+        Attempt.select()
+        .join(Assignment)
+        .where(IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED)
+        .exists()
     )
 
 
@@ -157,7 +160,7 @@ def report_outage(data: lms.NewOutage, context: ApplyContext) -> lms.PostRespons
         Attempt.select(Attempt, Assignment).join(Assignment).where(OUTSIDE_LECTURES).order_by(Attempt.number)
     )
     own = own.where(Attempt.student == student, Attempt.deadline_ms > 0, Assignment.withdrawn_ms.is_null())
-    for row in own.where((Attempt.ended_ms == 0) | (Attempt.ended_ms > Attempt.deadline_ms)):
+    for row in own.where(IS_PUBLISHED, (Attempt.ended_ms == 0) | (Attempt.ended_ms > Attempt.deadline_ms)):
         # Until their last answer, the student had another way to the nodes.
         (answered_ms,) = _last_answer.first(row.assignment_id, student, until_ms - RECONNECT_MS) or (0,)
         from_ms = max(since_ms, row.started_ms, row.recovered_ms, answered_ms or 0)

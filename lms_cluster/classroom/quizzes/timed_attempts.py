@@ -37,7 +37,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_MINUTES_MAX
 from protos.shared.deadlines import first_ms, last_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import among, tuples, update_rows
@@ -115,24 +115,35 @@ def add_time(data: lms.NewAddedTime, context: ApplyContext) -> lms.PostResponse:
     if not data.minutes:
         update_rows([Attempt.lost_ms], [Attempt.number], [(0, row.number) for row, _ in chosen])
     if data.minutes or data.give_back:
-        _prolong(assignment, chosen, data.minutes * MINUTE_MS, context)
+        added_ms = data.minutes * MINUTE_MS
+        ends = [
+            (row, end_ms, max(end_ms, context.now_ms) + (added_ms or row.lost_ms)) for row, end_ms in chosen
+        ]
+        _prolong(assignment, ends, context)
     return context.accepted(changed=len(chosen))
 
 
+def resume_attempts(assignment: Assignment, stopped_ms: int, context: ApplyContext) -> None:
+    """Students have the quiz again. Each time limit goes on with the time that was left at `stopped_ms`."""
+    paused_ms = context.now_ms - stopped_ms
+    running = [(row, end_ms) for row, end_ms in timed_attempts(assignment) if end_ms > stopped_ms]
+    if running and paused_ms > 0:
+        _prolong(assignment, [(row, end_ms, end_ms + paused_ms) for row, end_ms in running], context)
+
+
 def _prolong(
-    assignment: Assignment, attempts: Sequence[tuple[Attempt, int]], added_ms: int, context: ApplyContext
+    assignment: Assignment, attempts: Sequence[tuple[Attempt, int, int]], context: ApplyContext
 ) -> None:
-    """Adds this time, or else what each has lost. Using it makes nobody late."""
+    """Each attempt comes with its end and its new end. Using the added time makes nobody late."""
     extensions, changes = Extensions([assignment.number]), []
-    for row, end_ms in attempts:
-        new_ms = max(end_ms, context.now_ms) + (added_ms or row.lost_ms)
+    for row, end_ms, new_ms in attempts:
         dates, due_ms = extensions.dates(assignment, row.student_id), row.due_ms
         if dates.is_late(new_ms) and not dates.is_late(row.started_ms):
             due_ms = first_ms(min(end_ms, last_ms(dates.due_ms)) + new_ms - end_ms)
         changes.append((new_ms, row.added_time_ms + new_ms - end_ms, due_ms, row.number))
     update_rows([Attempt.deadline_ms, Attempt.added_time_ms, Attempt.due_ms], [Attempt.number], changes)
-    count_late_answers(assignment, [row for row, _ in attempts], context)
-    events = [(_ATTEMPT.id(row.number), row.student_id) for row, _ in attempts]
+    count_late_answers(assignment, [row for row, *_ in attempts], context)
+    events = [(_ATTEMPT.id(row.number), row.student_id) for row, *_ in attempts]
     context.notify_each(lms.EVENT_KIND_TIME_ADDED, events)
 
 
@@ -153,7 +164,7 @@ def find_timed_attempts(search: Search) -> list[lms.Item]:
         has_lost if search.filter.lost_time else IS_TIMED_AND_OPEN, Assignment.withdrawn_ms.is_null()
     )
     if search.own:
-        query = query.where(Attempt.student == search.principal.username)
+        query = query.where(Attempt.student == search.principal.username, IS_PUBLISHED)
     if search.filter.student:
         query = query.where(Attempt.student == search.filter.student)
     rows = list(search.page(search.of_assignment(query, Attempt.assignment), Attempt.number))

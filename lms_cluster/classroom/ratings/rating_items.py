@@ -27,7 +27,7 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import last_ms
 from protos.shared.name_order import by_family_name
 from protos.shared.team_ratings import criteria_in
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.team_ratings import TeamComment
 from storage.state.sets import among, tuples, values
 
@@ -46,6 +46,8 @@ def find_ratings(search: Search) -> list[lms.Item]:
         # An id selects its term, which need not be the reader's.
         raise invalid_field("filter.assignment_id", "UNKNOWN_FILTER")
     rated = readable_assignments(search).where(Assignment.ratings_due_ms.is_null(False))
+    if search.own:
+        rated = rated.where(IS_PUBLISHED)
     items = []
     for row in search.page(rated, Assignment.number):
         data = lms.TeamRatings(

@@ -21,7 +21,7 @@ from lms_cluster.classroom.selection.behind import Concerns
 from lms_cluster.classroom.selection.records import Records
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from storage.state.models.assignments import IS_PUBLISHED, Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.people import User
 from storage.state.models.teams import Team, TeamMember
 from storage.state.sets import among
@@ -95,7 +95,7 @@ def _named_assignment(selection: lms.Selection, search: Search) -> Assignment | 
             raise invalid_field("filter.selection.assignment_id", "EMPTY")
         return None
     assignment = ids.ASSIGNMENT.existing(Assignment, selection.assignment_id)
-    if search.own and (assignment.awaited_week_id or assignment.past_term != search.past_term):
+    if search.own and (not is_published(assignment) or assignment.past_term != search.past_term):
         raise ids.ASSIGNMENT.unknown(selection.assignment_id)
     return assignment
 

@@ -85,7 +85,8 @@ def _searched(number: int, assignment: lms.Assignment, wanted: lms.Filter) -> lm
 
 def _sections(number: int, assignment: lms.Assignment) -> list[Section]:
     """The tutor does not help with quizzes and exams, nor with what students cannot read yet."""
-    is_hidden = assignment.withdrawn or assignment.awaited_week_id or assignment.HasField("opens_later")
+    is_unpublished = assignment.awaited_week_id or assignment.unpublished
+    is_hidden = assignment.withdrawn or is_unpublished or assignment.HasField("opens_later")
     if is_hidden or assignment.questions or assignment.on_paper:
         return []
     is_introduction = len(assignment.instructions.split()) <= INTRODUCTION_WORDS_MAX

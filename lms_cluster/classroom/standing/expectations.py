@@ -22,7 +22,7 @@ from lms_cluster.classroom.standing.stored_rules import voluntary_assignments
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion
 from storage.state.models.peer_review import ReviewGrading
 from storage.state.models.people import User
@@ -65,10 +65,11 @@ class Expectations:
 
     @cached_property
     def optional(self) -> set[int]:
-        """The numbers of the assignments that are never missing, such as extra credit and resits."""
+        """The numbers of the assignments that are never missing, such as extra credit, resits and those
+        that are unpublished."""
         rows = self._assignments.values()
         optional = {number for number, quiz in quizzes_of(list(self._assignments)).items() if quiz.practice}
-        optional |= {row.number for row in rows if row.withdrawn_ms is not None or row.awaited_week_id}
+        optional |= {row.number for row in rows if row.withdrawn_ms is not None or not is_published(row)}
         for past_term in {row.past_term for row in rows}:
             optional.update(voluntary_assignments(past_term))
         return optional

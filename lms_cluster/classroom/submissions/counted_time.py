@@ -32,9 +32,7 @@ from storage.state.models.submissions import Submission
 from storage.state.sets import tuples, values
 
 _last_material = CompiledSelect(Material.select(fn.MAX(Material.published_ms)))
-_last_announcement = CompiledSelect(
-    Announcement.select(Announcement.announced_ms).order_by(Announcement.number.desc()).limit(1)
-)
+_last_announcement = CompiledSelect(Announcement.select(fn.MAX(Announcement.announced_ms)))
 _last_faq_entry = CompiledSelect(KnownAnswer.select(fn.MAX(KnownAnswer.known_ms)))
 _last_post = CompiledSelect(Forum.select(Forum.disclosed_ms))
 _last_correction = CompiledSelect(

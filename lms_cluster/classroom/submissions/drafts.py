@@ -91,7 +91,10 @@ def apply_change(data: lms.DraftChange, context: ApplyContext) -> None:
         fields.at_most("entries", len(parts), DRAFT_ENTRIES_MAX)
         fields.at_most("bytes", sum(len(each.content) for each in parts), DRAFTS_BYTES_MAX)
         fields.done()
-    (assignment,) = _homework.first(ids.ASSIGNMENT.number(data.assignment_id)) or (None,)
+    assignment = ids.ASSIGNMENT.number(data.assignment_id)
+    # A draft keeps its assignment when that is unpublished.
+    if assignment != attempt.assignment and not _homework.first(assignment):
+        assignment = None
     ended_ms = 0 if parts else attempt.ended_ms or context.now_ms
     save_attempt(attempt.number, before, after, ended_ms=ended_ms, assignment=assignment)
 

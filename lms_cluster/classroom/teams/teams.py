@@ -17,8 +17,10 @@ from peewee import ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_for_work,
+    assignment_to_prepare,
     notify_class,
     require_changeable,
+    require_no_quiz,
 )
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect
@@ -51,7 +53,7 @@ from protos.shared.name_search import Fit
 from protos.shared.person_names import people_called
 from protos.texts import search_words
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import Audit
 from storage.state.models.people import User
 from storage.state.models.teams import Team, TeamMember
@@ -203,7 +205,8 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
 )
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     """Teams that exist already do not change."""
-    assignment = assignment_for_work(data.assignment_id)
+    assignment = assignment_to_prepare(data.assignment_id, context)
+    require_no_quiz(assignment)
     _check_teams(data)
     if data.HasField("team_max"):
         _set_team_max(assignment, data.team_max, context)
@@ -418,7 +421,8 @@ def find_teams(search: Search) -> list[lms.Item]:
     query = Team.select(Team, Assignment).join(Assignment)
     members = TeamMember.select(TeamMember.team)
     if search.own:
-        query = query.where(Team.number.in_(members.where(TeamMember.student == search.principal.username)))
+        own = members.where(TeamMember.student == search.principal.username)
+        query = query.where(Team.number.in_(own), IS_PUBLISHED)
     if search.keys is None:
         with_several = members.group_by(TeamMember.team).having(fn.COUNT(TeamMember.student) > 1)
         query = query.where(Team.number.in_(with_several))

@@ -45,7 +45,7 @@ from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.materials import Material
 from storage.state.models.threads import IS_ANSWER, IS_FOR_CLASS, Post, PostFile, PostKind, ShownAs, Thread
 
@@ -111,7 +111,7 @@ def _subject_id(id_: str, context: ApplyContext) -> str:
         return ids.MATERIAL.id(ids.MATERIAL.existing(Material, id_).number)
     assignment = ids.ASSIGNMENT.existing(Assignment, id_)
     is_early = (assignment.opens_ms or 0) > context.now_ms and not context.author.is_staff
-    if assignment.past_term or assignment.awaited_week_id or is_early:
+    if assignment.past_term or not is_published(assignment) or is_early:
         raise ids.ASSIGNMENT.unknown(id_)
     return ids.ASSIGNMENT.id(assignment.number)
 

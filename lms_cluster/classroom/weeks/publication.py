@@ -5,15 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.amendments.assignment_publication import (
+    is_due_before,
+    show_assignment,
+    showing_effects,
+)
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.early_solutions import awaited_in_week
-from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_silently
+from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_row
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.events import MailText, Showing, declare_event
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
+from lms_cluster.classroom.times import instant_ms
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import (
     stored_week,
@@ -24,11 +30,12 @@ from lms_cluster.classroom.week_members import (
 from lms_cluster.classroom.weeks.weeks import week_item
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import first_ms
 from storage.state.events import Audience
 from storage.state.models.people import User
 from storage.state.models.weeks import Week, WeekItem
 from storage.state.sets import among
+
+_WITH_WEEK = Showing(notifies=False)
 
 declare_event(
     lms.EVENT_KIND_WEEK_PUBLISHED, of=lms.KIND_WEEK, mail=MailText(en="New materials", de="Neue Materialien")
@@ -58,11 +65,17 @@ def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
     assistants=lms.PERMISSION_MATERIALS,
     action="publish weeks",
     label="{author} publishes or schedules a week",
-    correctable=True,
     fingerprint=_requested,
     since=14,
 )
 def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
+    return context.accepted(week_item(set_week_publication(data, context)))
+
+
+def set_week_publication(
+    data: lms.NewWeekPublication, context: ApplyContext, *, silent: bool = False
+) -> Week:
+    """Publishes the week now, or sets or removes its time. Raises LmsError."""
     week = stored_week(data.week_id)
     _require_right(week, context.author)
     week.publish_ms, week.author_id, week.stopped = None, None, False
@@ -70,7 +83,7 @@ def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.Pos
         if not (unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()):
             raise lms_error("NOTHING_UNPUBLISHED")
         _require_time_to_work(week, context.now_ms)
-        _publish(week, data, context)
+        _publish(week, data, context, silent=silent)
     elif data.HasField("at"):
         fields = Fields()
         week.publish_ms = fields.future("at", data.at, context.now_ms)
@@ -78,13 +91,16 @@ def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.Pos
         _require_time_to_work(week, week.publish_ms or 0)
         week.author_id = context.author.username
     week.save()
-    return context.accepted(week_item(week))
+    return week
 
 
 @effects_of("publish_week")
-def _publish_week_effects(data: lms.NewWeekPublication, context: ApplyContext) -> Iterator[Effect]:
+def publish_week_effects(data: lms.NewWeekPublication, context: ApplyContext) -> Iterator[Effect]:
+    week = week_number(data.week_id)
+    if data.now or data.HasField("at"):
+        for assignment in unpublished_assignments(week):
+            yield from showing_effects(assignment, max(context.now_ms, instant_ms(data.at) or 0), context)
     if data.now:
-        week = week_number(data.week_id)
         for row in unpublished_materials(week):
             yield Effect("PUBLISHES_ITEM", row.number, row.file_id, text=content_of(row).material.title)
         for assignment in unpublished_assignments(week):
@@ -128,28 +144,29 @@ def _require_right(week: Week, user: Principal) -> None:
 def _require_time_to_work(week: Week, time_ms: int) -> None:
     """Raises LmsError DUE_BEFORE_PUBLICATION, also during the minute in which work is due."""
     for assignment in unpublished_assignments(week.number):
-        if first_ms(assignment.due_ms) <= time_ms and not assignment.on_paper:
+        if is_due_before(assignment, time_ms):
             raise lms_error("DUE_BEFORE_PUBLICATION", assignment=ids.ASSIGNMENT.id(assignment.number))
 
 
-def _publish(week: Week, data: lms.NewWeekPublication, context: ApplyContext) -> None:
+def _publish(
+    week: Week, data: lms.NewWeekPublication, context: ApplyContext, *, silent: bool = False
+) -> None:
     solved = dict(zip(data.solution_ids, data.solved_ids, strict=False))
     published = []
     for row in list(unpublished_materials(week.number)):
         if assignment_id := solved.get(ids.SCHEDULED.id(row.number)):
             hold_solution(row, assignment_id, context)
         else:
-            published.append(publish_silently(row, context))
+            published.append(publish_row(row, _WITH_WEEK, context))
     assignments = list(unpublished_assignments(week.number))
     for assignment in assignments:
-        # For students, and for the dates of the next term, it is created now.
-        assignment.awaited_week_id, assignment.created_ms = "", context.now_ms
-        if (assignment.opens_ms or 0) <= context.now_ms:
-            assignment.announced_ms = context.now_ms
-        assignment.save()
+        show_assignment(assignment, _WITH_WEEK, context)
         published.append(ids.ASSIGNMENT.id(assignment.number))
-    if published:
-        WeekItem.update(published_ms=context.now_ms).where(among(WeekItem.item_id, published)).execute()
+    for item_id in published:
+        # The folder's items have no row so far, and no position.
+        WeekItem.insert(item_id=item_id, week=week.number, position=0).on_conflict_ignore().execute()
+    WeekItem.update(published_ms=context.now_ms).where(among(WeekItem.item_id, published)).execute()
+    if published and not silent:
         kind = lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED if assignments else lms.EVENT_KIND_WEEK_PUBLISHED
         context.notify(kind, ids.WEEK.id(week.number), Audience.STUDENTS, "")
 

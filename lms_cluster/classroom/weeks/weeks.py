@@ -5,21 +5,29 @@ A week's number never changes, because folders and open forms name it. Its title
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+
 from peewee import Value
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import editable_assignment
-from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.context import ApplyContext, Key, Search
 from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, require_allowed
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.week_members import append_items, member_id, stored_week, week_number
+from lms_cluster.classroom.week_members import (
+    append_items,
+    member_id,
+    stored_week,
+    unpublished_assignments,
+    week_number,
+)
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.materials import Material
 from storage.state.models.schedule import Scheduled, is_waiting
 from storage.state.models.weeks import Week, WeekItem
@@ -57,7 +65,7 @@ def _checked_id(item_id: str, week: Week, context: ApplyContext) -> str:
         return ids.MATERIAL.id(ids.MATERIAL.existing(Material, item_id).number)
     if ids.ASSIGNMENT.number(item_id) is not None:
         assignment = editable_assignment(item_id)
-        if assignment.awaited_week_id not in {"", ids.WEEK.id(week.number)}:
+        if not is_published(assignment) and assignment.awaited_week_id != ids.WEEK.id(week.number):
             # The other week may be published earlier.
             require_allowed(context.author, lms.PERMISSION_ASSIGNMENTS, "change_assignment")
         return ids.ASSIGNMENT.id(assignment.number)
@@ -71,7 +79,8 @@ def _delete(week: Week) -> None:
     """Raises LmsError WEEK_NOT_EMPTY."""
     members = [row.item_id for row in WeekItem.select().where(WeekItem.week == week.number)]
     waiting = {member_id(row) for row in Scheduled.select().where(is_waiting())}
-    if _current_titles(members) or waiting.intersection(members):
+    has_unpublished = waiting.intersection(members) or unpublished_assignments(week.number).exists()
+    if _current_titles(members) or has_unpublished:
         raise lms_error("WEEK_NOT_EMPTY")
     WeekItem.delete().where(WeekItem.week == week.number).execute()
     week.delete_instance()
@@ -106,32 +115,42 @@ def order_weeks(data: lms.NewWeekOrder, context: ApplyContext) -> lms.PostRespon
 def find_weeks(search: Search) -> list[lms.Item]:
     if search.principal.left_term:
         return []
-    members = WeekItem.select().where(WeekItem.published_ms.is_null(False)).order_by(WeekItem.position)
-    if search.keys is not None:
-        members = members.where(WeekItem.week.in_(search.keys))
-    titles = _current_titles([row.item_id for row in members])
-    published = grouped((row.week_id, row) for row in members if row.item_id in titles)
+    published = published_items(search.keys)
     is_staff = search.principal.is_staff
     weeks = Week.select() if is_staff else Week.select().where(among(Week.number, published))
     items = []
     for week in search.page(weeks, Week.number):
         item = week_item(week, for_staff=is_staff)
-        for row in published.get(week.number, ()):
-            item.week.published.add(
-                item_id=row.item_id, title=titles[row.item_id], published_at=timestamp(row.published_ms or 0)
-            )
+        item.week.published.extend(published.get(week.number, ()))
         items.append(item)
     return items
 
 
+def published_items(weeks: Sequence[Key] | None) -> Mapping[int, list[lms.WeekItem]]:
+    """By week: the items that were published with it, and that students still get. None means all weeks."""
+    members = WeekItem.select().where(WeekItem.published_ms.is_null(False)).order_by(WeekItem.position)
+    if weeks is not None:
+        members = members.where(WeekItem.week.in_(weeks))
+    titles = _current_titles([row.item_id for row in members])
+
+    def message(row: WeekItem) -> lms.WeekItem:
+        at = timestamp(row.published_ms or 0)
+        return lms.WeekItem(item_id=row.item_id, title=titles[row.item_id], published_at=at)
+
+    return grouped((row.week_id, message(row)) for row in members if row.item_id in titles)
+
+
 def _current_titles(item_ids: list[str]) -> dict[str, str]:
-    """The titles of those materials and assignments that are neither withdrawn nor of a past term, by id."""
+    """The titles of those materials and assignments that the current class gets, by id."""
     material_id = Value(ids.MATERIAL.letter).concat(Material.number)
     materials = Material.select(material_id, Material.title)
     materials = materials.where(among(material_id, item_ids), ~Material.withdrawn, Material.only_term == 0)
     assignment_id = Value(ids.ASSIGNMENT.letter).concat(Assignment.number)
     assignments = Assignment.select(assignment_id, Assignment.title).where(
-        among(assignment_id, item_ids), Assignment.withdrawn_ms.is_null(), Assignment.past_term == 0
+        among(assignment_id, item_ids),
+        Assignment.withdrawn_ms.is_null(),
+        Assignment.past_term == 0,
+        IS_PUBLISHED,
     )
     return dict([*tuples(materials), *tuples(assignments)])
 

@@ -8,6 +8,8 @@ from peewee import (
     BlobField,
     BooleanField,
     CompositeKey,
+    Expression,
+    Field,
     ForeignKeyField,
     IntegerField,
     TextField,
@@ -62,7 +64,9 @@ class Assignment(BaseModel):
     rounds_once = since(13, BooleanField(default=False))
     """Its work was scaled, and each total is the exact sum of its parts. Earlier rules rounded each part."""
     awaited_week_id = since(13, impersonal(TextField(default="")))
-    """Students learn nothing of it until this week is published. Empty if it is published."""
+    """The week of an unpublished assignment, for its item. Empty if it is published."""
+    unpublished_ms = since(14, PastTimeField(null=True))
+    """Since when students do not get it. Null if it is published."""
     reviews = since(13, IntegerField(default=0))
     """Each student reviews so many works of others."""
     reviews_until_ms = since(13, BigIntegerField(null=True))
@@ -74,6 +78,11 @@ class Assignment(BaseModel):
     """JSON: the minutes and the percent of each step, or empty. With steps, `late_percent` is the highest."""
 
     @property
+    def is_announced(self) -> bool:
+        """Whether students know it, and so are notified of what happens to it."""
+        return is_published(self) and self.announced_ms is not None
+
+    @property
     def maximum(self) -> int:
         """In hundredths of a point."""
         return 100 * self.points + self.hundredths
@@ -82,8 +91,19 @@ class Assignment(BaseModel):
         personal = SHARED
 
 
-IS_PUBLISHED = Assignment.awaited_week_id == ""
+IS_PUBLISHED = Assignment.unpublished_ms.is_null()
 """A condition on Assignment, for everything that students get."""
+
+
+def is_published(assignment: Assignment) -> bool:
+    """The same for a row. It is no property, because rows are also read as records."""
+    return assignment.unpublished_ms is None
+
+
+def is_of_published(assignment: Field) -> Expression:
+    """The same for a column that refers to an assignment."""
+    other = Assignment.alias()
+    return assignment.not_in(other.select(other.number).where(other.unpublished_ms.is_null(False)))
 
 
 class AssignmentVersion(BaseModel):

@@ -2,7 +2,15 @@
 
 from __future__ import annotations
 
-from peewee import AutoField, BigIntegerField, CompositeKey, ForeignKeyField, IntegerField, TextField
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
 
 from storage.state.columns import PastTimeField, UsernameField, since
 from storage.state.connection import BaseModel
@@ -48,6 +56,8 @@ class Announcement(BaseModel):
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     announced_ms = PastTimeField()
+    unpublished = since(14, BooleanField(default=False, index=True))
+    """Only staff see it."""
     past_term = since(7, IntegerField(default=0))
     """The number of the CourseTerm. 0 for the current one."""
 

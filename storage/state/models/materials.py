@@ -28,7 +28,7 @@ class Material(BaseModel):
     unquotable = BooleanField(default=False)
     """The tutor may not use this material, nor any other with the same file."""
     withdrawn = since(7, BooleanField(default=False))
-    """Only instructors still see it."""
+    """Only staff see it. With a waiting row in Scheduled, it is unpublished or scheduled."""
     version = since(7, IntegerField(default=1))
     """Earlier versions are in MaterialVersion."""
     only_term = since(7, IntegerField(default=0))

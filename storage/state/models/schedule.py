@@ -1,6 +1,8 @@
-"""Materials and announcements that are published later."""
+"""What is published later, and materials and announcements that have never been published."""
 
 from __future__ import annotations
+
+from collections.abc import Collection
 
 from peewee import (
     AutoField,
@@ -11,6 +13,7 @@ from peewee import (
     ForeignKeyField,
     IntegerField,
     ModelSelect,
+    TextField,
 )
 
 from protos import lms_pb2
@@ -19,14 +22,15 @@ from storage.state.connection import BaseModel
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material
 from storage.state.models.people import User
-from storage.state.personal import SHARED, verbatim, written
+from storage.state.personal import SHARED, impersonal, verbatim, written
+from storage.state.sets import among, tuples
 
 WITH_WEEK_MS = 253_370_764_800_001
-"""The time of a material that is published with its week: in the year 9999, so that it is never due."""
+"""The time of an unpublished item: in the year 9999, so that it is never due."""
 
 
 class Scheduled(BaseModel):
-    """The row stays, without its content, when it is published or cancelled: its id is never used again."""
+    """The row stays, without its content, when it is published or cancelled: no other item gets its id."""
 
     number = AutoField()
     at_ms = BigIntegerField(null=True, index=True)
@@ -34,7 +38,7 @@ class Scheduled(BaseModel):
     author = ForeignKeyField(User, column_name="author")
     author_id: str
     content = written(BlobField(), lms_pb2.Scheduled)
-    """A serialized lms.Scheduled with only the material or the announcement, and `awaited_id`."""
+    """A serialized lms.Scheduled with only its content, and `awaited_id`."""
     file = ForeignKeyField(StoredFile, column_name="file_sha256", object_id_name="file_id", null=True)
     file_id: str | None
     material = ForeignKeyField(Material, column_name="material", null=True)
@@ -51,6 +55,8 @@ class Scheduled(BaseModel):
         ForeignKeyField(StoredFile, column_name="captions_sha256", object_id_name="captions_id", null=True),
     )
     captions_id: str | None
+    item_id = since(14, impersonal(TextField(default="", index=True)))
+    """The id of the material, assignment or announcement that it publishes or has published, if known."""
 
     class Meta:
         since = 8
@@ -58,7 +64,7 @@ class Scheduled(BaseModel):
 
 
 class ScheduledText(BaseModel):
-    """A separate table, because lists do not need the text."""
+    """A separate table, because lists do not need the text. A material that returns as it is has no row."""
 
     scheduled = ForeignKeyField(Scheduled, column_name="scheduled", primary_key=True)
     scheduled_id: int
@@ -77,3 +83,11 @@ def is_waiting() -> Expression:
 def returning_materials() -> ModelSelect[Scheduled]:
     """Selects the numbers of the materials that are withdrawn only until a scheduled time."""
     return Scheduled.select(Scheduled.material).where(is_waiting() & Scheduled.material.is_null(False))
+
+
+def publication_times(item_ids: Collection[str]) -> dict[str, int]:
+    """When those of the assignments and announcements that are scheduled will be published, by id."""
+    if not item_ids:
+        return {}
+    rows = Scheduled.select(Scheduled.item_id, Scheduled.at_ms)
+    return dict(tuples(rows.where(is_waiting(), among(Scheduled.item_id, item_ids))))

@@ -98,8 +98,9 @@ class AnnouncementRecipient(BaseModel):
 
 
 def is_for_class() -> Expression:
-    """A condition on Announcement: it is limited neither to sections nor to some students."""
+    """A condition on Announcement: it is published, and limited neither to sections nor to some students."""
     for_sections = AnnouncementSection.select(AnnouncementSection.announcement)
     for_some = AnnouncementRecipient.select().where(AnnouncementRecipient.announcement == Announcement.number)
-    condition: Expression = Announcement.number.not_in(for_sections) & ~fn.EXISTS(for_some)
+    is_limited = Announcement.number.in_(for_sections) | fn.EXISTS(for_some)
+    condition: Expression = ~Announcement.unpublished & ~is_limited
     return condition

@@ -38,9 +38,9 @@ REVIEWED = {
     "protos.errors.cluster.FIELD_ERRORS": {"repr"},
     "storage.state.events.Cursor": {"isdigit", "repr"},
     # `now` is a switch of the request here, not the clock.
-    "lms_cluster.classroom.weeks.publication._publish_week_effects": {"now"},
+    "lms_cluster.classroom.weeks.publication.publish_week_effects": {"now"},
     "lms_cluster.classroom.weeks.publication._requested": {"now"},
-    "lms_cluster.classroom.weeks.publication.publish_week": {"now"},
+    "lms_cluster.classroom.weeks.publication.set_week_publication": {"now"},
 }
 NEW_LETTER = "\U00011f04"
 """Python 3.12 is the first that knows this letter of the Kawi script."""

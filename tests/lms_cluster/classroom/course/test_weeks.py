@@ -78,9 +78,8 @@ def test_for_students_the_course_looks_as_if_the_week_did_not_exist(course: Cour
         ("ann", {"submit": {"assignment_id": "A1", "text": "Early."}}),
         ("ann", {"answer_quiz": {"assignment_id": "A2", "attempt": 1, "choices": [0]}}),
         ("ann", {"send_personal_message": {"assignment_id": "A1", "text": "Ill.", "due": DUE}}),
-        ("grace", {"grant_extension": {"assignment_id": "A1", "student": "ann", "due": DUE}}),
         ("grace", {"grade": {"assignment_id": "A1", "student": "ann", "points": 1}}),
-        ("grace", {"set_teams": {"assignment_id": "A1", "team_max": 2}}),
+        ("grace", {"set_teams": {"assignment_id": "A1", "team_max": 2}, "version": 14}),
         ("grace", {"announce": {"without_work": "A1", "text": "Hurry."}}),
     ],
 )

@@ -116,6 +116,8 @@ def _publications(run: Run) -> Iterator[Example]:
     run.course.now_ms = run.facts.now = run.facts.now + HOUR
     yield "", "publish_scheduled", {"scheduled_id": run.course.ids("grace", lms.KIND_SCHEDULED)[0]}
     yield "", "publish_scheduled_week", {"week_id": "W1"}
+    for state in (lms.PUBLICATION_STATE_UNPUBLISHED, lms.PUBLICATION_STATE_PUBLISHED):
+        yield "grace", "set_publication", {"items": [{"item_id": "W1", "state": state}]}
     yield "grace", "withdraw_material", {"material_id": "M2"}
 
 
