@@ -78,6 +78,8 @@ SENT_AGO_MAX: Final = timedelta(days=7)
 """An earlier time of sending is ignored."""
 SUBMISSION_DELAY_MAX_MS: Final = 300_000
 """So much of the time from a student's press to the node does not make work late."""
+CONFIRMATION_GRACE_MS: Final = 60_000
+"""Work that is confirmed within this time of its card counts from its arrival."""
 SECOND_LOOK_MAX_MS: Final = 86_400_000
 """For so long after its effects were refused, the same work counts from its first press."""
 UNDO_DAYS: Final = 7

@@ -45,7 +45,7 @@ from bot.client.types import (
     translation,
 )
 from bot.client.values import Filter, Readable, TestRun
-from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, using
+from bot.core.context import FIRST_SENT, MADE_AT, PAST_TERM, SECTIONS, SHARED_READS, WORK_TIMES, using
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
@@ -802,6 +802,9 @@ def _asking_for_effects(request: lms_pb2.PostRequest) -> lms_pb2.PostRequest:
 def _add_time_of_press(request: lms_pb2.PostRequest) -> None:
     if request.WhichOneof("data") in _WITH_DEADLINE and (made_at := MADE_AT.get()):
         request.made_at.FromMilliseconds(int(1000 * made_at))
+    if request.HasField("submission") and (times := WORK_TIMES.get()):
+        request.work_arrived_at.FromMilliseconds(int(1000 * times[0]))
+        request.work_shown_at.FromMilliseconds(int(1000 * times[1]))
 
 
 def _preview_in(response: lms_pb2.PostResponse) -> Preview:

@@ -151,6 +151,7 @@ class CourseworkCalls(UploadCalls):
         *,
         answer_places: Sequence[AnswerPlace] = (),
         draft: lms_pb2.DraftChange | None = None,
+        new_file: bytes = b"",
     ) -> Receipt[Submission]:
         new = lms_pb2.NewSubmission(
             assignment_id=assignment_id,
@@ -160,6 +161,7 @@ class CourseworkCalls(UploadCalls):
             shorter_files=map(to_file, shorter_files),
             answer_places=[to_message(lms_pb2.AnswerPlace, each) for each in answer_places],
             draft=draft,
+            new_file=new_file,
         )
         response = await self._post(post_request(request_id, new, "submission"))
         run = from_message(TestRun, response.test_run) if response.HasField("test_run") else None

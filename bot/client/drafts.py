@@ -151,6 +151,7 @@ def as_dialog(draft: lms.Draft, username: str, service: str, own_handles: Contai
         last_input=card.last_input,
         timing=Timing(
             pressed_at=_seconds(card.pressed_ms),
+            shown_at=_seconds(max((each.sent_ms for each in draft.entries), default=0)),
             refused=card.refused,
             sent={message(each): _seconds(each.sent_ms) for each in draft.entries if each.sent_ms},
             typed={message(each): _seconds(each.typed_ms) for each in draft.entries if each.typed_ms},

@@ -147,6 +147,8 @@ class Timing:
     """When the user made the request, less Shown.waited. It is set with `first_sent`, or by an offer."""
     pressed_at: float = 0.0
     """When the user first confirmed the draft, if they had to check it again."""
+    shown_at: float = 0.0
+    """When a card first showed the draft with its last part. It is outdated if a part is newer."""
     refused: str = ""
     """The request that was refused for a second look, and digests of the parts of its input."""
     sent: dict[str, float] = field(default_factory=dict)
@@ -155,7 +157,8 @@ class Timing:
     """Delay.typed_at of those messages that have waited in a page."""
 
     def with_messages_of(self, other: Timing) -> Timing:
-        return replace(self, sent=self.sent | other.sent, typed=self.typed | other.typed)
+        shown_at = self.shown_at if other.sent.keys() <= self.sent.keys() else 0.0
+        return replace(self, sent=self.sent | other.sent, typed=self.typed | other.typed, shown_at=shown_at)
 
 
 @dataclass(frozen=True, slots=True)

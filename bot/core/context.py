@@ -18,6 +18,9 @@ sentence, the checks of arguments and the card often need the same items."""
 MADE_AT: ContextVar[float] = ContextVar("made_at", default=0.0)
 """While a command runs: when the user made the request (Timing.made_at)."""
 
+WORK_TIMES: ContextVar[tuple[float, float] | None] = ContextVar("work_times", default=None)
+"""While a draft is previewed or handed in: when its last part arrived, and when its card was first shown."""
+
 PAST_TERM: ContextVar[int] = ContextVar("past_term", default=0)
 """The number of the past term that lists show; 0 for the current one."""
 

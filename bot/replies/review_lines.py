@@ -42,15 +42,18 @@ def reviews_to_write(assignments: Iterable[Assignment], calendar: Calendar) -> L
     )
 
 
-def hand_in_notes(assignment: Assignment, files: Sequence[FileRef] = ()) -> list[str]:
+def hand_in_notes(assignment: Assignment) -> list[str]:
     if not assignment.rules.reviews:
         return []
     if assignment.rules.review_names:
         return [_("Other students will review this work, and see your name.")]
-    return [
-        _("Other students will review this work anonymously. Do not write your name in it."),
-        *(_metadata_warning(file.name) for file in files if may_keep_metadata(file.name, file.size)),
-    ]
+    return [_("Other students will review this work anonymously. Do not write your name in it.")]
+
+
+def metadata_warnings(assignment: Assignment, files: Sequence[FileRef]) -> list[str]:
+    if not assignment.rules.reviews or assignment.rules.review_names:
+        return []
+    return [_metadata_warning(file.name) for file in files if may_keep_metadata(file.name, file.size)]
 
 
 def unwarned_authors(old: Assignment, new: Assignment) -> list[str]:

@@ -20,7 +20,7 @@ from lms_cluster.api.account_writes import ACCOUNT_POSTS, AccountWrites, has_sto
 from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
-from lms_cluster.api.files import require_size
+from lms_cluster.api.files import FileTransfers, require_size
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.post_modes import MATERIAL_POSTS, PostMode, can_roll_back, mode_of
 from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
@@ -64,6 +64,7 @@ class Writes:
     previews: Previews
     accounts: AccountWrites
     extractor: Extractor
+    files: FileTransfers
     submissions_per_hour: int
 
     def __post_init__(self) -> None:
@@ -205,7 +206,8 @@ class Writes:
 
     @contextmanager
     def _below_limit(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Iterator[None]:
-        """Raises LmsError SUBMISSIONS_PER_HOUR, but not for a repeated request, which is already stored."""
+        """Raises LmsError SUBMISSIONS_PER_HOUR and UPLOADS_PER_HOUR, but not for a repeated request, which is
+        already stored."""
         now_ms = self.reader.now_ms()
 
         def view() -> tuple[str, bool, list[int]] | None:
@@ -225,6 +227,8 @@ class Writes:
         if not is_retry and len(times) >= limit:
             seconds = (times[-limit] + HOUR_MS - now_ms) / 1000
             raise lms_error("SUBMISSIONS_PER_HOUR", max=limit, retry_seconds=max(1.0, seconds))
+        if not is_retry and kind not in _OF_QUIZ and getattr(request, kind).new_file:
+            self.files.count_small_file(username)
         self._submitting[username] += 1
         try:
             yield

@@ -46,6 +46,10 @@ class ApplyContext:
     """The version of the rules, from the command."""
     made_ms: int = 0
     """When the user made the request, as the client says; 0 if unknown."""
+    work_arrived_ms: int = 0
+    """When the client got the last part of a submission, as it says; 0 if unknown."""
+    work_shown_ms: int = 0
+    """When the client first asked the student to confirm that work."""
     accepted_ms: int = 0
     """When a node got the request; 0 if unknown. It is before `now_ms` if others have overtaken it."""
     agreed_dates: tuple[int, ...] = ()

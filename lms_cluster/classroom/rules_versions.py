@@ -199,6 +199,9 @@ within its parts."""
 EXPECTATIONS_VERSION: Final = 15
 """Changes of a student's enrolment are recorded. A meeting expects the students of its day. Ratings, reviews
 and messages about outstanding work follow what is expected of each student."""
+HAND_IN_VERSION: Final = 15
+"""Work that is confirmed within a minute of its card counts from its arrival. A submission can bring a small
+file."""
 CODE_PAGES_VERSION: Final = 15
 """The text extraction has version 8, which reads the code pages of Windows."""
 UNDO_VERSION: Final = 15

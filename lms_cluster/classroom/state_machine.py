@@ -78,6 +78,7 @@ def _in_context(
         index, term, command.time_ms, signed_in, command.token_sha256, command.version, command.made_ms
     )
     context.accepted_ms = command.accepted_ms
+    context.work_arrived_ms, context.work_shown_ms = command.work_arrived_ms, command.work_shown_ms
     context.agreed_dates = tuple(command.agreed_dates)
     if command.refused_request_id and kind == "submit":
         context.pressed_ms, context.is_last_press = refused_press(command, context)
@@ -176,7 +177,7 @@ def _run_as_shown(
     effects = find_effects(declared.name, data, context)
     if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
         # A press can count from before its card was drawn. Work that is less late needs no second look.
-        arriving = replace(context, made_ms=0)
+        arriving = replace(context, made_ms=0, work_arrived_ms=0)
         if context.version >= LARGE_FILES_VERSION:
             arriving.pressed_ms, arriving.is_last_press = 0, False
         on_arrival = find_effects(declared.name, data, arriving)

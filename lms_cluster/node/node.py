@@ -434,11 +434,11 @@ class Services:
         delays = DelayReporter(self.reader, proposer, tutor, clock)
         accounts = AccountWrites(proposer, self.reader, passwords, check, has_provider=bool(config.sign_in))
         self._previews = Previews(proposer, self.reader, classroom)
-        self._writes = Writes(
-            proposer, self.reader, self._previews, accounts, self._extractor, config.hourly.submissions
-        )
         self._student_files = StudentFiles(self.reader)
         files = FileTransfers(proposer, self.reader, self._student_files, config)
+        self._writes = Writes(
+            proposer, self.reader, self._previews, accounts, self._extractor, files, config.hourly.submissions
+        )
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
             self._writes,

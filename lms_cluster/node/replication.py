@@ -25,6 +25,7 @@ from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import (
     EFFECTS_VERSION,
     FIRST_RULES_VERSION,
+    HAND_IN_VERSION,
     MADE_TIME_VERSION,
     RULES_VERSION,
     SECOND_RULES_VERSION,
@@ -128,6 +129,9 @@ class Proposer:
             command.first_sent_ms = instant_ms(request.first_sent) or 0
         if request.HasField("made_at") and self.rules_version() >= MADE_TIME_VERSION:
             command.made_ms = instant_ms(request.made_at) or 0
+        if request.HasField("work_arrived_at") and self.rules_version() >= HAND_IN_VERSION:
+            command.work_arrived_ms = instant_ms(request.work_arrived_at) or 0
+            command.work_shown_ms = instant_ms(request.work_shown_at) or 0
         command.preview_effects = request.preview_effects
         if request.HasField("effects_digest") and self.rules_version() >= EFFECTS_VERSION:
             command.effects_digest = request.effects_digest

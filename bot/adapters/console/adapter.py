@@ -6,6 +6,7 @@ from __future__ import annotations
 import asyncio
 import os
 import re
+import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from itertools import dropwhile
@@ -257,7 +258,14 @@ class ConsoleAdapter(local.LocalAdapter):
 
     def _incoming(self) -> Incoming:
         frontend = Frontend.TERMINAL if self.at_terminal else Frontend.OTHER
-        return Incoming(self.name, self.chat, self._new_id(), language=self.language, frontend=frontend)
+        return Incoming(
+            self.name,
+            self.chat,
+            self._new_id(),
+            language=self.language,
+            frontend=frontend,
+            sent_at=time.time(),
+        )
 
     async def _suggestions(self, line: str) -> Sequence[Suggestion]:
         if line.startswith(":"):

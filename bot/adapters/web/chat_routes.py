@@ -14,6 +14,7 @@ from aiohttp import web
 
 from bot import arguments
 from bot.adapters.web import forms, limits, provider_routes, static, tasks
+from bot.adapters.web.action_data import decoded
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.field_times import FieldTimes, typed_at
@@ -37,6 +38,7 @@ from bot.adapters.web.visitors import (
 )
 from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
+from bot.commands.submissions.presses import ChosenWork, Press, press_of
 from bot.core.chat_state import ChatState
 from bot.core.declarations.confirmation import AMEND
 from bot.core.declarations.roles import INSTRUCTORS
@@ -44,8 +46,9 @@ from bot.core.dialogs.access import signs_in
 from bot.core.dispatch.completion import Completer
 from bot.core.i18n import _, current_language, duration, set_language
 from bot.core.memory.last_message import RecentValues
-from bot.core.messages import Delay, FileRef, Frontend, Incoming, Moment, View
+from bot.core.messages import Delay, FileRef, FileUnavailable, Frontend, Incoming, Moment, View
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, clean_line, link_as_command
+from bot.replies.drafts import assignment_of
 from bot.state.history import IDS_PER_SECOND, Json, Message
 from protos.limits import FILE_BYTES_MAX
 from protos.shared.web_addresses import is_loopback
@@ -233,6 +236,8 @@ class ChatRoutes:
             raise bad_request()
         # Only now: a client that sends its body slowly must not get an earlier time.
         sent_at = self._sent_at(chat, body)
+        if "pressed" in body and (press := await self._press_for(request, body)):
+            sent_at, body = press.at, {**body, "waitedMs": int(1000 * (press.at - press.claimed_at))}
         self._adapter.browsers.note_use(browser)
         fields: Json = {}
         try:
@@ -275,6 +280,23 @@ class ChatRoutes:
             self._keep_time(chat, body, sent_at)
             raise limits.too_busy()
         return sent_at
+
+    async def _press_for(self, request: web.Request, body: Json) -> Press | None:
+        """Hand in was pressed on a draft's card while this addition waited for an upload. Raises Refusal."""
+        chat, pressed = signed_in(request), field_of(body, "pressed", dict[str, object]())
+        work, dialog = decoded(ChosenWork, pressed.get("work")), chat.state.dialog
+        is_for_draft = (
+            body["line"] == f'/submit "{work.assignment}"'
+            if "line" in body
+            else body.get("adds") and dialog and dialog.origin and assignment_of(dialog) == work.assignment
+        )
+        if not is_for_draft or "press" in body or field_of(body, "text", "") != work.text:
+            return None
+        files = self._uploads(field_of(body, "files", list[object]()), chat.username)
+        try:
+            return await press_of(chat, work, field_of(pressed, "stamp", ""), files)
+        except FileUnavailable:
+            return None
 
     def _keep_time(self, chat: str, body: Json, sent_at: float) -> None:
         key, content = _repetition(chat, body)

@@ -151,7 +151,12 @@ async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
     if chat.has_history:
         replaced = [each for row in reply.buttons for each in row if _removes_file(each)]
         block = sheet.HandInSheet(
-            tag(draft), assignment.id, sheet.criteria_of(assignment), sheet.sheet_files(draft), replaced
+            tag(draft),
+            assignment.id,
+            sheet.criteria_of(assignment),
+            sheet.sheet_files(draft),
+            replaced,
+            is_empty=not (draft.files or draft.texts),
         )
         reply = replace(reply, text=lines(reply.text, block))
     elif draft.files:

@@ -62,6 +62,8 @@ class HandInSheet(Block):
     work: SheetFiles
     replaced: Sequence[Button]
     """The buttons of the card that the sheet has its own for."""
+    is_empty: bool
+    """Files that are chosen now need no draft."""
 
     @property
     def text(self) -> Text:

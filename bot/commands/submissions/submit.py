@@ -6,9 +6,8 @@ import asyncio
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from functools import partial
 from operator import eq
 from typing import NotRequired
 
@@ -16,24 +15,23 @@ from bot import arguments
 from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.titles import id_or_title_start
 from bot.chat import Chat
-from bot.client import Assignment, LateDays, Lateness, LmsError, Submission, Team
-from bot.client.drafts import ending
+from bot.client import Assignment, LateDays, Lateness, Receipt, Submission, Team
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
 from bot.commands.submissions import arranging, last_attempt, router
 from bot.commands.submissions.submissions import grade_of, receipt_fact, when_handed_in
-from bot.commands.submissions.work_upload import upload_in_time
+from bot.commands.submissions.work_upload import hand_in_work
 from bot.commands.teams.teams import member_names
 from bot.content.autograder.exercises import hand_in_lines
 from bot.content.autograder.runs import receipt_lines
-from bot.content.files.office_pages import convert_if_idle
-from bot.content.files.photos import describe_files, ready_work, too_many, with_fewer_photos
+from bot.content.files.photos import describe_files, too_many
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
-from bot.core.blocks import facts
+from bot.core.blocks import FactPair, facts
 from bot.core.chat_state import Dialog
+from bot.core.context import WORK_TIMES
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -41,18 +39,17 @@ from bot.core.declarations.collecting import SENT_AT, DraftCollector
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.listeners import Listener, with_item
 from bot.core.declarations.roles import STUDENTS
-from bot.core.errors import unless_failed
 from bot.core.files.file_content import digest_of
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import FileRef, FileUnavailable, Reply
-from bot.core.previews.effects import CONSENT, Preview
+from bot.core.previews.effects import Preview
 from bot.core.richtext import Content, bold, lines, quote
 from bot.replies import card, saved_card
 from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
-from bot.replies.review_lines import hand_in_notes
-from protos.limits import ANSWER_PLACES_MAX, FILES_MAX, PHOTOS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
+from bot.replies.review_lines import hand_in_notes, metadata_warnings
+from protos.limits import FILES_MAX, PHOTOS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.name_search import Fit, fit
 from protos.shared.names import Item, Spelling, ids_meant, is_of_kind, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS
@@ -63,9 +60,6 @@ _DOUBTS = (NEGATIONS - {"without", "ohne"}) | {"other", "andere", "anderen"}
 """With these words, a caption may reject the assignment that it names."""
 SHOWN_CHARACTERS = 2_000
 _AS_TYPED = Spelling(is_common=lambda word: False, resembles=eq)
-
-_CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
-"""Errors whose dates are in UTC."""
 
 
 async def same_file_warnings(
@@ -167,13 +161,6 @@ async def replaced_attempt(chat: Chat, replaced: Submission | None, assignment: 
     return [replaces, graded]
 
 
-async def _earlier_work(chat: Chat, assignment: Assignment, files: Sequence[FileRef]) -> list[Submission]:
-    """All submissions of the student, unless none can have one of the files or be replaced."""
-    if not files and not assignment.submissions:
-        return []
-    return await chat.lms.get_all(Submission)
-
-
 class SubmitArgs(Prepared):
     assignment: str
     text: str | None
@@ -181,59 +168,106 @@ class SubmitArgs(Prepared):
     sent_at: NotRequired[float]
 
 
-async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
-    """It previews the write itself, because a rehearsal would have to fetch the files. The receipt gets the
-    title from the card."""
-    words, files = values["text"], values["files"]
-    if not words and not files:
-        raise BadFiles(_("Please send your work as text or files."))
-    preview = await chat.lms.effects_of_submission(values["assignment"], _sent_at(chat, values))
+@dataclass(frozen=True, slots=True)
+class NextAttempt:
+    """What a hand-in would be now, apart from its content."""
+
+    assignment: Assignment
+    preview: Preview
+    earlier: Sequence[Submission]
+    """The student's submissions, for all assignments."""
+    replaced: Submission | None
+    headline: str
+    warning: Sequence[Content]
+    facts: Sequence[FactPair]
+    notes: Sequence[Content]
+
+    def details(self, *more: FactPair) -> list[Content]:
+        return [*self.warning, facts(*self.facts, *more), *self.notes]
+
+
+async def next_attempt(
+    chat: Chat, assignment_id: str, sent_at: datetime | None, *, has_files: bool
+) -> NextAttempt:
+    """It previews the write itself, because a rehearsal would have to fetch the files. Raises BadValue."""
+    preview = await chat.lms.effects_of_submission(assignment_id, sent_at)
     now = preview.pressed_at or chat.calendar.now()
     calendar = replace(chat.calendar, now=lambda: now)
-    assignment = await _open_assignment(chat, values["assignment"], calendar)
-    earlier = await _earlier_work(chat, assignment, files)
-    replaced = next((each for each in reversed(earlier) if each.assignment_id == assignment.id), None)
+    assignment = await open_assignment(chat, assignment_id, calendar)
+    earlier = await chat.lms.get_all(Submission) if has_files or assignment.submissions else []
+    replaced = _newest(earlier, assignment)
     may_have_team = preview.effect("FOR_TEAM") or assignment.team_max > 1
     teams = await chat.lms.get_all(Team, assignment_id=assignment.id) if may_have_team else []
     lateness = _lateness(preview)
     team = next((each for each in teams if not each.invited), None)
     if team is not None and (recipients := preview.effect("FOR_TEAM")):
         team = _only_for(team, recipients.values["students"])
-    headline = _hand_in_question(assignment, replaced)
-    first = first_sent(chat, assignment.id)
-    advice = sent_earlier.advice(assignment, calendar, first, _sent_at(chat, values)) if lateness.late else ""
-    if preview.pressed_at and not lateness.late and assignment.is_late_at(now + _SOON):
+    advice = ""
+    if lateness.late:
+        advice = sent_earlier.advice(
+            assignment, calendar, first_sent(chat, assignment.id) or sent_at, sent_at
+        )
+    elif preview.pressed_at and assignment.is_late_at(now + _SOON):
         advice = _("You pressed in time. If you confirm this same work within a day, it is not late.")
-    attached = _("Files"), lines(*describe_files(files))
-    content: list[Content] = [
-        *hand_in_notes(assignment, files),
-        *await hand_in_lines(chat, assignment, files, words or ""),
-        *filter(None, [too_many(files)]),
-        *_same_name_warnings(files),
-        *_left_out_warnings(files, replaced),
-        *await syntax_warnings(chat, assignment, files),
-        *await same_file_warnings(chat, files, earlier, assignment.id),
-        *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
-    ]
+    elif assignment.past_due and WORK_TIMES.get() and not preview.effect("HANDS_IN_AFTER_CUTOFF"):
+        advice = _("Your work arrived in time. Hand it in within a minute, and it is not late.")
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
     due = chat.calendar.due(assignment.due)
-    shown = card(
-        headline,
-        *([bold(_("LATE: it was due {due}", due=due))] if lateness.late else []),
-        facts(
+    return NextAttempt(
+        assignment,
+        preview,
+        earlier,
+        replaced,
+        _hand_in_question(assignment, replaced),
+        warning=[bold(_("LATE: it was due {due}", due=due))] if lateness.late else [],
+        facts=[
             (_("For"), _recipients(team) if team else None),
             (_("Due"), None if lateness.late else due),
             (_("Late penalty"), _penalty(assignment, lateness, now)),
-            attached,
-        ),
-        *(_team_notes(team) if team else _invitations(teams)),
-        *await _late_days(chat, assignment.id, lateness.late_days),
-        *_late_for_teammates(assignment, members, lateness),
-        *([advice] if advice else []),
-        *await replaced_attempt(chat, replaced, assignment),
-        *content,
+        ],
+        notes=[
+            *(_team_notes(team) if team else _invitations(teams)),
+            *await _late_days(chat, assignment.id, lateness.late_days),
+            *_late_for_teammates(assignment, members, lateness),
+            *([advice] if advice else []),
+            *await replaced_attempt(chat, replaced, assignment),
+        ],
     )
-    shown = replace(shown, brief=card(headline, facts(attached), *content).text)
+
+
+def _newest(earlier: Sequence[Submission], assignment: Assignment) -> Submission | None:
+    return next((each for each in reversed(earlier) if each.assignment_id == assignment.id), None)
+
+
+async def content_warnings(
+    chat: Chat, assignment: Assignment, earlier: Sequence[Submission], files: Sequence[FileRef], text: str
+) -> list[Content]:
+    """What may be wrong with these files and this text."""
+    return [
+        *metadata_warnings(assignment, files),
+        *await hand_in_lines(chat, assignment, files, text),
+        *filter(None, [too_many(files)]),
+        *_same_name_warnings(files),
+        *_left_out_warnings(files, _newest(earlier, assignment)),
+        *await syntax_warnings(chat, assignment, files),
+        *await same_file_warnings(chat, files, earlier, assignment.id),
+    ]
+
+
+async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
+    """The receipt gets the title from the card."""
+    words, files = values["text"], values["files"]
+    if not words and not files:
+        raise BadFiles(_("Please send your work as text or files."))
+    attempt = await next_attempt(chat, values["assignment"], _sent_at(chat, values), has_files=bool(files))
+    assignment, attached = attempt.assignment, (_("Files"), lines(*describe_files(files)))
+    content: list[Content] = [
+        *hand_in_notes(assignment),
+        *await content_warnings(chat, assignment, attempt.earlier, files, words or ""),
+        *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
+    ]
+    shown = card(attempt.headline, *attempt.details(attached), *content)
+    shown = replace(shown, brief=card(attempt.headline, facts(attached), *content).text)
     return Card(shown, f"\n{assignment.title}")  # earlier releases have stored more before it
 
 
@@ -254,7 +288,7 @@ def _lateness(preview: Preview) -> Lateness:
 
 
 async def _check_open(chat: Chat, assignment_id: str) -> None:
-    await _open_assignment(chat, assignment_id, chat.calendar)
+    await open_assignment(chat, assignment_id, chat.calendar)
 
 
 class _UntilClosed(Listener):
@@ -271,7 +305,7 @@ def _indentation(words: str) -> str:
     return words.removesuffix(words.lstrip())
 
 
-def _typed_work(words: str) -> str:
+def typed_work(words: str) -> str:
     """Unlike other texts, it keeps the indentation of its first line."""
     indentation = _indentation(words)
     return indentation + arguments.bounded(TEXT_CHARACTERS_MAX - len(indentation))(words)
@@ -371,7 +405,7 @@ class _OpenAssignment(Arg):
     _OpenAssignment.like(
         ASSIGNMENT, choices=_open_choices, known=arguments.only_choice(_open_choices), check=_check_open
     ),
-    TextArg("text", N_("Your work, as text."), parse=_typed_work, required=False, check=_check_not_title),
+    TextArg("text", N_("Your work, as text."), parse=typed_work, required=False, check=_check_not_title),
     OptionalFiles(
         "files",
         N_("Send your work: photos, files or text."),
@@ -385,32 +419,19 @@ class _OpenAssignment(Arg):
     title=N_("Your work"),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
-    work = await ready_work(chat, values["files"])
-    if why := too_many(values["files"], len(work.files)):
-        raise FileUnavailable(why)
-    consent = CONSENT.get()
-    shorter = await with_fewer_photos(chat, values["files"]) if consent and consent.only_time else []
-    hand_in = partial(
-        chat.lms.submit,
-        assignment_id=values["assignment"],
-        text=values["text"] or "",
-        files=tuple(work.files),
-        sent_at=_sent_at(chat, values),
-        shorter_files=shorter,
-        answer_places=work.answer_places[:ANSWER_PLACES_MAX],
-        draft=next((ending(each) for each in chat.drafts if each.request_id == chat.request_id), None),
+    receipt = await hand_in_work(
+        chat,
+        values["assignment"],
+        values["text"] or "",
+        values["files"],
+        _sent_at(chat, values),
+        draft=next((each for each in chat.drafts if each.request_id == chat.request_id), None),
     )
-    await upload_in_time(chat, work.uploads, hand_in)
-    try:
-        receipt = await hand_in(chat.request_id)
-    except LmsError as error:
-        if error.reason in _CLOSED_REASONS:
-            raise await _with_local_dates(chat, values["assignment"], error) from error
-        raise
+    return receipt_card(chat, receipt, values.get(PREPARED, "").partition("\n")[2])
+
+
+def receipt_card(chat: Chat, receipt: Receipt[Submission], title: str = "") -> Reply:
     submission = receipt.item
-    chat.saved_work[submission.assignment_id] = None
-    convert_if_idle(chat, submission)
-    title = values.get(PREPARED, "").partition("\n")[2]
     label = phrases.item_label(submission.assignment_id, title)
     penalty = _("up to {percent} of the points", percent=percentage(submission.late_percent))
     parts = [phrases.file_line(file.name, file.size) for file in submission.files]
@@ -464,7 +485,7 @@ async def _late_days(chat: Chat, assignment_id: str, needed: int) -> list[str]:
     return [*late_days_spent(needed), _("Afterwards: {days}", days=left_line(after))]
 
 
-async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -> Assignment:
+async def open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -> Assignment:
     """Raises BadValue if this student cannot hand in work."""
     assignment = await find_assignment(chat, assignment_id)
     if assignment.questions:
@@ -481,13 +502,6 @@ async def _open_assignment(chat: Chat, assignment_id: str, calendar: Calendar) -
     if why_not := assignment_rules.refusal(assignment, calendar, sent):
         raise BadValue(why_not)
     return assignment
-
-
-async def _with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> LmsError:
-    """The error with dates in the time zone of the chat, if the assignment can be read."""
-    assignment = await unless_failed(chat.lms.get(Assignment, assignment_id))
-    reason = assignment and assignment_rules.refusal(assignment, chat.calendar)
-    return LmsError(error.code, error.reason, reason) if reason else error
 
 
 def _receipt_headline(submission: Submission, assignment: str) -> str:

@@ -1,25 +1,95 @@
-"""Uploads the files of a hand-in. If that is slow or fails, the nodes first note the time of the press."""
+"""Uploads and posts a hand-in. If the upload is slow or fails, the nodes first note the time of the press."""
 
 from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress
+from datetime import datetime
+from functools import partial
 from secrets import token_hex
 
+from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import LmsError
+from bot.client import Assignment, LmsError, Receipt, Submission
 from bot.client.connection import NO_QUORUM
-from bot.core.context import using
+from bot.client.drafts import ending
+from bot.content.files.office_pages import convert_if_idle
+from bot.content.files.photos import ready_work, too_many, with_fewer_photos
+from bot.core.chat_state import Dialog
+from bot.core.context import WORK_TIMES, using
+from bot.core.errors import unless_failed
+from bot.core.files.file_content import part_of
 from bot.core.i18n import _
+from bot.core.messages import FileRef, FileUnavailable
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.replies import ReadyFile, upload_ready
+from protos.limits import ANSWER_PLACES_MAX, DRAFT_FILE_BYTES_MAX
 
 PATIENCE_SECONDS = 2.0
 """A faster upload saves the extra write."""
 
 
-async def upload_in_time(
+_CLOSED_REASONS = frozenset({"NOT_OPEN", "CLOSED", "ATTEMPTS_USED"})
+"""Errors whose dates are in UTC."""
+
+
+async def hand_in_work(
+    chat: Chat,
+    assignment_id: str,
+    text: str,
+    files: Sequence[FileRef],
+    sent_at: datetime | None,
+    *,
+    draft: Dialog | None = None,
+) -> Receipt[Submission]:
+    """Turns the files into a submission, which ends the draft. Raises EffectsChanged, LmsError and
+    FileUnavailable."""
+    work, consent = await ready_work(chat, files), CONSENT.get() or Consent()
+    if why := too_many(files, len(work.files)):
+        raise FileUnavailable(why)
+    hand_in = partial(
+        chat.lms.submit,
+        assignment_id=assignment_id,
+        text=text,
+        files=tuple(work.files),
+        sent_at=sent_at,
+        shorter_files=await with_fewer_photos(chat, files) if consent.only_time else [],
+        answer_places=work.answer_places[:ANSWER_PLACES_MAX],
+        draft=ending(draft) if draft else None,
+    )
+    # A repetition must be the same request, and the nodes can get a draft's files meanwhile.
+    uploads, small = (work.uploads, b"") if draft else _without_small_file(work.uploads)
+    digests = {each.sha256 for each in work.files}
+    is_edited = any(each.is_editable and each.sha256 not in digests for each in files)
+    try:
+        with using(WORK_TIMES, None if is_edited else WORK_TIMES.get()):
+            await _upload_in_time(chat, uploads, hand_in)
+            receipt = await hand_in(chat.request_id, new_file=b"" if consent.only_time else small)
+    except LmsError as error:
+        if error.reason in _CLOSED_REASONS:
+            raise await with_local_dates(chat, assignment_id, error) from error
+        raise
+    chat.saved_work[assignment_id] = None
+    convert_if_idle(chat, receipt.item)
+    return receipt
+
+
+def _without_small_file(uploads: Sequence[ReadyFile]) -> tuple[Sequence[ReadyFile], bytes]:
+    """One small file can be a part of the write, which saves the nodes another one."""
+    small = next((each for each in uploads if len(each.content) <= DRAFT_FILE_BYTES_MAX), None)
+    others = [each for each in uploads if each is not small]
+    return others, part_of(small.content, 0, len(small.content)) if small else b""
+
+
+async def with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> LmsError:
+    """The error with dates in the time zone of the chat, if the assignment can be read."""
+    assignment = await unless_failed(chat.lms.get(Assignment, assignment_id))
+    reason = assignment and assignment_rules.refusal(assignment, chat.calendar)
+    return LmsError(error.code, error.reason, reason) if reason else error
+
+
+async def _upload_in_time(
     chat: Chat, files: Sequence[ReadyFile], hand_in: Callable[[str], Awaitable[object]]
 ) -> None:
     """`hand_in` posts the work with a request id. Raises LmsError and FileUnavailable."""

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, using
+from bot.core.context import FIRST_SENT, MADE_AT, SHARED_READS, WORK_TIMES, using
 from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
@@ -258,7 +258,11 @@ class DialogRunner(DialogReplies):
             # The bot stopped while it ran the command, and the message was delivered again.
             await self.advance(saved[0], error)
             return
-        with using(MADE_AT, dialog.timing.made_at or steps.first_confirmed_at(dialog)):
+        dialog = steps.with_card_time(dialog, self._now) if dialog.origin else dialog
+        with (
+            using(MADE_AT, dialog.timing.made_at or steps.first_confirmed_at(dialog)),
+            using(WORK_TIMES, steps.work_times(dialog)),
+        ):
             cards = Cards(self._conversation, self._secrets)
             drawn = await cards.draw(command, dialog, refusal)
             if dialog.timing.pressed_at and not refusal:
@@ -323,6 +327,7 @@ class DialogRunner(DialogReplies):
             with (
                 using(FIRST_SENT, dialog.timing.first_sent),
                 using(MADE_AT, self.with_send_times(dialog).timing.made_at),
+                using(WORK_TIMES, steps.work_times(dialog)),
                 using(CONSENT, consent),
                 collecting_scores() as changes,
             ):

@@ -322,6 +322,17 @@ def sent_at(dialog: Dialog) -> float:
     return max(times) if times and all(times) else 0.0
 
 
+def with_card_time(dialog: Dialog, now: float) -> Dialog:
+    """Notes the first card of the work. Showing the same work again does not change that time."""
+    return dialog.with_timing(shown_at=now) if dialog.timing.shown_at < sent_at(dialog) else dialog
+
+
+def work_times(dialog: Dialog) -> tuple[float, float] | None:
+    """The value of WORK_TIMES."""
+    arrived_at = sent_at(dialog) if dialog.origin else 0.0
+    return (arrived_at, max(arrived_at, dialog.timing.shown_at)) if arrived_at else None
+
+
 def first_confirmed_at(dialog: Dialog) -> float:
     """The time from which a draft counts after a second look, never before its last part. Otherwise 0."""
     return (

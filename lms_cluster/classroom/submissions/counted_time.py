@@ -15,10 +15,11 @@ from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of, quizzes_of
 from lms_cluster.classroom.rules_versions import MADE_TIME_VERSION, RIGHTS_VERSION
 from lms_cluster.errors import lms_error
-from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS
+from protos.limits import ANSWER_DELAY_MAX_MS, CONFIRMATION_GRACE_MS, SUBMISSION_DELAY_MAX_MS
 from protos.shared.deadlines import first_ms, last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion, Extension
+from storage.state.models.autograding import SubmissionRun
 from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.forum import Forum
@@ -60,6 +61,11 @@ _last_quiz_feedback = CompiledSelect(
         | fn.EXISTS(GradeMark.select().where(GradeMark.submission == Submission.number))
         | fn.EXISTS(FeedbackFile.select().where(FeedbackFile.submission == Submission.number))
     )
+)
+_last_test_result = CompiledSelect(
+    SubmissionRun.select(fn.MAX(SubmissionRun.finished_ms))
+    .join(Submission)
+    .where(Submission.assignment == PARAMETER, Submission.student == PARAMETER)
 )
 _accepts_work = (
     Assignment.withdrawn_ms.is_null() & (Assignment.past_term == 0) & ~Assignment.on_paper & IS_PUBLISHED
@@ -106,7 +112,8 @@ def time_of_work(context: ApplyContext, assignment: Assignment, dates: DueDates,
     if context.is_last_press and not (is_quiz or dates.is_late(context.pressed_ms)):
         # The nodes have seen this work then. With earlier presses, one could choose by a published solution.
         return WorkTime(context.pressed_ms, context.pressed_ms, received_ms)
-    claimed_ms = min(now_ms, max(time_of_press(context, is_quiz), assignment.opens_ms or 0, earlier_ms))
+    made_ms = time_of_press(context, is_quiz) if is_quiz else _time_of_hand_in(context, assignment)
+    claimed_ms = min(now_ms, max(made_ms, assignment.opens_ms or 0, earlier_ms))
     if context.version < RIGHTS_VERSION:
         return WorkTime(claimed_ms, claimed_ms)
     claimed_ms = max(claimed_ms, assignment.created_ms)
@@ -120,6 +127,17 @@ def time_of_press(context: ApplyContext, is_quiz: bool) -> int:
         return context.pressed_ms
     now_ms = context.now_ms
     return min(now_ms, max(context.made_ms or now_ms, now_ms - _delay_max_ms(is_quiz)))
+
+
+def _time_of_hand_in(context: ApplyContext, assignment: Assignment) -> int:
+    """Reading a card makes nobody late: a prompt confirmation counts from the arrival of the work. But the
+    student must not decide by the tests of an earlier attempt."""
+    pressed_ms, arrived_ms = time_of_press(context, is_quiz=False), context.work_arrived_ms
+    is_prompt = pressed_ms <= context.work_shown_ms + CONFIRMATION_GRACE_MS
+    if context.pressed_ms or not is_prompt or arrived_ms < context.now_ms - SUBMISSION_DELAY_MAX_MS:
+        return pressed_ms
+    (result_ms,) = _last_test_result.first(assignment.number, context.author.username) or (0,)
+    return min(pressed_ms, max(arrived_ms, int(result_ms or 0)))
 
 
 def _delay_max_ms(is_quiz: bool) -> int:

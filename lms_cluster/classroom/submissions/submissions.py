@@ -28,7 +28,7 @@ from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.files import all_attached, check_descriptions, files_of
+from lms_cluster.classroom.files import all_attached, check_descriptions, files_of, store_small_file
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import COLLECTIONS, ItemFiles, collection
 from lms_cluster.classroom.people.accounts import class_list
@@ -187,6 +187,8 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         # Nothing is stored. The digests bind the student to this work, so its files can follow.
         check_descriptions(data.files, fields)
     else:
+        if data.new_file:
+            store_small_file(data.new_file, student)
         files = all_attached(data.files, context, fields)
     submission = Submission.create(
         assignment=assignment,

@@ -104,6 +104,7 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
         "NewSubmission.shorter_files": 12,
         "NewSubmission.draft": 13,
         "NewSubmission.answer_places": 13,
+        "NewSubmission.new_file": 15,
         "Lateness.late_days": 9,
     },
     optional=("sent_at", "draft"),

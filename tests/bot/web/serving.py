@@ -74,7 +74,13 @@ async def serving(
         erased = await forget_erased(room, store, folder) if follows_erasures else None
         running = asyncio.create_task(
             run_adapter(
-                adapter, room, store, erased=erased, with_engine=adapter.attach, keeper=adapter.records.keeper
+                adapter,
+                room,
+                store,
+                clock=seconds,
+                erased=erased,
+                with_engine=adapter.attach,
+                keeper=adapter.records.keeper,
             )
         )
         try:

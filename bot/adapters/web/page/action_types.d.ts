@@ -17,6 +17,7 @@ export interface Actions {
   edit_post: { data: EditPost; result: ChangedThread };
   enter_scores: { data: GridEditData; result: GridEdit };
   give_comment: { data: GiveComment; result: DeskResult };
+  hand_in: { data: HandIn; result: HandedIn };
   hand_in_quiz: { data: HandInQuiz; result: Record<string, never> };
   leave_piece: { data: LeavePiece; result: DeskResult };
   mark_pages: { data: MarkPages; result: SheetFiles };
@@ -30,6 +31,7 @@ export interface Actions {
   open_poll: { data: OpenPoll; result: Projection };
   order_weeks: { data: WeekOrder; result: Record<string, never> };
   poll_step: { data: PollStep; result: Projection };
+  press_hand_in: { data: ChosenWork; result: Stamped };
   put_in_week: { data: WeekItems; result: Record<string, never> };
   remove_file: { data: FileOfDraft; result: SheetFiles };
   remove_stack: { data: OfStack; result: Record<string, never> };
@@ -60,6 +62,7 @@ export interface Queries {
   assignments: { data: PlaceRequest; result: PlaceView };
   attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };
+  check_work: { data: UploadedWork; result: WorkWarnings };
   checklist: { data: ChecklistRequest; result: Checklist };
   course: { data: PlaceRequest; result: PlaceView };
   current_poll: { data: Record<string, never>; result: Ballot };
@@ -98,6 +101,7 @@ export interface Queries {
   threads: { data: WhichThreads; result: ThreadList };
   try_scores: { data: TypedScores; result: TriedScores };
   users: { data: PlaceRequest; result: PlaceView };
+  work_sheet: { data: OpenSheet; result: WorkSheet };
   work_to_check: { data: Pile; result: WorkToCheck };
 }
 
@@ -247,6 +251,20 @@ export interface ChecklistRow {
   hasVoted: boolean;
   note: string;
   isGuest: boolean;
+}
+
+export interface ChosenFile {
+  name: string;
+  sha256: string;
+  photo?: boolean;
+  turns?: number;
+  answers?: SheetAnswerData[];
+}
+
+export interface ChosenWork {
+  assignment: string;
+  text: string;
+  files: ChosenFile[];
 }
 
 export interface ColumnEdit {
@@ -626,10 +644,26 @@ export interface GridView {
   assignment: string;
 }
 
+export interface HandIn {
+  work: ChosenWork;
+  uploads: string[];
+  stamp: string;
+  title?: string;
+  refused?: string;
+  onlyTime?: boolean;
+}
+
 export interface HandInQuiz {
   shown: ShownAttempt;
   revisions: number[];
   message: number;
+}
+
+export interface HandedIn {
+  receipt: Block[] | null;
+  buttons: Button[];
+  card: WorkCard | null;
+  lacksFiles: boolean;
 }
 
 export interface ItemTitle {
@@ -778,6 +812,10 @@ export interface OpenPoll {
   question?: string;
   choices?: string;
   prepared?: string;
+}
+
+export interface OpenSheet {
+  assignment: string;
 }
 
 export interface Outline {
@@ -1279,6 +1317,10 @@ export interface StackUpload {
   blank?: string;
 }
 
+export interface Stamped {
+  stamp: string;
+}
+
 export interface StartQuiz {
   shown: ShownAttempt;
   message: number;
@@ -1437,6 +1479,11 @@ export interface UnsentPost {
   uploads?: string[];
 }
 
+export interface UploadedWork {
+  work: ChosenWork;
+  uploads: string[];
+}
+
 export interface WantedPages {
   paper: string;
   sha256: string;
@@ -1515,9 +1562,31 @@ export interface WordingData {
   criterion?: string;
 }
 
+export interface WorkCard {
+  headline: string;
+  details: Block[];
+  effects: string;
+  refused: string;
+}
+
+export interface WorkSheet {
+  title: string;
+  card: WorkCard | null;
+  criteria: string[];
+  hasAttempt: boolean;
+  isFinal: boolean;
+  checksAll: boolean;
+  knownFiles: string[];
+  filesMax: number;
+}
+
 export interface WorkToCheck {
   pieces: CheckedWork[];
   comments: CheckedComment[];
+}
+
+export interface WorkWarnings {
+  warnings: Block[];
 }
 
 export interface WriteComment {

@@ -21,7 +21,7 @@ from bot.core.chat_state import Dialog
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import file_keys
 from bot.core.i18n import _
-from bot.core.messages import FileUnavailable, StoredFile
+from bot.core.messages import FileRef, FileUnavailable, StoredFile
 from documents.large_files import Content
 from protos.shared.text_caches import text_cache
 
@@ -49,12 +49,16 @@ async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> byte
     return shown.response(pictures=pictures, links={}, notes=[], byStaff=False)
 
 
-async def file_view(chat: Chat, key: str, place: Place) -> bytes:
-    """A file as it was sent. The page rotates it."""
+def file_of(chat: Chat, key: str) -> FileRef | None:
     files = {
         known: file for each in chat.drafts for known, file in zip(file_keys(each), each.files, strict=True)
     }
-    if (file := files.get(key)) is None:
+    return files.get(key)
+
+
+async def file_view(chat: Chat, file: FileRef | None, place: Place) -> bytes:
+    """A file of a draft or an upload, as it was sent. The page rotates it."""
+    if file is None:
         raise Refusal(404, _("That file is not in your draft."))
     with _refusing():
         is_remote = file.sha256 and file.is_elsewhere

@@ -158,8 +158,11 @@ def _compressed(view: bytes) -> bytes:
 
 
 async def _view(adapter: WebAdapter, chat: ChatConversation, body: dict[str, Any]) -> bytes:
-    if key := field_of(body, "draftFile", ""):
-        return await drafts.file_view(chat, key, _place(body))
+    if key := field_of(body, "draftFile", "") or field_of(body, "upload", ""):
+        unsent = (
+            adapter.store.files.find(key, chat.username) if "upload" in body else drafts.file_of(chat, key)
+        )
+        return await drafts.file_view(chat, unsent, _place(body))
     if (draft := field_of(body, "item", "")).startswith(drafts.PREFIX):
         return await drafts.part_view(chat, draft, _matching(_SHA256, body, "sha256"), _place(body))
     if "message" in body:
