@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from itertools import product
 
+from google.protobuf.message import Message
+
 from bench.apply.course import TODAY, Course, on_day
 from bench.apply.history import (
     ADMINISTRATOR,
@@ -64,10 +66,17 @@ def _teams(course: Course, size: Size) -> None:
         course.send(INSTRUCTOR, case, set_teams=lms.NewTeams(assignment_id=TEAMWORK, teams=teams))
 
 
+def _also_undone(course: Course, author: str, case: str, **data: Message) -> None:
+    """Measures the write and its undoing, and then repeats the write."""
+    undo_id = course.send(author, case, **data).report.undo_id
+    course.send(author, next(iter(data)), undo=lms.NewUndo(undo_ids=[undo_id]))
+    course.send(author, None, **data)
+
+
 def _chosen(course: Course, size: Size) -> None:
     case, usernames = "the longest list", size.usernames[: limits.CHOSEN_STUDENTS_MAX]
     extensions = lms.NewExtensionList(assignment_id=TEAMWORK, usernames=usernames, due=on_day(90))
-    course.send(INSTRUCTOR, case, grant_extensions=extensions)
+    _also_undone(course, INSTRUCTOR, case, grant_extensions=extensions)
     course.send(
         INSTRUCTOR, case, message_students=lms.NewStaffMessage(usernames=usernames, text=prose(2_000, 1))
     )
@@ -105,17 +114,17 @@ def _dates(course: Course, size: Size) -> None:
     change("the questions move", QUIZ, size.quiz(right=1, reverse=True), version=1)
     sections = [f"Lab {at + 1}" for at in range(min(limits.SECTIONS_MAX, -(-size.students // SECTION_SIZE)))]
     due = lms.NewSectionDue(assignment_id=RELEASED, sections=sections, due=on_day(4))
-    course.send(INSTRUCTOR, set_section_due=due)
+    _also_undone(course, INSTRUCTOR, "", set_section_due=due)
     course.send(INSTRUCTOR, "sections", announce=lms.NewAnnouncement(text="More time.", sections=sections))
     fewer = lms.NewCourseRules(late_days=lms.LateDayBudget(days=1))
-    course.send(INSTRUCTOR, "fewer late days", set_course_rules=fewer)
+    _also_undone(course, INSTRUCTOR, "fewer late days", set_course_rules=fewer)
 
 
 def _people(course: Course, size: Size) -> None:
     course.send(ADMINISTRATOR, "nothing changes", import_roster=size.roster())
     course.send(ADMINISTRATOR, "all change sections", import_roster=size.roster(shift=SECTION_SIZE))
     everybody = lms.NewSections(usernames=size.usernames, sections=["Hall"])
-    course.send(ADMINISTRATOR, "the whole class", set_sections=everybody)
+    _also_undone(course, ADMINISTRATOR, "the whole class", set_sections=everybody)
     codes = [
         log.LinkCodeDigest(username=username, code_sha256=digest(f"link of {username}"))
         for username in size.usernames[: limits.LINK_CODES_MAX]

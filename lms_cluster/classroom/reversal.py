@@ -60,7 +60,7 @@ class Restorable(Generic[_Key, _Value]):
         register(RESTORABLES, self.name, self)
 
     def at(self, keys: Iterable[_Key]) -> Keys:
-        return Keys(self, sorted(set(keys), key=repr))
+        return Keys(self, sorted(set(keys), key=json.dumps))
 
 
 class Keys(NamedTuple):

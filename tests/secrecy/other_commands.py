@@ -24,7 +24,7 @@ WITHOUT_TEXT = (
     "set_disabled", "set_invitation", "set_section_due", "set_tutoring", "withdraw_join_request",
     "switch_mail", "issue_mail_link", "record_mail", "queue_notification_mails", "unsubscribe", "set_mail",
     "record_model_server", "record_model_check", "set_explanations", "request_explanation",
-    "set_calendar_feed", "record_pushes",
+    "set_calendar_feed", "record_pushes", "undo",
     "hold_lease", "allow_reconnection", "move_files", "withdraw_regrade", "order_weeks",
 )  # fmt: skip
 ABOUT_OWN_ACCOUNT = (

@@ -34,7 +34,7 @@ def extension_that_ends_a_penalty(scene: Scene) -> Write:
 def extension_that_ends_a_zero(scene: Scene) -> Write:
     id_ = scene.assignment(due=scene.hour(1)).id
     scene.wait(2)
-    scene.send(import_grades={"grades": [{"assignment_id": id_, "student": "bob", "points": 0}]})
+    scene.send(import_grades={"grades": [{"assignment_id": id_, "student": "bob", "recorded": True}]})
     scene.course.release(id_)
     return scene.by_staff(grant_extension={"assignment_id": id_, "student": "bob", "due": scene.hour(9)})
 

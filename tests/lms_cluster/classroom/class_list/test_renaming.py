@@ -38,6 +38,7 @@ from storage.state.models.course import Audit
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.log import Applied, Event, StoredOutcome
 from storage.state.models.people import FormerUsername, User
+from storage.state.models.undo import Reversal
 from tests.lms_cluster.course import HASH, INSTRUCTOR, Course, at, token
 
 pytestmark = pytest.mark.slow
@@ -72,8 +73,8 @@ def busy(course: Course) -> Course:
 
 
 def rows(course: Course) -> dict[str, set[tuple[object, ...]]]:
-    """Without those that every command writes."""
-    written_always = {Applied, Audit, Event, StoredOutcome, FormerUsername}
+    """Without those that every command writes. A new username ends every undo."""
+    written_always = {Applied, Audit, Event, StoredOutcome, FormerUsername, Reversal}
     with course.classroom.reading():
         return {
             model._meta.table_name: set(map(tuple, model.select().tuples()))

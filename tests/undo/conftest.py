@@ -1,0 +1,1 @@
+from tests.lms_cluster.conftest import ada, cluster, course, grace, people, root  # noqa: F401
