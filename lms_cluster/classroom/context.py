@@ -70,6 +70,8 @@ class ApplyContext:
     """An effect's reason and a student, for each grade that is released while delayed work waits."""
     grades_missing_work: bool = False
     """Whether the author has said that the new grades are for missing work."""
+    discloses: bool = False
+    """Whether the response shows a secret. That cannot be taken back, although it changes no row."""
     _events: int = field(default=0, init=False)
 
     @property
@@ -77,6 +79,11 @@ class ApplyContext:
         """Whether audit records name neither points nor the student of an extension: administrators read
         them, but may not see grades and extensions."""
         return self.version >= PRIVATE_AUDIT_VERSION
+
+    @property
+    def has_notified(self) -> bool:
+        """Whether the entry may have events."""
+        return self._events > 0
 
     @property
     def author(self) -> Principal:

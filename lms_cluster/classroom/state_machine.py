@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable
 from dataclasses import replace
+from functools import partial
 
 from google.protobuf.message import Message
 
@@ -40,7 +41,7 @@ from lms_cluster.classroom.submissions.second_look import note_press, refused_pr
 from lms_cluster.classroom.teams.effects import AFTER_CUTOFF
 from lms_cluster.classroom.times import utc_offset_changes
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.classroom.write_reports import WatchedWrite, gets_report, presumed_report, restored_by
+from lms_cluster.classroom.write_reports import gets_report, presumed_report, restored_by, run_with_report
 from lms_cluster.errors import LmsError, lms_error
 from protos.command_pb2 import Command, Outcome
 from protos.effects import digest_of
@@ -212,9 +213,16 @@ def _run_by_current_rules(
         convert_state(reviewed or 0, context)
     if reviewed is None:
         remove_copies_of_earlier_rules(context)
+    if gets_report(declared, context):
+        return run_with_report(partial(_run_handler, declared, data, context), command, context)
+    return _run_handler(declared, data, context)
+
+
+def _run_handler(
+    declared: CommandType, data: Message, context: ApplyContext
+) -> tuple[PostResponse, list[ScoreChange]]:
     is_by_staff = context.signed_in is not None and context.signed_in.is_staff
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
-    watched = WatchedWrite(declared, data, context) if gets_report(declared, context) else None
     with recording() as touched:
         accepted = handler_for(declared, context.version)(data, context)
     if is_by_staff and context.version >= PUBLICATION_VERSION:
@@ -227,10 +235,7 @@ def _run_by_current_rules(
         require_no_new_disclosure(disclosures, context.now_ms)
     if touched.released and not context.releases_drafts:
         require_no_draft(touched.released)
-    scores = recalculate_grades(touched, accepted, context)
-    if watched:
-        accepted.report.CopyFrom(watched.finish(command.request_id))
-    return accepted, scores
+    return accepted, recalculate_grades(touched, accepted, context)
 
 
 def _fingerprint(declared: CommandType, data: Message) -> bytes:

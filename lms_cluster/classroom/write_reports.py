@@ -5,7 +5,8 @@ Apply finds the facts. The accepting node adds the sentences, so that their word
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from typing import TypeVar
 
 from google.protobuf.message import Message
 
@@ -24,9 +25,12 @@ from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.classroom.undo import reversals_with
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
+from protos.command_pb2 import Command
 from protos.limits import RESTORES_DESCRIBED_MAX
-from storage.state.connection import count_changed_rows
 from storage.state.events import drop_events_of_entry, entry_has_events
+from storage.state.row_changes import RowChanges
+
+T = TypeVar("T")
 
 
 def gets_report(declared: CommandType, context: ApplyContext) -> bool:
@@ -36,27 +40,28 @@ def gets_report(declared: CommandType, context: ApplyContext) -> bool:
     return is_by_staff and bool(declared.posted) and context.version >= UNDO_VERSION
 
 
-class WatchedWrite:
-    """Create it before the command runs."""
-
-    def __init__(self, declared: CommandType, data: Message, context: ApplyContext) -> None:
-        self._command, self._context = declared.name, context
-        self._values = values_before(declared.name, data, context)
-        self._rows = count_changed_rows()
-
-    def finish(self, request_id: str) -> lms.WriteReport:
-        """Stores what the command has replaced. If it has changed nothing, nobody is notified."""
-        report, context = lms.WriteReport(), self._context
-        if not self._values:
-            report.unchanged = count_changed_rows() == self._rows
-        elif changes := changes_since(self._values):
-            report.can_undo = True
-            report.undo_id = store_reversal(self._command, request_id, changes, context)
-        else:
-            report.unchanged = True
-            drop_events_of_entry(context.index)
-        report.notifies = entry_has_events(context.index)
-        return report
+def run_with_report(
+    run: Callable[[], tuple[lms.PostResponse, T]], command: Command, context: ApplyContext
+) -> tuple[lms.PostResponse, T]:
+    """Stores what the command replaces, and adds the report to its response. A command that changes none of
+    its declared values notifies nobody."""
+    name = str(command.WhichOneof("data"))
+    # The first entry after an upgrade can have notices about that, which must not be dropped.
+    before = [] if context.has_notified else values_before(name, getattr(command, name), context)
+    with RowChanges() as rows:
+        response, result = run()
+    report = lms.WriteReport()
+    if not before:
+        report.unchanged = rows.are_none and not context.discloses
+    elif changes := changes_since(before):
+        report.can_undo = True
+        report.undo_id = store_reversal(name, command.request_id, changes, context)
+    else:
+        report.unchanged = True
+        drop_events_of_entry(context.index)
+    report.notifies = context.has_notified and entry_has_events(context.index)
+    response.report.CopyFrom(report)
+    return response, result
 
 
 def presumed_report(declared: CommandType, data: Message, context: ApplyContext) -> lms.WriteReport:

@@ -38,6 +38,7 @@ from storage.state.connection import (
 )
 from storage.state.history import Progress, keep_history_hash, next_history_hash, save_progress, state_hash
 from storage.state.idempotency import delete_expired_outcomes
+from storage.state.row_changes import compare_rows
 from storage.state.schema import SCHEMA
 from storage.state.touched import watch_tables
 
@@ -398,6 +399,7 @@ class Classroom:
                 raise StateCorrupted(f"{self._path}: wrong tables")
             SCHEMA.migrate(writer)
             watch_tables(writer)
+            compare_rows(writer)
             with bound_to(writer):
                 self._progress = load_verified_progress()
         except BaseException:

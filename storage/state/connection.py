@@ -162,11 +162,6 @@ def undo_entry_changes() -> None:
     _entry.get().undo()
 
 
-def count_changed_rows() -> int:
-    """Grows with each row that a statement of this connection inserts, updates or deletes."""
-    return int(bound_database().connection().total_changes)
-
-
 def open_database(path: Path, *, read_only: bool) -> SqliteDatabase:
     """Open a connection. Any thread may use it, but only one at a time.
 

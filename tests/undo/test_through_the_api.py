@@ -27,10 +27,19 @@ async def test_a_disabled_student_signs_in_with_her_password_after_the_undo(
     undo_preview = await root.post("n2", undo=undo, preview=True, preview_effects=True)
     await refusal(cluster.login("ada"))
     undone = await root.post("n3", undo=undo)
-    for response in (preview, written, undo_preview, undone):
+    for response in (written, undo_preview, undone):
         assert sentences(response) == ["Ada can sign in again."]
     assert await cluster.login("ada")
     assert (await refusal(ada.get(kind=lms.KIND_ACCOUNT))).reason == "SESSION_ENDED"
+
+
+async def test_a_preview_says_what_an_undo_would_restore(grace: Person) -> None:
+    move = lms.NewSections(usernames=["linus"], sections=["Red"])
+    preview = await grace.post(sections=move, preview=True, preview_effects=True)
+    assert (preview.report.can_undo, preview.report.undo_id, preview.report.notifies) == (True, "", True)
+    assert sentences(preview) == ["Linus is no longer in a section."]
+    await grace.post(sections=move)
+    assert (await grace.post(sections=move, preview=True)).report == lms.WriteReport(unchanged=True)
 
 
 async def test_nobody_else_reads_what_an_undo_restores(root: Person, grace: Person) -> None:

@@ -299,9 +299,23 @@ def test_a_write_that_changes_nothing_succeeds_and_notifies_nobody(course: Cours
     assert kinds(course, "ann", again) == []
 
 
-def test_a_write_without_an_undo_has_changed_nothing_if_it_has_written_no_row(course: Course) -> None:
-    course.question("ann")
-    assert not course.accepted("grace", order_weeks={}).report.notifies
+@pytest.mark.parametrize(
+    "data",
+    [
+        {"change_week": {"week_id": "W1", "title": "Clocks"}},
+        {"set_register": {"register_id": "K1", "name": "Labs"}},
+        {"divide_grading": {"assignment_id": "A1", "evenly": True}},
+        {"set_region": {"assignment_id": "A1", "place": {"page": 1, "width": 9, "height": 9}}},
+    ],
+    ids=lambda data: next(iter(data)),
+)
+def test_writing_the_same_rows_again_is_no_change(course: Course, data: dict[str, Any]) -> None:
+    assert [course.accepted("grace", **data).report.unchanged for _ in range(2)] == [False, True]
+
+
+def test_revealing_an_asker_counts_as_a_change(course: Course) -> None:
+    reveal = {"query_id": course.question("ann"), "reason": "A threat."}
+    assert not course.accepted("root", reveal=reveal).report.unchanged
 
 
 def test_students_and_entries_of_earlier_rules_get_no_report(course: Course) -> None:
