@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="e7db7a3f35b8d5078441712edadc4bf13419a16185a65aa683e35278e0513dcc",
+    digest="761cc53bcda6dfef92516773068d066ec609a0bec77091f9dbd758559116721d",
 )

@@ -1,9 +1,10 @@
-"""Weeks, and the items that wait for them."""
+"""Weeks, the items that wait for them, and items that are unpublished."""
 
 from __future__ import annotations
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import at
+from tests.secrecy import reads
 from tests.secrecy.course_moves import new_material, note_published
 from tests.secrecy.coursework_moves import dates, random_times, running, task_texts
 from tests.secrecy.model import Content, Task, runs_course
@@ -69,3 +70,23 @@ def publish_scheduled_week(story: Story) -> None:
     story.send("publish_scheduled_week", week_id=week)
     if not story.course.one("grace", lms.KIND_WEEK, week).week.stopped:
         _note_publication(story, week, waiting)
+
+
+@move(2)
+def set_publication(story: Story) -> None:
+    """A student reads all items while an item is unpublished. The undo then restores what the model has."""
+    publications = [*story.materials.values(), *story.announcements.values()]
+    tasks = [task for task in running(story) if not task.awaited_week]
+    item = story.pick(story.pick(([each for each in publications if each.is_current], tasks)))
+    author = story.author_for("set_publication")
+    new = {"item_id": item.id, "state": lms.PUBLICATION_STATE_UNPUBLISHED}
+    undo_id = story.send("set_publication", author, items=[new]).report.undo_id
+    flags = ("is_open", "is_closed") if isinstance(item, Task) else ("is_current",)
+    earlier = {name: getattr(item, name) for name in flags}
+    vars(item).update(dict.fromkeys(flags, False))
+    reader = story.pick(story.students)
+    reads.read_items(story, reader, story.ids)
+    for event in story.course.events(reader.username, limit=10_000):
+        story.check(reader, "an event", event)
+    story.send("undo", author, undo_ids=[undo_id])
+    vars(item).update(earlier)

@@ -76,6 +76,7 @@ class Case:
     command: str
     prepare: Callable[[Scene], Write]
     history: frozenset[str]
+    leaves_item: bool = False
 
     @property
     def name(self) -> str:
@@ -85,11 +86,14 @@ class Case:
 _CASES: list[Case] = []
 
 
-def case(command: str, *history: str) -> Callable[[Callable[[Scene], Write]], Callable[[Scene], Write]]:
-    """`history` names the fields that show the write and its undoing, as "Assignment.changes"."""
+def case(
+    command: str, *history: str, leaves_item: bool = False
+) -> Callable[[Callable[[Scene], Write]], Callable[[Scene], Write]]:
+    """`history` names the fields that show the write and its undoing, as "Assignment.changes".
+    `leaves_item`: the write adds an item, which staff still read after the undo, as an unpublished one."""
 
     def declare(prepare: Callable[[Scene], Write]) -> Callable[[Scene], Write]:
-        _CASES.append(Case(command, prepare, frozenset(history)))
+        _CASES.append(Case(command, prepare, frozenset(history), leaves_item))
         return prepare
 
     return declare

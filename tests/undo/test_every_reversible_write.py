@@ -14,6 +14,7 @@ import pytest
 
 from lms_cluster.classroom.reversal import REVERSES
 from lms_cluster.classroom.write_reports import restored_by
+from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome
 from raft import Entry, EntryKind, NotProposed, OutcomeUnknown
 from storage.state.classroom import Classroom
@@ -21,7 +22,7 @@ from storage.state.events import entry_has_events
 from tests.lms_cluster.cluster import SECONDS, RunningCluster
 from tests.lms_cluster.course import START_MS, Course
 from tests.seeds import seeds
-from tests.undo.scenes import Case, Scene, all_cases
+from tests.undo.scenes import STUDENTS, Case, Scene, all_cases
 from tests.undo.views import Views, views_of, without
 from tests.waiting import eventually
 
@@ -44,6 +45,11 @@ def differences(case: Case, before: Views, after: Views) -> list[str]:
     ]
 
 
+def _of_students(views: Views, others: Views) -> Views:
+    """A new assignment is also read by its id, and an older one no longer is."""
+    return {name: view for name, view in views.items() if name.startswith(STUDENTS) and name in others}
+
+
 def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] = lambda: None) -> None:
     """`interrupt` runs before the undo, or between it and its retry."""
     course = scene.course
@@ -63,7 +69,12 @@ def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] = lambda
     if not is_early:
         interrupt()
     assert course.apply(undo) == [undone]
-    found = differences(case, before, views_of(course))
+    after = views_of(course)
+    if case.leaves_item:
+        before, after = _of_students(before, after), _of_students(after, before)
+        again = {"items": [{"item_id": written.item.id, "state": lms.PUBLICATION_STATE_UNPUBLISHED}]}
+        assert course.accepted(author, None, set_publication=again).report.unchanged, case.name
+    found = differences(case, before, after)
     assert not found, "\n".join([case.name, *found[:5]])
     with course.classroom.reading():
         assert not entry_has_events(written.index), case.name

@@ -9,7 +9,6 @@ from zoneinfo import ZoneInfo
 from peewee import ModelSelect, fn
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.amendments.assignment_publication import clear_time
 from lms_cluster.classroom.assignments.assignment_versions import (
     changed_fields,
     changes_of,
@@ -73,6 +72,7 @@ from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.schedule import clear_publication_time
 from storage.state.models.submissions import Submission
 from storage.state.sets import tuples
 
@@ -247,7 +247,7 @@ def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext
     assignment = editable_assignment(data.assignment_id)
     assignment.withdrawn_ms = context.now_ms
     assignment.save()
-    clear_time(assignment)
+    clear_publication_time(ids.ASSIGNMENT.id(assignment.number))
     notify_class(lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, assignment, context)
     return context.accepted(assignment_item(assignment, submissions=newest_attempts(assignment).count()))
 

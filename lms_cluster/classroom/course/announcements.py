@@ -18,6 +18,7 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import READERS, STAFF, Principal, require_allowed
 from lms_cluster.classroom.questions.outdated_answers import mark_replaced, mark_withdrawn
+from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members, sections_of
 from lms_cluster.classroom.standing.expectations import Expectations
@@ -173,10 +174,10 @@ def require_may_change(row: Announcement, user: Principal) -> None:
         require_own_sections(readers.sections, user)
 
 
-def hide_announcement(row: Announcement) -> None:
+def hide_announcement(row: Announcement, context: ApplyContext) -> None:
     row.unpublished = True
     row.save()
-    mark_withdrawn(ids.ANNOUNCEMENT.id(row.number))
+    mark_withdrawn(ids.ANNOUNCEMENT.id(row.number), context)
 
 
 def show_announcement(row: Announcement, how: Showing, context: ApplyContext) -> None:
@@ -184,6 +185,7 @@ def show_announcement(row: Announcement, how: Showing, context: ApplyContext) ->
     if how.is_new:
         row.announced_ms = context.now_ms
     row.save()
+    resume_answers(ids.ANNOUNCEMENT.id(row.number), context)
     if how.notifies:
         notify_readers(lms.EVENT_KIND_ANNOUNCEMENT, row, readers_of(row), how.author, context)
 

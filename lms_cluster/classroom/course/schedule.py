@@ -13,7 +13,6 @@ from typing import Any, Final
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.amendments.assignment_publication import is_due_before, show_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.announcements import (
     Readers,
@@ -24,6 +23,7 @@ from lms_cluster.classroom.course.announcements import (
     require_own_sections,
     show_announcement,
 )
+from lms_cluster.classroom.course.assignment_publication import is_due_before, show_assignment
 from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
 from lms_cluster.classroom.course.sync_records import move_origin
 from lms_cluster.classroom.events import MailText, Showing, declare_event
@@ -47,6 +47,7 @@ from lms_cluster.classroom.permissions import (
 )
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.questions.outdated_answers import current_text
+from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, PUBLICATION_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
@@ -104,7 +105,7 @@ def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.Post
     row = _new_or_replaced(data, "material", context)
     if data.material_id and row.material_id is None:
         material = published_material(data.material_id)
-        hide(material)
+        hide(material, context)
         row.material_id = material.number
     row.file_id, row.extraction = content.material.file.sha256, extraction_of(context)
     row.captions_id = new.captions.sha256 or None
@@ -408,6 +409,7 @@ def _publish_material(row: Scheduled, new: lms.NewMaterial, how: Showing, contex
             id_ = ids.MATERIAL.id(material.number)
             context.notify(lms.EVENT_KIND_MATERIAL_PUBLISHED, id_, Audience.STUDENTS, "")
     Material.update(withdrawn=False, **changes).where(Material.number == material.number).execute()
+    resume_answers(ids.MATERIAL.id(material.number), context)
     return int(material.number)
 
 

@@ -46,7 +46,7 @@ declare_event(
 def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Students are notified only if they were notified of the material."""
     material = published_material(data.material_id)
-    hide(material)
+    hide(material, context)
     id_ = ids.MATERIAL.id(material.number)
     # Events have no index by their item, but audit records have.
     entries = Audit.select(Audit.log_index).where(Audit.object == id_)
@@ -65,10 +65,10 @@ def current_material_effects(
     yield Effect("CURRENT_MATERIAL", material.version, material=data.material_id, file=material.file_name)
 
 
-def hide(material: Material) -> None:
+def hide(material: Material, context: ApplyContext) -> None:
     material.withdrawn = True
     material.save()
-    mark_withdrawn(ids.MATERIAL.id(material.number))
+    mark_withdrawn(ids.MATERIAL.id(material.number), context)
 
 
 def waiting_row(material: Material) -> Scheduled | None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from lms_cluster.classroom.amendments.assignment_changes import newest_attempts
-from lms_cluster.classroom.amendments.assignment_publication import is_due_before
 from lms_cluster.classroom.assignments.assignment_versions import count_changes, current_version
 from lms_cluster.classroom.assignments.assignments import assignment_item
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.announcements import announcement_item
+from lms_cluster.classroom.course.assignment_publication import is_due_before
 from lms_cluster.classroom.course.schedule import content_of, scheduled_item
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import Showing

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.amendments.assignment_publication import students_with_work
+from lms_cluster.classroom.course.assignment_publication import students_with_work
 from lms_cluster.classroom.course.schedule import content_of, title_of
 from lms_cluster.classroom.materials.material_changes import waiting_row
 from lms_cluster.classroom.people.accounts import class_list

@@ -4,17 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from lms_cluster.classroom.amendments.assignment_publication import (
-    hide_assignment,
-    hiding_effects,
-    show_assignment,
-    showing_effects,
-)
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.announcements import (
     hide_announcement,
     require_may_change,
     show_announcement,
+)
+from lms_cluster.classroom.course.assignment_publication import (
+    hide_assignment,
+    hiding_effects,
+    show_assignment,
+    showing_effects,
 )
 from lms_cluster.classroom.course.schedule import (
     cancel,
@@ -113,11 +113,11 @@ def _withdraw(item: Item, wanted: State, context: ApplyContext) -> None:
 
 def _hide(item: Item, context: ApplyContext) -> None:
     if isinstance(item, Material):
-        hide(item)
+        hide(item, context)
     elif isinstance(item, Assignment):
         hide_assignment(item, context)
     elif isinstance(item, Announcement):
-        hide_announcement(item)
+        hide_announcement(item, context)
     drop_notifications(id_of(item))
 
 

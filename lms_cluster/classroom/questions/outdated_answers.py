@@ -1,4 +1,4 @@
-"""Marks answers that quote a withdrawn or replaced text, and removes them from the FAQ."""
+"""Marks answers that quote a hidden or replaced text, and removes them from the FAQ."""
 
 from __future__ import annotations
 
@@ -6,21 +6,24 @@ import re
 from collections.abc import Iterable, Sequence
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.highlights import marks_of
+from lms_cluster.classroom.rules_versions import PUBLICATION_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.materials import Material, MaterialText, MaterialVersion
-from storage.state.models.threads import IS_ANSWER, Post, PostKind, Thread
+from storage.state.models.threads import IS_ANSWER, Post, PostKind, Suspension, Thread
 from storage.state.models.tutor import AnswerCitation, TutorAnswer
 from storage.state.search import PassagePlaces, delete_known_answers
 from storage.state.sets import among, grouped, records, tuples, update_rows, values
 
 
-def mark_withdrawn(item_id: str) -> None:
-    """Marks all answers that cite the material or announcement."""
-    _mark(_citations_of([item_id]), lms.OUTDATED_WITHDRAWN)
+def mark_withdrawn(item_id: str, context: ApplyContext) -> None:
+    """Marks all answers that cite the item, until `resume_answers`."""
+    _mark(_citations_of([item_id]), lms.OUTDATED_WITHDRAWN, suspends=context.version >= PUBLICATION_VERSION)
 
 
 def mark_replaced(item_id: str, text: str) -> None:
@@ -49,6 +52,10 @@ def mark_replaced(item_id: str, text: str) -> None:
             # It names a section, whose position is unknown now.
             moved.append((row, "", 0, 0, *place))
     store_citations(moved)
+    # These stay outdated when their hidden source is published again.
+    Post.update(suspension=Suspension.NONE).where(
+        among(Post.thread, {row.thread_id for row in lost})
+    ).execute()
     _mark(lost, lms.OUTDATED_REPLACED, text)
 
 
@@ -71,6 +78,11 @@ def require_current(answer: lms.Answer) -> None:
     """The materials may have changed since the tutor was asked. Raises LmsError ANSWER_OUTDATED."""
     if any(map(_is_outdated, answer.citations)):
         raise lms_error("ANSWER_OUTDATED")
+
+
+def cites_outdated_source(thread: int) -> bool:
+    cited = AnswerCitation.select().where(AnswerCitation.thread == thread)
+    return any(_is_outdated(lms.Citation(material_id=row.material_id, quote=row.quote)) for row in cited)
 
 
 def is_outdated(thread: int, text: str) -> bool:
@@ -100,16 +112,30 @@ def _citations_of(item_ids: Iterable[str]) -> list[AnswerCitation]:
     return records(AnswerCitation.select().where(among(AnswerCitation.material_id, item_ids)))
 
 
-def _mark(citations: Sequence[AnswerCitation], reason: lms.Outdated.ValueType, new_text: str = "") -> None:
+def _mark(
+    citations: Sequence[AnswerCitation],
+    reason: lms.Outdated.ValueType,
+    new_text: str = "",
+    *,
+    suspends: bool = False,
+) -> None:
     """Marks the answers with these citations, and all others that contain the quotes: instructors' answers to
     the same question, and answers that quote them from the FAQ."""
     while citations:
         marked = _answers_with(citations, new_text)
         update_rows([Post.outdated], (Post.thread, Post.number), [(reason, *key) for key in marked])
         texts = grouped((ids.QUERY.id(thread), text) for (thread, _), text in marked.items())
-        known = KnownAnswer.select(KnownAnswer.thread, KnownAnswer.post)
+        known = KnownAnswer.select(KnownAnswer.thread, KnownAnswer.post, KnownAnswer.published)
         known = known.where(among(KnownAnswer.thread, (thread for thread, _ in marked)))
-        delete_known_answers([thread for thread, post in tuples(known) if (thread, post) in marked])
+        entries = {
+            (thread, post): Suspension.PUBLISHED_ENTRY if published else Suspension.REVIEWED_ENTRY
+            for thread, post, published in tuples(known)
+            if (thread, post) in marked
+        }
+        if suspends:
+            rows = [(int(entries.get(key, Suspension.ANSWER)), *key) for key in marked]
+            update_rows([Post.suspension], (Post.thread, Post.number), rows)
+        delete_known_answers([thread for thread, _ in entries])
         citations = [
             row
             for row in _citations_of(texts)
@@ -150,6 +176,9 @@ def _is_outdated(citation: lms.Citation) -> bool:
         return row is not None and (
             row.unpublished or _was_corrected(citation.material_id, row.text, citation.quote)
         )
+    if (assignment := ids.ASSIGNMENT.number(citation.material_id)) is not None:
+        taken_back = Assignment.select().where(~IS_PUBLISHED, Assignment.announced_ms.is_null(False))
+        return taken_back.where(Assignment.number == assignment).exists()
     number = ids.MATERIAL.number(citation.material_id)
     material = None if number is None else Material.get_or_none(Material.number == number)
     if material is None or material.withdrawn:

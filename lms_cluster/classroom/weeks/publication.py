@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.amendments.assignment_publication import (
+from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.assignment_publication import (
     is_due_before,
     show_assignment,
     showing_effects,
 )
-from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.course.early_solutions import awaited_in_week
 from lms_cluster.classroom.course.schedule import content_of, hold_solution, publication_ms, publish_row
 from lms_cluster.classroom.effect import Effect, effects_of

@@ -91,3 +91,9 @@ def publication_times(item_ids: Collection[str]) -> dict[str, int]:
         return {}
     rows = Scheduled.select(Scheduled.item_id, Scheduled.at_ms)
     return dict(tuples(rows.where(is_waiting(), among(Scheduled.item_id, item_ids))))
+
+
+def clear_publication_time(assignment_id: str) -> None:
+    Scheduled.update(at_ms=None, content=b"").where(
+        Scheduled.item_id == assignment_id, is_waiting()
+    ).execute()

@@ -20,7 +20,7 @@ from peewee import (
 )
 
 from protos import lms_pb2 as lms
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import PARAMETER, BaseModel, CompiledSelect
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
@@ -100,6 +100,16 @@ class Thread(BaseModel):
         return self.wording or self.question.text
 
 
+class Suspension(IntEnum):
+    """What an answer was, before an item that it quotes was unpublished or withdrawn."""
+
+    NONE = 0
+    ANSWER = 1
+    REVIEWED_ENTRY = 2
+    """It was in the FAQ, without KnownAnswer.published."""
+    PUBLISHED_ENTRY = 3
+
+
 class Post(BaseModel):
     thread = ForeignKeyField(Thread, column_name="thread")
     thread_id: int
@@ -118,6 +128,8 @@ class Post(BaseModel):
     edited_ms = PastTimeField(default=0)
     outdated = IntegerField(default=0)
     """lms.v1.Outdated: why an answer is outdated. 0 if it is not."""
+    suspension = since(14, IntegerField(default=0))
+    """A Suspension."""
     text = written(TextField())
 
     class Meta:

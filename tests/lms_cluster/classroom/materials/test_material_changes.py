@@ -302,3 +302,33 @@ def test_only_instructors_get_the_files_of_earlier_versions(course: Course) -> N
         assert file_of(principal_of(token("alan")), material, "", course.now_ms) != old
         with pytest.raises(LmsError, match="has no such file"):
             file_of(principal_of(token("ann")), material, old.sha256, course.now_ms)
+
+
+def test_answers_return_with_the_last_hidden_source_unless_their_quote_is_gone(course: Course) -> None:
+    def set_state(item_id: str, state: str) -> None:
+        course.accepted(
+            "grace", set_publication={"items": [{"item_id": item_id, "state": f"PUBLICATION_STATE_{state}"}]}
+        )
+
+    rooms, books = course.material("Rooms", ROOM), course.material("Books", BOOKS)
+    first, changed = answered(course, rooms, ROOM), answered(course, books, BOOKS)
+    both = course.question("ann", TUTOR, QUESTION)
+    answer = quoting(rooms, ROOM)
+    answer.citations.extend(quoting(books, BOOKS).citations)
+    course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=both, answer=answer))
+    for each in (first, changed, both):
+        course.accepted("grace", endorse=NewEndorsement(query_id=each))
+    second = answered(course, first, ROOM, "bob")
+    withdraw(course, rooms)
+    set_state(books, "UNPUBLISHED")
+    set_state(rooms, "PUBLISHED")
+    assert course.ids("bob", KIND_FAQ) == [first]
+    assert outdated(course, second, "bob") == [OUTDATED_UNSPECIFIED]
+    published = course.accepted(
+        "grace", set_publication={"items": [{"item_id": books, "state": "PUBLICATION_STATE_PUBLISHED"}]}
+    )
+    assert course.ids("bob", KIND_FAQ) == [first, changed, both]
+    course.accepted("grace", undo={"undo_ids": [published.report.undo_id]})
+    replace(course, books, "Bring nothing.")
+    set_state(books, "PUBLISHED")
+    assert course.ids("bob", KIND_FAQ) == [first]

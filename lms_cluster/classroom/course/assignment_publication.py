@@ -14,6 +14,8 @@ from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import Showing
 from lms_cluster.classroom.people.accounts import class_list
+from lms_cluster.classroom.questions.outdated_answers import mark_withdrawn
+from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.quizzes.timed_attempts import resume_attempts
 from lms_cluster.classroom.standing.expectations import Expectations
@@ -26,7 +28,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.attempts import Attempt
 from storage.state.models.grading import GradeVersion
-from storage.state.models.schedule import Scheduled, is_waiting
+from storage.state.models.schedule import clear_publication_time
 from storage.state.models.submissions import Submission
 from storage.state.sets import values
 
@@ -41,6 +43,7 @@ def hide_assignment(assignment: Assignment, context: ApplyContext) -> None:
     assignment.unpublished_ms = _hidden_since_ms(assignment) or context.now_ms
     assignment.withdrawn_ms = None
     assignment.save()
+    mark_withdrawn(ids.ASSIGNMENT.id(assignment.number), context)
 
 
 def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext) -> None:
@@ -54,16 +57,12 @@ def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext)
     if is_open and (how.is_new or assignment.announced_ms is None):
         assignment.announced_ms = context.now_ms
     assignment.save()
-    clear_time(assignment)
+    id_ = ids.ASSIGNMENT.id(assignment.number)
+    clear_publication_time(id_)
+    resume_answers(id_, context)
     resume_attempts(assignment, since_ms, context)
     if is_open and how.notifies:
-        id_ = ids.ASSIGNMENT.id(assignment.number)
         context.notify(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, id_, Audience.STUDENTS, how.author)
-
-
-def clear_time(assignment: Assignment) -> None:
-    own = Scheduled.item_id == ids.ASSIGNMENT.id(assignment.number)
-    Scheduled.update(at_ms=None, content=b"").where(own, is_waiting()).execute()
 
 
 def _hidden_since_ms(assignment: Assignment) -> int | None:
