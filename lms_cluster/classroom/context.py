@@ -70,8 +70,8 @@ class ApplyContext:
     """An effect's reason and a student, for each grade that is released while delayed work waits."""
     grades_missing_work: bool = False
     """Whether the author has said that the new grades are for missing work."""
-    discloses: bool = False
-    """Whether the response shows a secret. That cannot be taken back, although it changes no row."""
+    counts_as_change: bool = False
+    """Even if no row changes: the response shows a secret, or a dry run has skipped its writing."""
     _events: int = field(default=0, init=False)
 
     @property

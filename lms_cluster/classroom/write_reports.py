@@ -52,7 +52,7 @@ def run_with_report(
         response, result = run()
     report = lms.WriteReport()
     if not before:
-        report.unchanged = rows.are_none and not context.discloses
+        report.unchanged = rows.are_none and not context.counts_as_change
     elif changes := changes_since(before):
         report.can_undo = True
         report.undo_id = store_reversal(name, command.request_id, changes, context)

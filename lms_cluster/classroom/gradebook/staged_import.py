@@ -207,6 +207,7 @@ def _attach(
         raise lms_error("IMPORTED_FEEDBACK_CHANGED", violations=conflicts[:VIOLATIONS_MAX])
     if dry_run:
         response.missing_files.extend(sorted(missing))
+        context.counts_as_change = bool(versions)
     else:
         write_versions(versions)
     return {each.submission: attempts[each.submission].assignment for each in versions}

@@ -249,5 +249,5 @@ def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     authors = {post.number: post.author_id for post in load_thread(thread.number).posts}
     if authors.get(data.post) is None:
         raise lms_error("NO_SUCH_POST", question=context.object)
-    context.discloses = True
+    context.counts_as_change = True
     return context.accepted(user_item(User.get_by_id(authors[data.post])))
