@@ -22,6 +22,7 @@ CONFIRM_NOTHING = {
     *("start_quiz", "save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),
     "set_push",
+    "undo",  # The nodes refuse it if its values have changed since.
     "tick_attendance",  # Each tick names the status that the page has shown.
     # They name the file and the student that the page has shown. The tests of scans have their rivals.
     *("add_stack", "remove_stack", "arrange_papers", "match_paper"),

@@ -63,6 +63,7 @@ SCENES = {
         'grace: /extend A2 ada "2026-11-14 12:00"', LONGER, "19 Nov 2026 12:00 UTC, and your date is earlier"
     ),
     "extend, list": Scene('grace: /extend A2 ada,linus "2026-11-14 12:00"', LONGER, "new date: 1"),
+    "undo": Scene('grace: /extend A2 ada "2026-11-14 12:00" | [Confirm] | /undo', LONGER, "Alan"),
     "excuse": Scene("grace: /excuse A2 ada,linus", LOWER, "Linus"),
     "extend, team": Scene(
         'grace: /extend A3 ada "2026-11-14 12:00"', "alan: /setteams A3 ada edsger | [Confirm]", "Edsger"

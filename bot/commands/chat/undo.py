@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from bot.chat import Chat
 from bot.client import NewUndo
@@ -12,6 +12,7 @@ from bot.commands.chat import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Change
+from bot.core.declarations.actions import Nothing
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
@@ -38,6 +39,7 @@ CORRECTED_BY = {
     "linkgroup": ("unlinkgroup",),
 }
 """The commands that correct a change without an undo. Any other command is sent again, unless it is final."""
+_AT_THE_DESK = frozenset({"gradenext", "save_piece"})
 _KEY = re.compile(r"[0-9a-f]{16}\+?")
 _TOO_OLD = N_("That change is too old to be undone.")
 
@@ -52,9 +54,9 @@ def _key(word: str) -> str:
     return word
 
 
-def _undo_ids(chat: Chat, values: UndoArgs) -> tuple[str, ...]:
+def _undo_ids(chat: Chat, key: str | None) -> tuple[str, ...]:
     """Empty if the last change has no undo. The button of a single write needs nothing of the chat."""
-    changes, key = chat.state.changes, values["change"]
+    changes = chat.state.changes
     if key is None:
         return changes[-1].undo_ids if changes else ()
     if not key.endswith("+"):
@@ -65,7 +67,7 @@ def _undo_ids(chat: Chat, values: UndoArgs) -> tuple[str, ...]:
 
 
 async def preview_undo(chat: Chat, values: UndoArgs) -> Card | NoCard | None:
-    if not (ids := _undo_ids(chat, values)):
+    if not (ids := _undo_ids(chat, values["change"])):
         return None
     try:
         with collecting_previews() as previews:
@@ -78,7 +80,7 @@ async def preview_undo(chat: Chat, values: UndoArgs) -> Card | NoCard | None:
     if values["change"] and not (preview.digests or preview.scores):
         return NoCard(" ".join(ids))
     question = _("Undo this change?") if values["change"] else _("Undo your last change?")
-    return Card(card(question, *_restored(chat, receipt.report)), " ".join(ids))
+    return Card(card(question, *_restored(chat, ids, receipt.report)), " ".join(ids))
 
 
 @router.command(
@@ -88,21 +90,41 @@ async def preview_undo(chat: Chat, values: UndoArgs) -> Card | NoCard | None:
     STAFF | ADMINISTRATORS,
     ButtonOption("change", _key),
     confirm=Confirmation(preview_undo, label=N_("Undo")),
-    only_shows=lambda chat, values: not _undo_ids(chat, values),
+    only_shows=lambda chat, values: not _undo_ids(chat, values["change"]),
     label=N_("Undo"),
 )
 async def undo(chat: Chat, values: UndoArgs) -> Reply:
     if not (ids := values.get(PREPARED, "").split()):
         return replace(_why_not(chat), refused=True)
     receipt = await chat.lms.post(chat.request_id, NewUndo(undo_ids=ids))
+    restored = _restored(chat, ids, receipt.report)
     _forget(chat, ids)
     if chat.incoming.pressed_on:
         chat.adapter.remove_buttons(chat.incoming.chat, chat.incoming.pressed_on, [f"{UNDO}:"])
-    return saved_card(receipt, _("Undone"), *_restored(chat, receipt.report))
+    return saved_card(receipt, _("Undone"), *restored)
 
 
-def _restored(chat: Chat, write: WriteReport) -> list[str]:
-    sentences = [each.with_times(chat.calendar.absolute) for each in write.restores]
+@dataclass(frozen=True, slots=True)
+class UndoRequest:
+    button: str
+    """The `undo` of an action's response."""
+
+
+@router.action(UNDO, STAFF)
+async def undo_action(chat: Chat, request: UndoRequest) -> Nothing:
+    """For a screen that covers the conversation."""
+    ids = _undo_ids(chat, _key(request.button.rpartition("=")[2]))
+    await chat.lms.post(chat.request_id, NewUndo(undo_ids=ids))
+    _forget(chat, ids)
+    return Nothing()
+
+
+def _restored(chat: Chat, ids: Collection[str], write: WriteReport) -> list[str]:
+    texts = write.restores
+    commands = {each.command for each in chat.state.changes if not set(ids).isdisjoint(each.undo_ids)}
+    if chat.hides_names and commands & _AT_THE_DESK:
+        texts = tuple(each.with_values(student=_("Student")) for each in texts)
+    sentences = [each.with_times(chat.calendar.absolute) for each in texts]
     return [*sentences, *phrases.and_more(write.restores_count - len(sentences))]
 
 

@@ -282,7 +282,7 @@ class Forms:
             if not (arg in args or arg.replaced_by or isinstance(arg, InPlaceOption))
         )
         sent = dialog.words.keys() - (present.implied if present else ())
-        has_card = command.always_confirms and present is None
+        has_card = present is None and (command.always_confirms or (command.confirm and command.present))
         submit = _("Continue") if has_card or asks_secret(command) else _("Save")
         own_label = command.submit_label(sent) if callable(command.submit_label) else command.submit_label
         return Form(

@@ -53,6 +53,7 @@ export interface Actions {
   take_back_comment: { data: TakeBackComment; result: DeskResult };
   take_over: { data: PieceRequest; result: DeskResult };
   tick_attendance: { data: Ticks; result: Checklist };
+  undo: { data: UndoRequest; result: Record<string, never> };
   vote: { data: CastVote; result: Ballot };
   write_comment: { data: WriteCommentData; result: DeskResult };
 }
@@ -1471,6 +1472,10 @@ export interface TypedScore {
 
 export interface TypedScores {
   scores?: TypedScore[];
+}
+
+export interface UndoRequest {
+  button: string;
 }
 
 export interface UnsentPost {

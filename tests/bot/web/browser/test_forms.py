@@ -65,14 +65,14 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
 
     await grace.say("/changeassignment Essay 1", "Assignment settings")
     await expect(form.get_by_label("Instructions")).to_have_value(TEXT)
-    await grace.press("Continue", "You have changed nothing.")
+    await grace.press("Save", "You have changed nothing.")
     await form.get_by_label("Percent").fill("")
     await grace.say("/extend", "Extension")
     await expect(form).to_have_count(1)
     await grace.press("Cancel", "Cancelled /extend")
     await expect(form).to_have_count(0)
     await grace.history.get_by_role("button", name="Open the form again").first.click()
-    await grace.press("Continue", "Late penalty: 10% of the points for every day started → none")
+    await grace.press("Save", "Late penalty: 10% of the points for every day started → none")
 
 
 async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:
@@ -126,7 +126,7 @@ async def test_tests_are_added_and_changed_in_a_form(site) -> None:
     await grace.screenshot("form-new-tests-phone")
     await form.get_by_text("More options").click()
     await form.get_by_label("Test runs a day").fill("3")
-    await grace.press("Continue", "with these tests?")
+    await grace.press("Save", "with these tests?")
     await grace.press("Confirm", "Saved the tests")
 
     await grace.say("/tests Sums", "Replace the tests")
@@ -136,7 +136,7 @@ async def test_tests_are_added_and_changed_in_a_form(site) -> None:
     await grace.check_screen("form-tests-phone")
     await form.get_by_label("Test runs a day").fill("")
     await form.get_by_label("Time limit in seconds").fill("20")
-    card = await grace.press("Continue", "Change the tests of Sums?")
+    card = await grace.press("Save", "Change the tests of Sums?")
     await expect(card).to_contain_text("20 s,")
     await expect(card).not_to_contain_text("Test runs a day")
 
@@ -151,7 +151,7 @@ async def test_the_questions_of_a_quiz_are_corrected_in_a_form(site) -> None:
     questions = grace.history.locator("form textarea")
     await questions.fill((await questions.input_value()).replace("leeder", "leader"))
     await grace.screenshot("form-change-quiz-phone")
-    await grace.press("Continue", "Confirm")
+    await grace.press("Save", "Confirm")
     await grace.press("Confirm", "Changed Roles")
     quiz = await site.client.as_user(site.classroom.open_session("grace")).get(Quiz, "A1")
     assert [each.texts or each.choices for each in quiz.questions] == [("leader",), ("one", "two")]
@@ -169,12 +169,12 @@ async def test_a_file_replaces_the_questions_of_a_form_only_when_their_field_is_
     file = {"name": "q.txt", "mimeType": "text/plain", "buffer": b"Who?\n= filed"}
     await questions.fill("Who?\n= typed")
     await grace.history.locator("form input[type=file]").set_input_files(file)
-    await grace.press("Continue", "I did not use q.txt")
+    await grace.press("Save", "I did not use q.txt")
     await expect(questions).to_have_value("Who?\n= typed")
     await grace.screenshot("form-quiz-text-and-file-phone")
     await questions.fill("")
     await grace.history.locator("form input[type=file]").set_input_files(file)
-    await grace.press("Continue", "filed")
+    await grace.press("Save", "filed")
 
 
 async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) -> None:

@@ -61,7 +61,7 @@ async def test_pass_or_fail_is_entered_at_the_desk_and_in_the_grid_and_decides_a
     ):
         await grace.page.get_by_label(label).fill(value)
     await grace.check_screen("number-grades")
-    await grace.press("Continue", "Use these number grades?")
+    await grace.press("Save", "Use these number grades?")
     await grace.press("Confirm", "Saved the number grades")
     await grace.send("/gradenext Clocks")
     await grace.page.get_by_role("button", name="Fail", exact=True).click()

@@ -101,7 +101,7 @@ async def test_a_form_takes_the_names_that_are_typed_and_not_chosen(site: Site) 
         await members.nth(at).fill(name)
         await expect(tab.page.get_by_role("option").first).to_be_visible()
         await members.nth(at).press("Escape")
-    await tab.button("Continue").click()
+    await tab.button("Save").click()
     await expect(tab.button("Confirm")).to_be_visible()
     for name in ("Linus", "Ada"):
         await expect(tab.replies().last).to_contain_text(name)

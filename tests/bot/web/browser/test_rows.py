@@ -44,9 +44,9 @@ async def test_a_rubric_is_written_with_the_keyboard_and_outlives_a_reload(site)
     await tab.press("Publish", "Published Essay")
     await tab.say("/changeassignment Essay", "Assignment settings")
     await tab.button("Add a criterion").click()
-    await tab.press("Continue", "You have changed nothing.")
+    await tab.press("Save", "You have changed nothing.")
     await points.nth(1).fill("9")
-    await tab.press("Continue", f"→ {NAME} 12, Style 9")
+    await tab.press("Save", f"→ {NAME} 12, Style 9")
 
 
 async def test_assignments_and_people_are_chosen_by_name(site) -> None:
@@ -78,7 +78,7 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     await expect(form.locator("output").first).to_have_text("Sum: 100")
     await tab.resize(PHONE["viewport"])
     await tab.screenshot("rows-groups-phone")
-    await tab.press("Continue", "extra credit, up to 2.5%")
+    await tab.press("Save", "extra credit, up to 2.5%")
     await expect(await tab.press("Confirm", "Saved the course total")).to_contain_text(NAME)
 
     await tab.say("/setteams Clocks", "Add a team")
@@ -90,12 +90,12 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     await expect(tab.button("Remove Linus")).to_be_visible()
     await members.fill("d")
     await members.press("Escape")
-    await tab.press("Continue", "Choose “d” from the list")
+    await tab.press("Save", "Choose “d” from the list")
     await expect(form.get_by_text("Choose “d”")).to_be_focused()
     await tab.check_screen("rows-teams-phone")
     for key in ("ArrowDown", "ArrowDown", "Enter"):
         await members.press(key)
-    await tab.press("Continue", "Edsger and Linus")
+    await tab.press("Save", "Edsger and Linus")
 
 
 async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_what_applied(site) -> None:
@@ -138,11 +138,11 @@ async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_wha
     await expect(row.get_by_role("listbox").get_by_role("option")).to_have_text(["Final exam"])
     await row.get_by_label("At least").fill("60")
     await row.get_by_label("Otherwise").fill("Z")
-    await tab.press("Continue", "needs the letter Z")
+    await tab.press("Save", "needs the letter Z")
     await expect(row).to_contain_text("needs the letter Z")
     await tab.check_screen("rows-rules")
     await row.get_by_label("Otherwise").fill("D")
-    await tab.press("Continue", "1 student does not meet a minimum.")
+    await tab.press("Save", "1 student does not meet a minimum.")
     await tab.press("Confirm", "Saved the course total")
 
     await tab.button("Change").last.click()
@@ -153,17 +153,17 @@ async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_wha
     await row.get_by_label("Unit").select_option("points")
     await tab.resize(PHONE["viewport"])
     await tab.check_screen("rows-rules-phone")
-    card = await tab.press("Continue", "Who gains")
+    card = await tab.press("Save", "Who gains")
     await expect(card.get_by_role("row", name="Ada")).to_have_text("Ada80% (D)82.5% (B-)")
     await tab.screenshot("rules-card-phone")
     await tab.press("Confirm", "Saved the course total")
 
     await tab.say("/finalgrade ada", "the calculated grade counts")
     await tab.page.get_by_role("textbox", name="Final grade").fill("b")
-    await tab.press("Continue", "needs a reason")
+    await tab.press("Save", "needs a reason")
     await tab.page.get_by_label("Reason").fill("An oral exam.")
     await tab.screenshot("final-grade-phone")
-    await tab.press("Continue", "of Ada to B?")
+    await tab.press("Save", "of Ada to B?")
     await tab.press("Confirm", "Saved the final grade")
     ada = await site.open("ada", **PHONE)
     await expect(await ada.say("/progress about=total", "82.5% (B)")).to_contain_text("75% → 82.5%")

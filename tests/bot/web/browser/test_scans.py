@@ -90,7 +90,7 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
         await row.get_by_role("textbox", name="Criterion").fill(name)
         await row.get_by_role("textbox", name="Points").fill("10")
     await grace.screenshot("scans-questions")
-    await grace.press("Continue", "Change Midterm?")
+    await grace.press("Save", "Change Midterm?")
     await grace.press("Confirm", "Changed Midterm")
     await grace.button("Back to the desk").click()
     await grace.desk_shows("S2")

@@ -27,7 +27,7 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await grace.task.get_by_label("Free late days of each student").fill("5")
     await grace.task.get_by_label("At most on one assignment").fill("2")
     await grace.screenshot("settings-form")
-    await grace.press("Continue", "5 free late days for the term")
+    await grace.press("Save", "5 free late days for the term")
     await grace.button("Confirm").click()
     await expect(grace.view).to_contain_text("5 days")
     await grace.screenshot("settings-saved")

@@ -46,7 +46,7 @@ async def test_new_work_gets_a_group_and_the_gradebook_says_why_a_total_is_missi
     await phone.say("/changeassignment Poster group", GROUP)
     await phone.page.get_by_label(GROUP).last.select_option("Exams")
     await phone.check_screen("group-change")
-    await phone.press("Continue", "the course totals are recalculated")
+    await phone.press("Save", "the course totals are recalculated")
     await phone.check_screen("group-card")
     await phone.press("Confirm", "Changed Poster")
 

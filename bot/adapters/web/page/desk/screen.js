@@ -53,6 +53,7 @@ import {
   sitting,
   steps,
   take,
+  undoSave,
   visibleAt,
 } from "./steps.js";
 import { dropTyped, typed, typedAt } from "./typed.js";
@@ -352,10 +353,13 @@ function Essays({ quiz, essays }) {
 }
 
 function Outcome() {
-  const { saving, problem, isRefused } = sitting.state;
+  const { saving, problem, isRefused, undo } = sitting.state;
   const note = saving?.next ? _("Saving {work}…", { work: saving.seen.title }) : sitting.state.note;
   return html`
-    <div role="status">${note && !problem && html`<p class="desk-note" key=${note}>${note}</p>`}</div>
+    <div class="desk-status">
+      <div role="status">${note && !problem && html`<p class="desk-note" key=${note}>${note}</p>`}</div>
+      ${note === undo?.note && !problem && html`<button type="button" class="action" onClick=${undoSave}>${_("Undo")}</button>`}
+    </div>
     <div role="alert">
       ${
         problem &&

@@ -23,6 +23,7 @@ import { dropTyped, typed } from "./typed.js";
  * @property {boolean} [leaves] its result is not known, so no step may follow
  * @property {boolean} [opens] it does not depend on the steps before
  * @property {string} [receipt] that of the save which has led to it
+ * @property {PieceKeyData} [reopens] the piece to show when it has succeeded
  * @property {string} [asks] the headline of its question about effects
  *
  * @typedef {Omit<Item, "note"> & {note: Note}} Step
@@ -38,6 +39,8 @@ const CLOSED = {
   /** The work on the screen, and when it appeared, as an event's `timeStamp`. */
   visible: { piece: "", at: Infinity },
   note: "",
+  /** It takes the last save back, while the desk shows that save's note. */
+  undo: /** @type {{button: string, piece: PieceKeyData, note: string} | null} */ (null),
   problem: "",
   /** The bot has refused the last step, perhaps because somebody else has the piece. */
   isRefused: false,
@@ -119,10 +122,11 @@ export function take(name, data, note = {}, options = {}) {
   }
   if (name === "save_piece" && followsPile()) setBookmark({ piece: null });
   sitting.set({ problem: "", isRefused: false });
-  const isTransient = ["open_pile", "open_piece", "leave_piece"].includes(name);
+  const isTransient = ["open_pile", "open_piece", "leave_piece", "undo"].includes(name);
   void act(name, data, {
     ...options,
     isTransient,
+    hasOwnUndo: true,
     chain: note.opens ? "" : "desk",
     note: { ...note, atDesk: true },
   });
@@ -190,6 +194,11 @@ function settle(step, outcome) {
   const isDecided = saving && !steps().some(({ label }) => label);
   if (isDecided) sitting.set({ saving: null });
   if (step.label || CHANGE_ALL_WORK.includes(step.name)) checked.set({ changes: checked.state.changes + 1 });
+  if (step.name === "save_piece" && outcome.undo) {
+    const { submissionId, part } = step.data.piece;
+    sitting.set({ undo: { button: outcome.undo, piece: { submissionId, part }, note: result?.note ?? "" } });
+  }
+  if (result && !refusal && step.note.reopens) return reopen(step.note.reopens);
   if (result && !refusal && !asks && showsDesk() && goesOn(step, result)) return;
   if (isDecided && refusal && result?.desk && !result.desk.work) showLostPiece(saving.seen);
   else if (result?.desk) show(result.desk);
@@ -206,6 +215,26 @@ function settle(step, outcome) {
     sitting.set({ interruption: { step, outcome: { refusal: why } } });
   }
   if (showsDesk()) for (const each of allSteps()) if (each.failure && !each.label) dismiss(each);
+}
+
+export function undoSave() {
+  const { undo } = sitting.state;
+  if (undo)
+    take(
+      "undo",
+      { button: undo.button },
+      { leaves: true, reopens: undo.piece, asks: _("Undo this change?") },
+    );
+}
+
+/** @param {PieceKeyData} piece whose save was undone */
+function reopen(piece) {
+  const { check } = entrance.state.bookmark;
+  sitting.set({ undo: null });
+  checked.set({ changes: checked.state.changes + 1 });
+  if (!showsDesk()) return;
+  if (check) setBookmark({ check: { ...check, at: piece.submissionId } });
+  take("open_piece", { piece }, { leaves: true, receipt: _("Undone") });
 }
 
 /**
