@@ -2899,6 +2899,7 @@ class Assignment(_message.Message):
     EXTRA_ATTEMPTS_FIELD_NUMBER: _builtins.int
     EARLIER_FILES_FIELD_NUMBER: _builtins.int
     DRAFTS_FIELD_NUMBER: _builtins.int
+    RELEASED_GRADES_FIELD_NUMBER: _builtins.int
     GRADED_FIELD_NUMBER: _builtins.int
     PARTLY_GRADED_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
@@ -2963,6 +2964,8 @@ class Assignment(_message.Message):
     """A quiz has this many questions; 0: not a quiz."""
     drafts: _builtins.int
     """For instructors: the number of students whose newest grade is not released."""
+    released_grades: _builtins.int
+    """For staff: how many students see a grade or an excuse."""
     graded: _builtins.int
     """For instructors: the number of students with a grade, without those who are excused."""
     partly_graded: _builtins.int
@@ -3143,6 +3146,7 @@ class Assignment(_message.Message):
         extra_attempts: _abc.Iterable[Global___ExtraAttempts] | None = ...,
         earlier_files: _abc.Iterable[Global___EarlierFile] | None = ...,
         drafts: _builtins.int = ...,
+        released_grades: _builtins.int = ...,
         graded: _builtins.int = ...,
         partly_graded: _builtins.int = ...,
         hundredths: _builtins.int = ...,
@@ -3190,7 +3194,7 @@ class Assignment(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "publish_at", b"publish_at", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "released_grades", b"released_grades", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -11601,6 +11605,65 @@ class NewDivision(_message.Message):
 Global___NewDivision: _TypeAlias = NewDivision  # noqa: Y015
 
 @_typing.final
+class NewGradeHiding(_message.Message):
+    """Makes released grades drafts again, with all their versions and attempts. NewRelease releases them anew. Notifications that have not left
+    are dropped. A quiz releases no new score of these students by itself; after a request for the whole class, nobody's.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    STUDENTS_FIELD_NUMBER: _builtins.int
+    SECTIONS_FIELD_NUMBER: _builtins.int
+    assignment_id: _builtins.str
+    @_builtins.property
+    def students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Usernames. Teammates who have the same work are included. Without them and without sections, the whole class."""
+
+    @_builtins.property
+    def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in NewRelease. Not with `students`."""
+
+    def __init__(
+        self,
+        *,
+        assignment_id: _builtins.str = ...,
+        students: _abc.Iterable[_builtins.str] | None = ...,
+        sections: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "sections", b"sections", "students", b"students"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewGradeHiding: _TypeAlias = NewGradeHiding  # noqa: Y015
+
+@_typing.final
+class HiddenGrades(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STUDENTS_FIELD_NUMBER: _builtins.int
+    SEEN_FIELD_NUMBER: _builtins.int
+    students: _builtins.int
+    """How many students had a released grade. 0 if nothing has changed."""
+    seen: _builtins.int
+    """How many of them have got it in a chat. Others may have looked it up."""
+    def __init__(
+        self,
+        *,
+        students: _builtins.int = ...,
+        seen: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["seen", b"seen", "students", b"students"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HiddenGrades: _TypeAlias = HiddenGrades  # noqa: Y015
+
+@_typing.final
 class NewRelease(_message.Message):
     """Releases draft grades: either of an assignment (the newest graded attempt of each student) or of one submission."""
 
@@ -11947,10 +12010,13 @@ class GradeGrid(_message.Message):
 
     DESCRIPTOR: _descriptor.Descriptor
 
+    HAS_RELEASED_GRADES_FIELD_NUMBER: _builtins.int
     COLUMNS_FIELD_NUMBER: _builtins.int
     STUDENTS_FIELD_NUMBER: _builtins.int
     ROWS_FIELD_NUMBER: _builtins.int
     HISTORY_FIELD_NUMBER: _builtins.int
+    has_released_grades: _builtins.bool
+    """Whether students see a grade in one of the columns. Not with Filter.people."""
     @_builtins.property
     def columns(self) -> _containers.RepeatedCompositeFieldContainer[Global___GridColumn]:
         """By due date, without withdrawn assignments."""
@@ -11970,6 +12036,7 @@ class GradeGrid(_message.Message):
     def __init__(
         self,
         *,
+        has_released_grades: _builtins.bool = ...,
         columns: _abc.Iterable[Global___GridColumn] | None = ...,
         students: _abc.Iterable[Global___GridStudent] | None = ...,
         rows: _abc.Iterable[Global___GridRow] | None = ...,
@@ -11977,7 +12044,7 @@ class GradeGrid(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["columns", b"columns", "history", b"history", "rows", b"rows", "students", b"students"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["columns", b"columns", "has_released_grades", b"has_released_grades", "history", b"history", "rows", b"rows", "students", b"students"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -14282,6 +14349,7 @@ class PostRequest(_message.Message):
     SUBMISSION_FIELD_NUMBER: _builtins.int
     GRADE_FIELD_NUMBER: _builtins.int
     RELEASE_FIELD_NUMBER: _builtins.int
+    GRADE_HIDING_FIELD_NUMBER: _builtins.int
     QUERY_FIELD_NUMBER: _builtins.int
     ANSWER_FIELD_NUMBER: _builtins.int
     ANNOUNCEMENT_FIELD_NUMBER: _builtins.int
@@ -14459,6 +14527,8 @@ class PostRequest(_message.Message):
     def grade(self) -> Global___NewGrade: ...
     @_builtins.property
     def release(self) -> Global___NewRelease: ...
+    @_builtins.property
+    def grade_hiding(self) -> Global___NewGradeHiding: ...
     @_builtins.property
     def query(self) -> Global___NewQuery: ...
     @_builtins.property
@@ -14750,6 +14820,7 @@ class PostRequest(_message.Message):
         submission: Global___NewSubmission | None = ...,
         grade: Global___NewGrade | None = ...,
         release: Global___NewRelease | None = ...,
+        grade_hiding: Global___NewGradeHiding | None = ...,
         query: Global___NewQuery | None = ...,
         answer: Global___NewAnswer | None = ...,
         announcement: Global___NewAnnouncement | None = ...,
@@ -14882,13 +14953,13 @@ class PostRequest(_message.Message):
         check_solutions: _builtins.bool = ...,
         then_read: _abc.Iterable[Global___ItemName] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -15001,6 +15072,7 @@ class PostResponse(_message.Message):
     UNCHANGED_FIELD_NUMBER: _builtins.int
     CHANGES_FIELD_NUMBER: _builtins.int
     UNDO_FIELD_NUMBER: _builtins.int
+    HIDDEN_GRADES_FIELD_NUMBER: _builtins.int
     RATING_GRADES_FIELD_NUMBER: _builtins.int
     EFFECTS_FIELD_NUMBER: _builtins.int
     ITEMS_FIELD_NUMBER: _builtins.int
@@ -15045,6 +15117,8 @@ class PostResponse(_message.Message):
     def undo(self) -> _containers.RepeatedCompositeFieldContainer[Global___ScoreEdit]:
         """For scores: the edits that restore the changed cells."""
 
+    @_builtins.property
+    def hidden_grades(self) -> Global___HiddenGrades: ...
     @_builtins.property
     def rating_grades(self) -> Global___RatingGrades:
         """For a dry run of NewRatingGrades."""
@@ -15121,6 +15195,7 @@ class PostResponse(_message.Message):
         unchanged: _builtins.int = ...,
         changes: _abc.Iterable[Global___GradeChange] | None = ...,
         undo: _abc.Iterable[Global___ScoreEdit] | None = ...,
+        hidden_grades: Global___HiddenGrades | None = ...,
         rating_grades: Global___RatingGrades | None = ...,
         effects: Global___AssignmentEffects | None = ...,
         items: _abc.Iterable[Global___Item] | None = ...,
@@ -15138,9 +15213,9 @@ class PostResponse(_message.Message):
         read: _abc.Iterable[Global___Item] | None = ...,
         publication: Global___PublicationResult | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -106,6 +106,7 @@ ACTIONS = {
     "grant_extensions": "grant extensions to several students",
     "grant_late_days": "give extra late days",
     "hand_in_quiz": "hand in quizzes",
+    "hide_grades": "hide released grades",
     "hide_review": "hide reviews",
     "hold_lease": "hold a lease",
     "import_grades": "import grades",

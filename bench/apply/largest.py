@@ -109,6 +109,10 @@ def _dates(course: Course, size: Size) -> None:
         course.send(INSTRUCTOR, case, change_assignment=changed)
 
     course.send(INSTRUCTOR, "the whole class", release=lms.NewRelease(assignment_id=DRAFTED))
+    hiding = course.send(INSTRUCTOR, "the whole class", hide_grades=lms.NewGradeHiding(assignment_id=DRAFTED))
+    course.send(
+        INSTRUCTOR, "the grades of the whole class", undo=lms.NewUndo(undo_ids=[hiding.report.undo_id])
+    )
     change("everybody is late", RELEASED, essay(1, due_day=0.5))
     change("another right answer", QUIZ, size.quiz(right=1))
     change("the questions move", QUIZ, size.quiz(right=1, reverse=True), version=1)

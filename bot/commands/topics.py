@@ -54,8 +54,8 @@ GRADES = Topic(
     "grades",
     N_("Grades"),
     (
-        *("grades", "progress", "pending", "grade", "feedback", "release", "regrade", "regrades"),
-        *("gradebook", "importgrades", "importfeedback", "stats", "correctgrades"),
+        *("grades", "progress", "pending", "grade", "feedback", "release", "hidegrades", "regrade"),
+        *("regrades", "gradebook", "importgrades", "importfeedback", "stats", "correctgrades"),
     ),
 )
 TOTAL = Topic("total", N_("Course total"), ("weights", "letters", "scale", "finalgrade"))

@@ -224,6 +224,11 @@ def release_one_button(grade: Grade, students: str) -> Button:
     return button(label, "release", grade.id, f"version={version_word(grade)}")
 
 
+def hide_button(item_id: str) -> Button:
+    """For an assignment, or for one submission."""
+    return button(_("Hide the grade") if item_id.startswith("S") else _("Hide grades"), "hidegrades", item_id)
+
+
 def rubric_table(scores: Sequence[RubricScore], rubric: Sequence[RubricLine]) -> list[Table]:
     """`rubric` adds the maximum of each criterion that it has."""
     most = {line.criterion: f" / {line.points}" for line in rubric}

@@ -39,9 +39,9 @@ def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
         for change in changes:
             _require_no_later_write(reversal, change, context)
             _require_same_values(change)
-        drop_events_of_entry(reversal.log_index)
         for kind, earlier, _ in changes:
             kind.restore(earlier, context)
+        drop_events_of_entry(reversal.log_index)
         Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()
     note_undone(sorted(each.log_index for each in reversals), context)
     return context.accepted()

@@ -25,6 +25,12 @@ LISTED = {
         "Check that this grade includes it."
     ),
     "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
+    "HIDES_TEAMMATES_GRADES": "The grades of the teammates are hidden too: {students}.",
+    "HIDING_ALLOWS_ATTEMPTS": "Students who can hand in again while their grade is hidden: {count}.",
+    "HIDES_NEW_SCORES": "The quiz is still open. New scores stay hidden too, until you release the grades.",
+    "HIDES_OWN_NEW_SCORES": (
+        "The quiz is still open. New scores of the same students stay hidden too, until you release them."
+    ),
     "REPRICES_DRAFT": "{student}: {before} → {points} / {points_max}.",
     "REPRICES_RELEASED": "{student}: {before} → {points} / {points_max}, once you release it again.",
     "REWORDS_GRADES": (
@@ -42,6 +48,7 @@ LISTED = {
 DESCRIBED = {
     "CHANGES_SCORE": "The score of {student} for {assignment} becomes {points} / {points_max}.",
     "RELEASES_FEEDBACK": "The feedback for {student} is “{text}”.",
+    "HIDES_GRADES": "Students whose grades are hidden: {count}.",
     "ENDS_ZERO": "The zero of {student} for {assignment} ends.",
     "GRADES_ATTEMPT": "The grade is for attempt {attempt} of {student}.",
     "GRADES_OUT_OF": "{assignment} is worth {points_max} points.",

@@ -264,6 +264,7 @@ FIELD_ERRORS = {
     "NOT_WITH_SUBMISSION_ID": "must be left out when submission_id is given",
     "ONLY_WITH_FEEDBACK_ONLY": "goes with feedback_only",
     "ONLY_WITH_SUBMISSION": "goes with submission_id",
+    "NOT_WITH_STUDENTS": "must be left out when students are named",
     "NOT_WITH_SUBMISSION": "must be left out when one submission's grade is released",
     # Imported grades
     "NO_SUCH_ASSIGNMENT": "there is no assignment {assignment}",

@@ -16,5 +16,9 @@ ERRORS = {
         "Nothing was undone, because you have changed {changed} again since. Undo that change first.",
     ),
     "ALREADY_UNDONE": (Code.FAILED_PRECONDITION, "This is already undone."),
+    "UNDO_HAS_REGRADE": (
+        Code.FAILED_PRECONDITION,
+        "This grade has an open regrade request. Change the grade instead.",
+    ),
     "UNDO_EXPIRED": (Code.FAILED_PRECONDITION, "This can no longer be undone. Edit it instead."),
 }

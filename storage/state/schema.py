@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="761cc53bcda6dfef92516773068d066ec609a0bec77091f9dbd758559116721d",
+    digest="43743edff213d2e5594d3d3bd0de149e590461a2752bfb6106a6f1d73def9f4b",
 )

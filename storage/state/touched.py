@@ -105,6 +105,12 @@ _WATCHES: Final = (
     _Watch(
         "grade_version", ("UPDATE",), _RELEASE, when="OLD.released_ms IS NULL AND NEW.released_ms IS NOT NULL"
     ),
+    # Another version counts now, and its penalty was not kept up to date.
+    _Watch(
+        "former_release",
+        ("INSERT", "UPDATE OF restored_ms"),
+        f"SELECT touch(a.past_term, s.student, a.number) {_OF_WORK} WHERE s.number = NEW.submission;",
+    ),
     _Watch(
         "grade_version",
         ("INSERT", "UPDATE OF released_ms"),

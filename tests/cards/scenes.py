@@ -135,6 +135,7 @@ SCENES = {
         "Hard to read",
     ),
     "release": Scene("grace: /release A2", LOWER, "Linus gets 3 / 20"),
+    "hidegrades": Scene("grace: /release S2 | /hidegrades A2", "alan: /release S3", "hidden: 2"),
     "release, button": Scene("grace: /pending A2 | [Release 2]", LOWER, "Linus gets 3 / 20"),
     "release, one": Scene("grace: /submissions S3", LOWER, "3 / 20", "Release it"),
     "importgrades": Scene("grace: grades.csv /importgrades", "alan: /grade S2 clarity:1,proof:1 replaces=v1"),

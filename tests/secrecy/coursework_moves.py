@@ -275,7 +275,9 @@ def change_comment(story: Story) -> None:
     story.send("release", submission_id=work.id)
     work.released.add(work.grades)
     version = work.grades + 1
-    text = story.mark(is_staff, lambda reader: work.is_of(reader) and version <= max(work.released))
+    text = story.mark(
+        is_staff, lambda reader: work.is_of(reader) and version <= max(work.released, default=0)
+    )
     points = [{"criterion": work.task.content.criterion, "amount": 50}]
     for kind in ("bonuses", "deductions"):
         story.send(
@@ -291,6 +293,15 @@ def release(story: Story) -> None:
     for work in story.work:
         if work.task is task and work.grades:
             work.released.add(work.grades)
+
+
+@move()
+def hide_grades(story: Story) -> None:
+    task = story.pick(each for each in story.work if each.released).task
+    story.send("hide_grades", assignment_id=task.id)
+    for work in story.work:
+        if work.task is task:
+            work.released.clear()
 
 
 def _regrade_message(story: Story, student: Person) -> str:

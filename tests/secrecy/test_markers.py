@@ -33,7 +33,7 @@ from tests.seeds import seeds
 ROUNDS_IN_TERM = 2
 FURTHER_ROUNDS_MAX = 12
 NO_TEXT = re.compile(
-    r".*[._](ids?|sha256|hash|usernames?|student|members|invited|graders|sections|code|model|media_type)"
+    r".*[._](ids?|sha256|hash|usernames?|students?|members|invited|graders|sections|code|model|media_type)"
     r"|.*\.(number|tolerance|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files|MoveFiles\.to_bucket"
     r"|RecordModelServer\.host"  # from cluster.toml
     r"|Draft(Change|Entry)\.(key|removed|order)"

@@ -78,6 +78,7 @@ class AssignmentFields:
     extra_attempts: tuple[ExtraAttempts, ...] = ()
     earlier_files: tuple[EarlierFile, ...] = ()
     drafts: int = 0
+    released_grades: int = 0
     graded: int = 0
     partly_graded: int = 0
     hundredths: int = 0

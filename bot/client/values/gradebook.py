@@ -148,6 +148,7 @@ class FinalGrade:
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GradeGrid:
     id: str = ""
+    has_released_grades: bool = False
     columns: tuple[GridColumn, ...] = ()
     students: tuple[GridStudent, ...] = ()
     rows: tuple[GridRow, ...] = ()

@@ -134,6 +134,12 @@ class GraderPosition:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class HiddenGrades:
+    students: int = 0
+    seen: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Mark:
     id: str = ""
     comment: Comment
@@ -161,6 +167,13 @@ class NewDivision(Post["Division"]):
     assignment_id: str
     evenly: bool
     graders: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewGradeHiding(Post["HiddenGrades"]):
+    assignment_id: str = ""
+    students: Sequence[str] = ()
+    sections: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

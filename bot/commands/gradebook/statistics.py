@@ -29,6 +29,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card
 from bot.replies.charts import histogram
+from bot.replies.grade_lines import hide_button
 
 
 class StatsArgs(TypedDict):
@@ -74,6 +75,8 @@ async def show_statistics(chat: Chat, values: StatsArgs) -> Reply:
         if drafts and chat.roles & MAY_RELEASE:
             release = button(_("Release {assignment}", assignment=title), "release", assignment.id)
             buttons.insert(0, release.primary)
+        if stats.released and chat.roles & MAY_RELEASE:
+            buttons.append(hide_button(assignment.id))
         ungraded = await chat.lms.get_part(
             Submission, ListSlice(0, 1), assignment_id=assignment.id, pending=True
         )

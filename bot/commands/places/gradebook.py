@@ -75,6 +75,7 @@ class GridView(GridRows):
     """The reminder that lists show a past term."""
     may_set_total: bool
     may_release: bool
+    may_hide: bool
     conditions: Sequence[ReadCondition]
     assignment: str
     """The only column, if the filter names one."""
@@ -114,6 +115,7 @@ async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
         past_term_reminder(chat),
         bool(chat.roles & INSTRUCTORS),
         bool(chat.roles & MAY_RELEASE),
+        bool(chat.roles & MAY_RELEASE) and grid.has_released_grades,
         applied.conditions,
         assignment_id,
     )
@@ -163,7 +165,7 @@ async def cell_history(chat: Chat, request: WhichCell) -> CellHistory:
 
 @dataclass(frozen=True, slots=True)
 class WhichMenu:
-    menu: Literal["release", "export"]
+    menu: Literal["release", "hide", "export"]
     section: str = ""
 
 
@@ -189,11 +191,19 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
             )
             buttons = [button(each.label, "release", each.id) for each in waiting]
             menu = GridMenu([note], [*buttons, *release_all_button(len(waiting))])
+        elif request.menu == "hide":
+            released = [each for each in await chat.lms.get_all(Assignment) if each.released_grades]
+            note = (
+                _("Hidden grades are drafts again.")
+                if released
+                else _("There are no released grades to hide.")
+            )
+            menu = GridMenu([note], [button(each.label, "hidegrades", each.id) for each in released])
         else:
             notes, buttons = await open_work(chat)
             if weights := await chat.lms.grade_weights():
-                released = _("Final grades need no release: students see the total of their released grades.")
-                notes += [*not_counted(weights), released]
+                final = _("Final grades need no release: students see the total of their released grades.")
+                notes += [*not_counted(weights), final]
             menu = GridMenu(notes, [*export_buttons(chat), *buttons])
     return with_section_in_buttons(menu, chosen) if request.section else menu
 

@@ -13,7 +13,9 @@ from bot.commands.gradebook.grader_statistics import graders_button
 from bot.commands.places.views import PlaceRequest, PlaceView, details, in_sections
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.richtext import Content
+from bot.replies.grade_lines import hide_button
 
 
 async def for_staff(chat: Chat, request: PlaceRequest, view: PlaceView, assignment: Assignment) -> PlaceView:
@@ -29,7 +31,8 @@ async def _with_report(chat: Chat, view: PlaceView, assignment: Assignment) -> P
         or (await chat.lms.get_part(Team, ListSlice(0, 1), assignment_id=assignment.id)).total
     )
     teams = [menu_button("teams", assignment.id)] if has_teams else []
-    buttons = [other.quiet for other in (*view.buttons, *teams, *graders_button(stats))]
+    hide = [hide_button(assignment.id)] if assignment.released_grades and chat.roles & MAY_RELEASE else []
+    buttons = [other.quiet for other in (*view.buttons, *teams, *graders_button(stats), *hide)]
     first: list[Content] = []
     if step := await next_step(chat, assignment, stats):
         first.append(Listing([Row(step.reason, actions=[step.button.primary])]))

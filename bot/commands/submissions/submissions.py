@@ -31,7 +31,7 @@ from bot.core.blocks import Attached, Badge, FactPair, Listing, Row, Tone, facts
 from bot.core.dates import Calendar, elapsed
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Option
-from bot.core.declarations.roles import MAY_EXTEND, STAFF, STUDENTS
+from bot.core.declarations.roles import MAY_EXTEND, MAY_RELEASE, STAFF, STUDENTS
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
@@ -58,6 +58,7 @@ from bot.replies.grade_lines import (
     grade_points,
     grade_score,
     grading_buttons,
+    hide_button,
     is_from_tests,
     open_work_button,
     release_one_button,
@@ -628,6 +629,7 @@ def _instructor_buttons(
         ),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
         menu_button("pending"),
+        *([hide_button(submission.id)] if grade and grade.released and chat.roles & MAY_RELEASE else []),
     ]
 
 

@@ -477,7 +477,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
             _describe_duty(item.assignment, row.number, whose, dates.due_ms, expectations, search)
         if student and search.in_full:
             _describe_lateness(item.assignment, row, dates, search)
-        item.assignment.graded, item.assignment.drafts = grades.get(row.number, (0, 0))
+        item.assignment.graded, item.assignment.drafts, item.assignment.released_grades = grades.get(
+            row.number, (0, 0, 0)
+        )
         item.assignment.scores_held = row.number in held
         item.assignment.partly_graded = partly.get(row.number, 0)
         if row.number not in shown:

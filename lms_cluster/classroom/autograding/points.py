@@ -17,6 +17,7 @@ from lms_cluster.classroom.autograding.reports import Score, exact_points_for
 from lms_cluster.classroom.autograding.settings import TestedPart, autograder_of, part_of
 from lms_cluster.classroom.context import ApplyContext, without_index
 from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
+from lms_cluster.classroom.standing.former_releases import was_released
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.mark_points import Exact, Missed, exact_changes, nearest, rounded
 from lms_cluster.classroom.standing.markings import Marking, markings, starts
@@ -57,6 +58,7 @@ def _is_untouched() -> Expression:
     condition: Expression = ~fn.EXISTS(
         version.select().where(version.submission == Submission.number, by_person)
     )
+    condition &= ~was_released()
     for table in (RubricScore, FeedbackFile, GradeMark):
         condition &= ~fn.EXISTS(table.select().where(table.submission == Submission.number))
     return condition

@@ -16,17 +16,23 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
-from storage.state.models.grading import GradeVersion
+from storage.state.models.grading import FormerRelease, GradeVersion
 from storage.state.models.submissions import Submission
 from storage.state.sets import tuples, values
 
 
 def _first_release_ms(assignment: Assignment) -> int | None:
+    """A release that was taken back counts too."""
     grades = GradeVersion.select(fn.MIN(GradeVersion.released_ms)).join(Submission)
-    first_ms: int | None = grades.where(
-        Submission.assignment == assignment.number, ~GradeVersion.excused
-    ).scalar()
-    return first_ms
+    grades = grades.where(Submission.assignment == assignment.number, ~GradeVersion.excused)
+    excuse = GradeVersion.select().where(
+        GradeVersion.submission == FormerRelease.submission,
+        GradeVersion.version == FormerRelease.version,
+        GradeVersion.excused,
+    )
+    former = FormerRelease.select(fn.MIN(FormerRelease.released_ms))
+    former = former.where(FormerRelease.assignment == assignment.number, ~fn.EXISTS(excuse))
+    return min(filter(None, [grades.scalar(), former.scalar()]), default=None)
 
 
 def may_have_shown_tests(autograder: Autograder, now_ms: int) -> bool:

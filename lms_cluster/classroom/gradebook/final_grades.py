@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.assignments.assignments import existing_student
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -13,6 +13,7 @@ from lms_cluster.classroom.gradebook.weights import WEIGHTS_ID
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -20,6 +21,7 @@ from protos import lms_pb2 as lms
 from protos.limits import FINAL_REASON_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.syllabus import FinalGrade
+from storage.state.sets import among, tuples
 
 
 @command(
@@ -28,7 +30,6 @@ from storage.state.models.syllabus import FinalGrade
     roles=INSTRUCTOR,
     action="set final grades",
     label="a final grade is set",
-    correctable=True,
     since=13,
 )
 def set_final_grade(data: lms.NewFinalGrade, context: ApplyContext) -> lms.PostResponse:
@@ -61,6 +62,43 @@ def _set_final_grade_effects(data: lms.NewFinalGrade, context: ApplyContext) -> 
     if grade := final_grades(0).get(data.student):
         value = grade.letter or f"{points_text(grade.percent_hundredths)} %"
         yield Effect("REPLACES_FINAL_GRADE", student=data.student, text=f"{value} ({grade.reason})")
+
+
+ByHand = tuple[str, int | None, str]
+"""The letter, the percentage in hundredths, and the reason."""
+
+
+def _read(students: Sequence[str]) -> dict[str, ByHand]:
+    rows = FinalGrade.select(
+        FinalGrade.student, FinalGrade.letter, FinalGrade.percent_hundredths, FinalGrade.reason
+    )
+    rows = rows.where(FinalGrade.past_term == 0, among(FinalGrade.student, students))
+    return {row[0]: row[1:] for row in tuples(rows)}
+
+
+def _restore(earlier: Mapping[str, ByHand | None], context: ApplyContext) -> None:
+    for student, value in earlier.items():
+        letter, percent, reason = value or ("", None, "")
+        grade = lms.FinalGrade(letter=letter, percent_hundredths=percent, reason=reason)
+        set_final_grade(lms.NewFinalGrade(student=student, grade=grade), context)
+
+
+def _describe(earlier: Mapping[str, ByHand | None]) -> Iterator[Effect]:
+    for student, value in earlier.items():
+        if value is None:
+            yield Effect("REMOVES_FINAL_GRADE", student=student)
+        else:
+            yield Effect(
+                "RESTORES_FINAL_GRADE", student=student, text=value[0] or f"{points_text(value[1] or 0)} %"
+            )
+
+
+FINAL_GRADES = Restorable("final_grade", _read, _restore, _describe)
+
+
+@reverse_of("set_final_grade")
+def _final_grade_values(data: lms.NewFinalGrade, context: ApplyContext) -> Iterator[Keys]:
+    yield FINAL_GRADES.at([data.student])
 
 
 def final_grades(past_term: int) -> dict[str, lms.FinalGrade]:

@@ -6,9 +6,7 @@ new comment is no conflict, and a page can send several edits of one cell withou
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
-
-from peewee import fn
+from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -41,6 +39,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
     Scoring,
     StoredGrade,
+    delete_grades,
     grades_of,
     parts_by_version,
     stored_marks,
@@ -52,10 +51,10 @@ from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import POINTS_MAX, SCORE_EDITS_MAX
 from storage.state.models.assignments import Assignment
-from storage.state.models.grading import FeedbackFile, GradeVersion, MissingWorkZero, RubricScore
+from storage.state.models.grading import FeedbackFile, RubricScore
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import GradedPart
-from storage.state.sets import among, delete_rows, grouped, next_number, tuples, update_rows, values
+from storage.state.sets import among, grouped, next_number, values
 
 
 @command(
@@ -64,7 +63,6 @@ from storage.state.sets import among, delete_rows, grouped, next_number, tuples,
     roles=STAFF,
     action="enter scores",
     label="scores are entered",
-    correctable=True,
     since=13,
 )
 def enter_scores(data: lms.NewScores, context: ApplyContext) -> lms.PostResponse:
@@ -282,26 +280,7 @@ class _Column:
         adjust_wholes(
             {row.submission: row.scoring.earned - newest[row.submission].earned for row in in_parts}
         )
-        if self._cleared:
-            last = [
-                (newest[each.number].version, each.number)
-                for each in self._cleared.values()
-                if each.is_graded
-            ]
-            update_rows([Submission.deleted_version], [Submission.number], last)
-            _delete_drafts(self._assignment, self._cleared)
-
-
-def _delete_drafts(assignment: Assignment, cleared: Mapping[str, CellAttempt]) -> None:
-    """A recorded submission ends like a zero for missing work, so that its id is never used again."""
-    for table in (GradeVersion, MissingWorkZero):
-        delete_rows([table.submission], [(each.number,) for each in cleared.values()])
-    rows = Submission.select(Submission.student, fn.MIN(Submission.attempt)).group_by(Submission.student)
-    lowest = dict(
-        tuples(rows.where(Submission.assignment == assignment.number, among(Submission.student, cleared)))
-    )
-    ended = [(lowest[student] - 1, each.number) for student, each in cleared.items() if not each.attempt]
-    update_rows([Submission.attempt], [Submission.number], ended)
+        delete_grades([newest[each.number] for each in self._cleared.values() if each.is_graded])
 
 
 def _refusal(reason: str, edit: lms.ScoreEdit, automatic: int = 0) -> LmsError:

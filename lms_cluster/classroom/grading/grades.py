@@ -6,7 +6,7 @@ import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from peewee import ModelSelect, fn
+from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -28,6 +28,7 @@ from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, 
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.rules_versions import DRAFTS_DIGEST_VERSION, EFFECTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
+from lms_cluster.classroom.standing.former_releases import regrade_starts
 from lms_cluster.classroom.standing.grade_versions import IS_MARK_OF_GRADE, is_newest, is_superseded
 from lms_cluster.classroom.standing.mark_lines import own_part
 from lms_cluster.classroom.standing.markings import markings
@@ -153,6 +154,9 @@ def find_grades(search: Search) -> list[lms.Item]:
     outdone = _outdone(of_best, released=search.own) if of_best else set()
     essays = visible_essay_attempts([row.submission for row in rows], search)
     rules = course_rules(0) if search.own else lms.CourseRules()
+    starts = (
+        regrade_starts((row.submission_id, row.released_ms) for row in rows) if rules.regrade_days else {}
+    )
     items = []
     for row in rows:
         assignment = assignments[row.submission.assignment_id]
@@ -162,7 +166,9 @@ def find_grades(search: Search) -> list[lms.Item]:
             item.grade.essay_attempt.CopyFrom(essays[row.submission_id])
         if search.own and not has_opened(assignment, search.now_ms):
             item.grade.ClearField("rubric")
-        if not assignment.past_term and (until_ms := regrade_deadline_ms(rules, row.released_ms)):
+        if not assignment.past_term and (
+            until_ms := regrade_deadline_ms(rules, starts.get(row.submission_id))
+        ):
             item.grade.regrade_until.FromMilliseconds(until_ms)
             item.grade.regrade_closed = has_passed_ms(until_ms, search.now_ms)
         items.append(item)
@@ -283,7 +289,6 @@ def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyCo
     roles=STAFF,
     action="grade",
     label="a submission is graded",
-    correctable=True,
     new_fields={
         "PostRequest.exact_grade": 8,
         "RubricScore.hundredths": 8,
@@ -468,7 +473,6 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
-    correctable=True,
     new_fields={"NewRelease.team": 9, "NewRelease.sections": 9, "NewRelease.drafts_digest": 11},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
@@ -497,12 +501,19 @@ def drafts_of_assignment(
     """The submission, version and student of each draft that a release of the assignment includes. With
     `released`, it returns the grades that the release leaves as they are."""
     waiting = (
-        (Submission.assignment == assignment)
-        & Submission.student.in_(class_list(assignment.past_term))
+        is_in_release(assignment, section_names, context)
         & is_newest()
         & ~is_superseded()
         & GradeVersion.released_ms.is_null(not released)
     )
+    rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
+    return sorted(tuples(rows.where(waiting)))
+
+
+def is_in_release(assignment: Assignment, section_names: Sequence[str], context: ApplyContext) -> Expression:
+    """A condition on Submission: it is work of the class, or of these sections."""
+    condition: Expression = Submission.assignment == assignment
+    condition &= Submission.student.in_(class_list(assignment.past_term))
     if section_names:
         fields = Fields()
         sections = SectionNames(assignment.past_term).existing(fields, "sections", section_names)
@@ -512,9 +523,8 @@ def drafts_of_assignment(
             # A team gets its grade together.
             of_members = Submission.select(PIECE).where((Submission.assignment == assignment) & is_member)
             is_member = among(PIECE, values(of_members))
-        waiting &= is_member
-    rows = GradeVersion.select(Submission.number, GradeVersion.version, Submission.student).join(Submission)
-    return sorted(tuples(rows.where(waiting)))
+        condition &= is_member
+    return condition
 
 
 def _digest(drafts: Sequence[tuple[int, int, str]]) -> int:

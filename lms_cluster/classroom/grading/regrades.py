@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from peewee import Function, fn
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -11,6 +13,7 @@ from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
+from lms_cluster.classroom.standing.former_releases import regrade_starts
 from lms_cluster.classroom.standing.markings import markings
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, counting_grades, newest_grades
 from lms_cluster.classroom.standing.stored_rules import course_rules, regrade_deadline_ms
@@ -23,7 +26,7 @@ from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
-from storage.state.models.grading import Regrade, RegradeMark, RegradeMessage
+from storage.state.models.grading import GradeVersion, Regrade, RegradeMark, RegradeMessage
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, tuples
@@ -64,7 +67,8 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
     if regrade is None:
         if not grades:
             raise lms_error("NO_RELEASED_GRADE", assignment=ids.ASSIGNMENT.id(assignment.number))
-        until_ms = regrade_deadline_ms(course_rules(0), grades[0].released_ms)
+        (start_ms,) = regrade_starts([(grades[0].submission, grades[0].released_ms)]).values()
+        until_ms = regrade_deadline_ms(course_rules(0), start_ms)
         if until_ms and has_passed_ms(until_ms, context.now_ms):
             raise lms_error("REGRADES_CLOSED", assignment=data.assignment_id, cutoff=utc(until_ms))
         regrade = Regrade.create(submission=grades[0].submission, resolved=False, requested_ms=context.now_ms)
@@ -74,7 +78,7 @@ def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResp
         RegradeMark.create(regrade=regrade.number, place=place, content=content)
     id_ = ids.REGRADE.id(regrade.number)
     context.notify(lms.EVENT_KIND_REGRADE_REQUESTED, id_, Audience.INSTRUCTORS, context.author.username)
-    return context.accepted(_regrade_items([regrade])[0])
+    return context.accepted(_regrade_items([regrade], for_student=not context.author.is_staff)[0])
 
 
 @command(
@@ -97,7 +101,7 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
         regrade.resolved = True
         regrade.save()
     context.notify(lms.EVENT_KIND_REGRADE_REPLIED, id_, Audience.PERSON, regrade.submission.student_id)
-    return context.accepted(_regrade_items([regrade])[0])
+    return context.accepted(_regrade_items([regrade], for_student=not context.author.is_staff)[0])
 
 
 @command(
@@ -118,7 +122,7 @@ def withdraw_regrade(data: lms.NewRegradeWithdrawal, context: ApplyContext) -> l
     _require_open(regrade)
     regrade.resolved = regrade.withdrawn = True
     regrade.save()
-    return context.accepted(_regrade_items([regrade])[0])
+    return context.accepted(_regrade_items([regrade], for_student=not context.author.is_staff)[0])
 
 
 def _require_open(regrade: Regrade) -> None:
@@ -182,13 +186,21 @@ def find_regrades(search: Search) -> list[lms.Item]:
     if search.filter.pending:
         query = query.where(Regrade.resolved == 0)
     rows = list(search.page(query, Regrade.number))
-    items = _regrade_items(rows)
+    items = _regrade_items(rows, for_student=search.own)
     for row, item in zip(rows, items, strict=True):
         item.regrade.student_disabled = row.submission.student.disabled
     return items
 
 
-def _regrade_items(rows: Sequence[Regrade]) -> list[lms.Item]:
+def is_mark_of_shown_grade() -> Function:
+    """A condition on RegradeMark. The comment that a request quotes is hidden together with its grade."""
+    released = GradeVersion.select().join(Regrade, on=Regrade.submission == GradeVersion.submission)
+    return fn.EXISTS(
+        released.where(Regrade.number == RegradeMark.regrade, GradeVersion.released_ms.is_null(False))
+    )
+
+
+def _regrade_items(rows: Sequence[Regrade], *, for_student: bool) -> list[lms.Item]:
     regrades = {
         row.number: lms.Regrade(
             assignment_id=ids.ASSIGNMENT.id(row.submission.assignment_id),
@@ -211,6 +223,7 @@ def _regrade_items(rows: Sequence[Regrade]) -> list[lms.Item]:
             by_student=message.author_id == regrade.student,
             written_at=timestamp(message.written_ms),
         )
-    for number, place, mark in tuples(RegradeMark.select().where(among(RegradeMark.regrade, regrades))):
+    marks = RegradeMark.select().where(among(RegradeMark.regrade, regrades))
+    for number, place, mark in tuples(marks.where(is_mark_of_shown_grade()) if for_student else marks):
         regrades[number].messages[place].mark.ParseFromString(mark)
     return [lms.Item(id=ids.REGRADE.id(number), regrade=regrade) for number, regrade in regrades.items()]

@@ -22,7 +22,7 @@ from lms_cluster.classroom.times import DAY_MS, instant_ms
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from storage.state.models.polls import Attendance, Lecture
+from storage.state.models.polls import Attendance, Lecture, Register
 from storage.state.sets import delete_rows, insert_rows, tuples, update_rows, values
 
 _KEY = Attendance.lecture, Attendance.student
@@ -61,8 +61,8 @@ def take_attendance(data: lms.NewAttendanceList, context: ApplyContext) -> lms.P
     return context.accepted(lms.Item(id=LECTURE.id(lecture.number)))
 
 
-def _lecture_on_day(data: lms.NewAttendanceList, context: ApplyContext) -> Lecture:
-    """Two people who begin the same list get the same meeting."""
+def _meeting_of(data: lms.NewAttendanceList, context: ApplyContext) -> tuple[Register, str, int]:
+    """Returns the register, the section and the start of the day. Raises LmsError."""
     fields, register = Fields(), existing_register(data.register_id)
     fields.at_most("sections", len(data.sections), 1)
     section = "".join(SectionNames().existing(fields, "sections", data.sections))
@@ -71,11 +71,22 @@ def _lecture_on_day(data: lms.NewAttendanceList, context: ApplyContext) -> Lectu
         raise invalid_field("day", "NOT_A_TIME")
     if day_ms > context.now_ms:
         raise lms_error("MEETING_IN_FUTURE")
-    day_ends_ms = day_ms + DAY_MS
-    is_on_day = Lecture.started_ms.between(day_ms, day_ends_ms - 1)
+    return register, section, day_ms
+
+
+def meeting_on_day(data: lms.NewAttendanceList, context: ApplyContext) -> Lecture | None:
+    """Two people who begin the same list get the same meeting."""
+    register, section, day_ms = _meeting_of(data, context)
+    is_on_day = Lecture.started_ms.between(day_ms, day_ms + DAY_MS - 1)
     found: Lecture | None = lectures_of(register.number, section, context).where(is_on_day).first()
-    if found:
+    return found
+
+
+def _lecture_on_day(data: lms.NewAttendanceList, context: ApplyContext) -> Lecture:
+    if found := meeting_on_day(data, context):
         return found
+    register, section, day_ms = _meeting_of(data, context)
+    day_ends_ms = day_ms + DAY_MS
     require_fitting_section(register, section)
     if not may_begin(context.author, section):
         raise lms_error("NOT_OWN_MEETING")

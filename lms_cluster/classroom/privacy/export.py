@@ -15,6 +15,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.shown_questions import request_as_sent
 from lms_cluster.classroom.autograding.run_items import find_test_runs
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.grading.regrades import is_mark_of_shown_grade
 from lms_cluster.classroom.peer_review.items import review_items, reviews_of
 from lms_cluster.classroom.permissions import EVERYONE, Principal, wrong_role
 from lms_cluster.classroom.polls.lectures import PRESENCE
@@ -33,7 +34,7 @@ from storage.state.models.autograding import SubmissionRun
 from storage.state.models.explanations import Explanation
 from storage.state.models.files import StoredFile
 from storage.state.models.grade_marks import GradeMark, MissedInTests
-from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RubricScore
+from storage.state.models.grading import FeedbackFile, GradeVersion, Regrade, RegradeMark, RubricScore
 from storage.state.models.grading_queue import Comment
 from storage.state.models.materials import Material
 from storage.state.models.peer_review import PeerReview
@@ -177,6 +178,7 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
         Submission: (Submission.was_handed_in() & is_returned)
         | Submission.number.in_(released.select(GradeVersion.submission)),
         GradeVersion: is_released,
+        RegradeMark: is_mark_of_shown_grade(),
         Post: ~IS_ANSWER | (Post.state != lms.POST_STATE_HIDDEN),
         **{
             part: Tuple(part.submission, part.version).in_(released)

@@ -33,6 +33,7 @@ from lms_cluster.classroom.quizzes.late_answers import end_attempts
 from lms_cluster.classroom.quizzes.open_questions import forget_open_question
 from lms_cluster.classroom.quizzes.quiz_grades import AnswerSheet, finish
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION
+from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.submissions.submissions import submission_item
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -136,10 +137,11 @@ def finish_attempt(
     if context.version >= CHANGED_ANSWERS_VERSION:
         _mark_handed_in.run(True, number)
     (receipt,) = _receipt.rows(number)
-    waits = holds_scores(assignment, quiz, context.now_ms)
+    is_held = holds_scores(assignment, quiz, context.now_ms)
+    waits = is_held or bool(hidden_students(assignment.number, [sheet.student]))
     essays = None if waits else essay_attempts({number: assignment.number}).get(number)
     item = submission_item(receipt.submission, shown_name(context.author), (), receipt, essays)
     item.submission.late, item.submission.graded = receipt.submission.late, essays is None and not waits
-    item.submission.score_waits = waits
+    item.submission.score_waits = is_held
     record_action(context, "submit", item.id)
     return context.accepted(item)

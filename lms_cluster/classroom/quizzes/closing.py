@@ -44,6 +44,7 @@ from lms_cluster.classroom.quizzes.quiz_grades import (
 from lms_cluster.classroom.quizzes.undecided_texts import note_undecided, take_undecided
 from lms_cluster.classroom.rules_versions import QUIZ_DRAFTS_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
+from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
@@ -236,9 +237,10 @@ def close_attempts(assignment: Assignment, students: Sequence[str], context: App
     for student in held:
         if student not in known:
             notify_staff(work[student], student, context)
-    released, hidden = release_scores(assignment, context), held_scores(assignment)
+    released, held_back = release_scores(assignment, context), held_scores(assignment)
+    hidden = hidden_students(assignment.number, work)
     waits = {
-        sheet.student: sheet.needs_staff(quiz) or work[sheet.student] in hidden
+        sheet.student: sheet.needs_staff(quiz) or work[sheet.student] in held_back or sheet.student in hidden
         for sheet, _ in finished
         if work[sheet.student] not in released
     }

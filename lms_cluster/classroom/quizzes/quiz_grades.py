@@ -27,6 +27,7 @@ from lms_cluster.classroom.quiz_content.stored_draws import draws_of_work
 from lms_cluster.classroom.quizzes.answer_times import TIME_COLUMNS, Times
 from lms_cluster.classroom.quizzes.held_scores import held_scores, holds_scores, release_time
 from lms_cluster.classroom.rules_versions import FAIR_POINTS_VERSION, STANDING_VERSION
+from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import (
     NewVersion,
@@ -187,6 +188,7 @@ def finish(
     ]
     numbers = _add_with_receipts(work, context)
     grades, released_ms = [], release_time(assignment, quiz, numbers, context.now_ms)
+    hidden = hidden_students(assignment.number, students)
     for number, (sheet, _) in zip(numbers, attempts, strict=True):
         needs_staff = sheet.needs_staff(quiz)
         if needs_staff or sheet.times.sent_ms:
@@ -194,7 +196,9 @@ def finish(
         if needs_staff:
             continue
         scoring = _automatic_scoring(assignment, sheet, penalties, context, marker.total(sheet))
-        grades.append(NewVersion(number, 1, scoring, released_ms=released_ms))
+        grades.append(
+            NewVersion(number, 1, scoring, released_ms=None if sheet.student in hidden else released_ms)
+        )
     _hand_in.run(assignment.number, json.dumps(students))
     write_versions(grades)
     return numbers
@@ -259,14 +263,15 @@ def grade_accepted(attempt: Submission, context: ApplyContext) -> None:
         )
         if may_cost:
             HeldScore.update(needs_staff=True).where(HeldScore.submission == attempt.number).execute()
+        is_draft = may_cost or hidden_students(assignment.number, [sheet.student])
         write_versions(
-            [NewVersion(attempt.number, 1, scoring, released_ms=None if may_cost else released_ms)]
+            [NewVersion(attempt.number, 1, scoring, released_ms=None if is_draft else released_ms)]
         )
 
 
 def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
     """Releases the held scores if their time has come, and returns their submissions. A grade that staff have
-    written or changed stays their draft."""
+    written, changed or hidden stays their draft."""
     quiz = quiz_of(assignment)
     if holds_scores(assignment, quiz, context.now_ms) or not (held := sorted(held_scores(assignment))):
         return set()
@@ -276,6 +281,8 @@ def release_scores(assignment: Assignment, context: ApplyContext) -> set[int]:
     grades, files = newest_grades(among(Submission.number, held)), parts_by_version(held, FeedbackFile.place)
     newest = {(number, each.version) for number, each in grades.items()}
     for_staff.update(number for number, _ in newest & {*files, *stored_marks(newest)})
+    hidden = hidden_students(assignment.number, (each.student for each in grades.values()))
+    for_staff.update(number for number, each in grades.items() if each.student in hidden)
     released, previous = [], dict[str, int]()
     for number, grade in grades.items():
         sheet = sheets.get(number, blank)
@@ -328,8 +335,9 @@ def regrade_quiz(
     for key, draw in draws_of_work(with_essays if quiz.groups else ()).items():
         with_essays[key] = with_essays[key]._replace(draw=draw)
     held = held_scores(assignment) - released.keys()
+    hidden = hidden_students(assignment.number, (sheet.student for sheet in with_essays.values()))
     written = [
-        version._replace(released_ms=None) if number in held else version
+        version._replace(released_ms=None) if number in held or sheet.student in hidden else version
         for number, sheet in with_essays.items()
         if number not in rescored
         for version in _with_essays_regraded(

@@ -36,6 +36,7 @@ from lms_cluster.classroom.quizzes.held_scores import holds_scores
 from lms_cluster.classroom.quizzes.open_questions import open_question, question_at_close
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
+from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.kept_grades import reviewed_rules
 from lms_cluster.classroom.submissions.submissions import attempt_count, newest_submission, waiting_scores
 from lms_cluster.classroom.times import timestamp
@@ -129,6 +130,9 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     everybody = cache(partial(Extensions, [assignment.number]))  # it reads the dates of the whole class
     is_past = extensions.dates(assignment, "").is_closed(now_ms)
     is_over = is_past and has_closed(assignment, everybody().of_class(assignment), now_ms)
+    # The right answers and the points for each answer would tell a hidden score.
+    is_hidden = not quiz.practice and bool(hidden_students(assignment.number, [student]))
+    is_over &= not is_hidden
     data.right_answers = quiz.practice or is_over
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
@@ -177,7 +181,8 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     )
     rules = marking_rules(assignment)
     data.marks_wait = not data.right_answers and (
-        (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        is_hidden
+        or (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
         or holds_scores(assignment, quiz, now_ms)
         or everybody().has_later_section(assignment, student, now_ms)
     )

@@ -26,7 +26,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.shared.team_ratings import CAP_PERCENT_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
-from storage.state.models.grading import GradeVersion
+from storage.state.models.grading import FormerRelease, GradeVersion
 from storage.state.models.submissions import Submission
 from storage.state.models.team_ratings import RatedGrade, RatingGrading
 from storage.state.sets import among, delete_rows, grouped, insert_rows, records, tuples, values
@@ -202,20 +202,22 @@ def lacking_factors(target: Assignment, version: int) -> set[str]:
 
 
 def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> set[str]:
-    """The members of the teams in which somebody has got a grade with a factor."""
+    """The members of the teams in which somebody has got a grade with a factor, also if it is hidden now."""
     targets = RatingGrading.select(RatingGrading.target).where(RatingGrading.assignment == assignment.number)
-    released = (
-        RatedGrade.select(Submission.student)
-        .join(Submission)
-        .join(GradeVersion)
-        .where(
-            Submission.assignment.in_(targets),
-            among(Submission.student, (each for team in teams for each in team.everybody)),
-            RatedGrade.first_version.between(1, GradeVersion.version),
-            GradeVersion.released_ms.is_null(False),
+    students: set[str] = set()
+    for table in (GradeVersion, FormerRelease):
+        released = (
+            RatedGrade.select(Submission.student)
+            .join(Submission)
+            .join(table)
+            .where(
+                Submission.assignment.in_(targets),
+                among(Submission.student, (each for team in teams for each in team.everybody)),
+                RatedGrade.first_version.between(1, table.version),
+                table.released_ms.is_null(False),
+            )
         )
-    )
-    students = set(values(released))
+        students.update(values(released))
     return {each for team in teams if students.intersection(team.everybody) for each in team.members}
 
 
@@ -274,13 +276,15 @@ def _record(plan: Plan, target: Assignment) -> None:
     ).on_conflict_replace().execute()
     grades = newest_grades(Submission.assignment == target.number)
     newest = {grade.student: grade for grade in grades.values()}
-    rows = []
+    former = FormerRelease.select(FormerRelease.submission, FormerRelease.version)
+    rows, taken_back = [], set(tuples(former.where(FormerRelease.assignment == target.number)))
     for result in plan.results:
         grade = grades[result.old.submission] if result.old else newest[result.student]
         earlier = plan.earlier.get(grade.submission)
         first = earlier.first_version if earlier else 0
         if result.has_factor and not first:
-            first = grade.version if grade.released_ms is None else grade.version + 1
+            is_unseen = grade.released_ms is None and (grade.submission, grade.version) not in taken_back
+            first = grade.version if is_unseen else grade.version + 1
         rows.append((grade.submission, result.base, result.earned, first))
     delete_rows([RatedGrade.submission], [row[:1] for row in rows])
     insert_rows(RatedGrade._meta.sorted_fields, rows)

@@ -79,15 +79,30 @@ def counting_attempt(attempts: Sequence[_Scored], *, best: bool) -> _Scored:
     return max((each for each in reversed(attempts[first:]) if not each.excused), key=lambda each: each.score)
 
 
-def count_grades(assignments: Sequence[Assignment]) -> dict[int, tuple[int, int]]:
-    """By assignment number: how many students of the class have a grade that is no excuse, and how many a
-    draft."""
-    counts: dict[int, tuple[int, int]] = {}
+def count_grades(assignments: Sequence[Assignment]) -> dict[int, tuple[int, int, int]]:
+    """By assignment number: how many students of the class have a grade that is no excuse, how many a draft,
+    and how many see a grade."""
+    counts: dict[int, tuple[int, int, int]] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         of_term = [row.number for row in assignments if row.past_term == past_term]
+        released = dict(_released_in(past_term).tuples(of_term))
         for number, graded, drafts in _counts_in(past_term).tuples(of_term):
-            counts[number] = graded, drafts
+            counts[number] = graded, drafts, released.get(number, 0)
     return counts
+
+
+@lru_cache(maxsize=8)
+def _released_in(past_term: int) -> CompiledSelect[Submission]:
+    """The query's parameter is a list of assignment numbers."""
+    released = GradeVersion.select().where(
+        GradeVersion.submission == Submission.number, GradeVersion.released_ms.is_null(False)
+    )
+    return CompiledSelect(
+        Submission.select(Submission.assignment, fn.COUNT(Submission.student.distinct()))
+        .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(class_list(past_term)))
+        .where(has_not_ended(), fn.EXISTS(released))
+        .group_by(Submission.assignment)
+    )
 
 
 def _students_with(condition: Expression) -> Function:

@@ -6,18 +6,19 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from peewee import JOIN, Expression
+from peewee import JOIN, Expression, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.points import Scores
 from lms_cluster.classroom.standing.grade_versions import EARNED, counting_attempt, has_not_ended, is_newest
 from lms_cluster.classroom.standing.mark_points import Missed
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.grade_marks import GradeMark, MissedInTests
-from storage.state.models.grading import FeedbackFile, GradeVersion, RubricScore
+from storage.state.models.grading import FeedbackFile, GradeVersion, MissingWorkZero, RubricScore
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, grouped, insert_rows, tuples
+from storage.state.sets import among, grouped, insert_rows, tuples, update_rows
 
 
 class Scoring(NamedTuple):
@@ -196,6 +197,27 @@ def write_versions(rows: Sequence[NewVersion]) -> None:
     insert_rows(_SCORE, scores)
     insert_rows(_FILE, files)
     _write_marks(rows)
+
+
+def delete_grades(newest: Sequence[StoredGrade]) -> None:
+    """Takes the newest version of each grade, and deletes all its versions. A recorded submission ends like a
+    zero for missing work, so that its id is never used again."""
+    if not newest:
+        return
+    numbers = [each.submission for each in newest]
+    update_rows(
+        [Submission.deleted_version],
+        [Submission.number],
+        [(each.version, each.submission) for each in newest],
+    )
+    for table in (GradeMark, MissedInTests, RubricScore, FeedbackFile, GradeVersion, MissingWorkZero):
+        table.delete().where(among(table.submission, numbers)).execute()
+    own = _own.select(fn.MIN(_own.attempt)).where(
+        _own.assignment == Submission.assignment, _own.student == Submission.student
+    )
+    recorded = Submission.select(own, Submission.number).where(among(Submission.number, numbers))
+    ended = sorted(tuples(recorded.where(without_index(Submission.attempt) == 0)))
+    update_rows([Submission.attempt], [Submission.number], [(lowest - 1, number) for lowest, number in ended])
 
 
 def _write_marks(rows: Sequence[NewVersion]) -> None:

@@ -24,7 +24,7 @@ from storage.state.models.course import Announcement, TextVersion
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.forum import Forum
 from storage.state.models.grade_marks import GradeMark
-from storage.state.models.grading import FeedbackFile, GradeVersion
+from storage.state.models.grading import FeedbackFile, FormerRelease, GradeVersion
 from storage.state.models.materials import Material
 from storage.state.models.people import User
 from storage.state.models.quizzes import Quiz, QuizAnswer
@@ -52,15 +52,27 @@ _releases = (
     .join(Submission)
     .where(Submission.assignment == PARAMETER)
 )
-_last_grade = CompiledSelect(_releases)
+_former_releases = (
+    FormerRelease.select(fn.MAX(FormerRelease.released_ms))
+    .join(Submission)
+    .where(FormerRelease.assignment == PARAMETER)
+)
+"""A release that was taken back may have been read."""
+_last_grades = CompiledSelect(_releases), CompiledSelect(_former_releases)
 # Classmates get automatic grades until the last moment. These do not count, but the student's own marks do.
-_last_quiz_feedback = CompiledSelect(
-    _releases.where(
-        (Submission.student == PARAMETER)
-        | (GradeVersion.feedback != "")
-        | fn.EXISTS(GradeMark.select().where(GradeMark.submission == Submission.number))
-        | fn.EXISTS(FeedbackFile.select().where(FeedbackFile.submission == Submission.number))
-    )
+_is_telling = (
+    (Submission.student == PARAMETER)
+    | fn.EXISTS(GradeMark.select().where(GradeMark.submission == Submission.number))
+    | fn.EXISTS(FeedbackFile.select().where(FeedbackFile.submission == Submission.number))
+)
+_former_text = GradeVersion.select().where(
+    GradeVersion.submission == FormerRelease.submission,
+    GradeVersion.version == FormerRelease.version,
+    GradeVersion.feedback != "",
+)
+_last_quiz_feedback = (
+    CompiledSelect(_releases.where(_is_telling | (GradeVersion.feedback != ""))),
+    CompiledSelect(_former_releases.where(_is_telling | fn.EXISTS(_former_text))),
 )
 _last_test_result = CompiledSelect(
     SubmissionRun.select(fn.MAX(SubmissionRun.finished_ms))
@@ -155,7 +167,8 @@ def last_disclosure_ms(assignment: Assignment, student: str, is_quiz: bool) -> i
         _last_post.first(),
         _last_correction.first(),
         _last_change.first(number),
-        _last_quiz_feedback.first(number, student) if is_quiz else _last_grade.first(number),
+        *(each.first(number, student) for each in _last_quiz_feedback if is_quiz),
+        *(each.first(number) for each in _last_grades if not is_quiz),
     )
     return max(row[0] or 0 for row in rows if row)
 

@@ -37,6 +37,7 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.rules_versions import HELD_BEST_VERSION, LARGE_FILES_VERSION
+from lms_cluster.classroom.standing.former_releases import hidden_among
 from lms_cluster.classroom.standing.late_days import LateDays, late_days_by_term, load_late_days
 from lms_cluster.classroom.submissions.claims import PIECE, holders, piece_of
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
@@ -513,7 +514,10 @@ def visible_essay_attempts(rows: Sequence[Submission], search: Search) -> Mappin
 
     waiting = waiting_scores([row.number for row in rows]) if search.own else set()
     shown = (row for row in rows if not (search.own and (row.number in waiting or is_hidden(row))))
-    return essay_attempts({row.number: row.assignment_id for row in shown})
+    essays = essay_attempts({row.number: row.assignment_id for row in shown})
+    work = {row.number: (row.assignment_id, row.student_id) for row in rows if row.number in essays}
+    hidden = hidden_among(set(work.values())) if search.own else set()
+    return {number: each for number, each in essays.items() if work[number] not in hidden}
 
 
 def _items(rows: Sequence[Submission], search: Search) -> list[lms.Item]:

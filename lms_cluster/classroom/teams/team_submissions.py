@@ -200,7 +200,6 @@ def share_earlier_work(
     roles=STAFF,
     action="grade teams",
     label="a team is graded",
-    correctable=True,
     since=8,
     new_fields={"NewGrade.keep_scores": 13},
 )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from enum import IntEnum
+
 from peewee import (
     AutoField,
     BigIntegerField,
@@ -16,6 +18,7 @@ from peewee import (
 from protos.lms_pb2 import Mark, NewGradeWeights
 from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
+from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
@@ -34,7 +37,7 @@ class GradeVersion(BaseModel):
     grader_id: str
     graded_ms = PastTimeField()
     released_ms = PastTimeField(null=True)
-    """Null for a draft. Set once, when the grade is released."""
+    """Null for a draft, also after staff have taken its release back."""
     deducted_hundredths = IntegerField(default=0)
     """The late penalty that was applied, in hundredths of a point."""
     late_percent = IntegerField(default=0)
@@ -58,6 +61,40 @@ class GradeVersion(BaseModel):
     class Meta:
         primary_key = CompositeKey("submission", "version")
         personal = Owned("submission", Fate.EMPTIED)
+
+
+class HiddenFor(IntEnum):
+    """Whose grades staff have asked to hide."""
+
+    NOBODY = 0
+    """They have undone the release."""
+    STUDENT = 1
+    CLASS = 2
+
+
+class FormerRelease(BaseModel):
+    """Staff have taken back the release of a version. The row stays, also if the version is deleted, because
+    the student may have seen it. Like a draft, it is not exported."""
+
+    number = AutoField()
+    assignment = ForeignKeyField(Assignment, column_name="assignment")
+    submission = ForeignKeyField(Submission, column_name="submission")
+    submission_id: int
+    version = IntegerField()
+    released_ms = PastTimeField()
+    was_seen = BooleanField()
+    """A chat had shown the student their grade."""
+    log_index = BigIntegerField()
+    """The entry that has taken it back."""
+    hidden_ms = PastTimeField()
+    hidden_for = IntegerField()
+    """A HiddenFor."""
+    restored_ms = PastTimeField(null=True)
+    """When the hiding was undone."""
+
+    class Meta:
+        since = 14
+        personal = Owned("submission", Fate.KEPT, exported=False)
 
 
 class KeptPenalty(BaseModel):

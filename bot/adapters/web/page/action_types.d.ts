@@ -641,6 +641,7 @@ export interface GridView {
   pastTerm: string;
   maySetTotal: boolean;
   mayRelease: boolean;
+  mayHide: boolean;
   conditions: ReadCondition[];
   assignment: string;
 }
@@ -1523,7 +1524,7 @@ export interface WhichCell {
 }
 
 export interface WhichMenu {
-  menu: "release" | "export";
+  menu: "release" | "hide" | "export";
   section?: string;
 }
 

@@ -145,7 +145,7 @@ def responses_name_the_changes(
         if change.ends_zero
     }
     for place in before.counting[False].keys() - after.counting[False].keys() - ended:
-        withdraws = any(post.command == "withdraw_assignment" for post in posts)
+        withdraws = any(post.command in {"withdraw_assignment", "hide_grades"} for post in posts)
         if place.student in students and (authors & STAFF or place.student in authors) and not withdraws:
             yield f"{place.student}, {place.assignment_id}: no response says that the grade has ended"
     yield from differences(named, followed, ("in the response", "in fact"))
@@ -155,7 +155,7 @@ def student_is_notified(
     student: str, before: Shown, after: Shown, events: list[lms.WatchResponse], posts: list[Post]
 ) -> Iterator[str]:
     """`before` is what the student saw last, and `events` are those since then. The grade of a quiz
-    needs none, if the student has just finished it."""
+    needs none, if the student has just finished it. Nobody is told that a grade is hidden."""
     told = {event.item.grade.assignment_id for event in events if event.kind in GRADE_EVENTS}
     told |= {event.item.id for event in events if event.kind in ASSIGNMENT_EVENTS}
     answers = [
@@ -163,6 +163,8 @@ def student_is_notified(
     ]
     told |= {post.response.item.submission.assignment_id for post in answers}
     old, new = before.counting[False], after.counting[False]
+    if any(post.command == "hide_grades" for post in posts):
+        told |= {place.assignment_id for place in old.keys() - new.keys() if place.student == student}
     for place in sorted(old.keys() | new.keys()):
         if place.student == student and old.get(place) != new.get(place) and place.assignment_id not in told:
             yield f"{student}, {place.assignment_id}: {old.get(place)} became {new.get(place)} unannounced"

@@ -227,6 +227,33 @@ def test_only_the_release_of_a_factor_closes_the_ratings(rated: Course) -> None:
     assert rated.refused("ann", rate_team=rating((1,))).reason == "RATINGS_CLOSED"
 
 
+@pytest.mark.parametrize("is_undone", [True, False])
+def test_ratings_stay_closed_when_a_released_factor_is_taken_back(rated: Course, is_undone: bool) -> None:
+    """Otherwise two grades would differ by the one rating that has changed."""
+    multiply(rated)
+    undo_ids = [rated.release("A1").report.undo_id]
+    back = {"undo": {"undo_ids": undo_ids}} if is_undone else {"hide_grades": {"assignment_id": "A1"}}
+    rated.accepted("grace", None, **back)
+    assert not rated.ids("cem", lms.KIND_GRADE)
+    grade_team_again = {"grade": {"submission_id": "S1", "points": 60}}
+    replaces = [{"submission_id": f"S{number}", "version": 2} for number in (1, 2, 3)]
+    rated.accepted("grace", grade_team=grade_team_again | {"replaces": replaces})
+    multiply(rated)
+    assert rated.refused("ann", rate_team=rating((1,))).reason == "RATINGS_CLOSED"
+    assert not rated.one("ann", lms.KIND_TEAM_RATINGS, "A1").team_ratings.is_open
+
+
+def test_a_hidden_grade_without_a_factor_leaves_the_ratings_open(course: Course) -> None:
+    begin(course, THREE)
+    rate(course, ann=(4, 4, 2), bob=(3, 3, 4), cem=(3, 4, 3))
+    grade_team(course)
+    course.release("A1")
+    course.accepted("grace", hide_grades={"assignment_id": "A1"})
+    multiply(course)
+    assert points(course) == [80, 88, 72]
+    rate(course, ann=(3, 3, 3))
+
+
 def test_a_changed_team_keeps_the_ratings_among_those_who_stay(course: Course) -> None:
     begin(course, THREE)
     rate(course, ann=(3, 1, 5), cem=(0, 0, 5))

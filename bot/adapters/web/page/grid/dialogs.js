@@ -114,7 +114,7 @@ export function History({ onClose }) {
   return html`<${Dialog} title="${student?.name}, ${column?.title}" onClose=${onClose}>${content}<//>`;
 }
 
-/** @param {{menu: "release" | "export", title: string, onClose: () => void}} props */
+/** @param {{menu: "release" | "hide" | "export", title: string, onClose: () => void}} props */
 export function Menu({ menu, title, onClose }) {
   useStore(actions);
   // The choices count the score that was typed last.
@@ -125,7 +125,7 @@ export function Menu({ menu, title, onClose }) {
   return html`<${Dialog} title=${title} onClose=${onClose}>${content}<//>`;
 }
 
-/** @param {{menu: "release" | "export", onClose: () => void}} props */
+/** @param {{menu: "release" | "hide" | "export", onClose: () => void}} props */
 function Choices({ menu, onClose }) {
   /** @param {string} data */
   function press(data) {
@@ -137,7 +137,7 @@ function Choices({ menu, onClose }) {
     ({ notes, buttons }) => html`
       ${notes.map((note) => html`<p>${note}</p>`)}
       <div class="buttons">${buttons.map(({ label, data }) => html`<button type="button" class="button" onClick=${() => press(data)}>${label}</button>`)}</div>
-      ${menu === "release" && buttons.length === 1 && html`<${OnlyChoice} take=${() => press(buttons[0].data)} />`}`,
+      ${menu !== "export" && buttons.length === 1 && html`<${OnlyChoice} take=${() => press(buttons[0].data)} />`}`,
   );
 }
 

@@ -51,7 +51,7 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => void (showsLinkedColumn && focusCursor()), [showsLinkedColumn]);
 
   const onClose = () => setDialog(null);
-  /** @type {(name: "release" | "export", title: string) => unknown} */
+  /** @type {(name: "release" | "hide" | "export", title: string) => unknown} */
   const menu = (name, title) =>
     button(
       title,
@@ -71,6 +71,7 @@ export function Place({ address, isShown }) {
             undo.length === 0,
           )}
           ${view?.mayRelease && menu("release", _("Release draft grades"))}
+          ${view?.mayHide && menu("hide", _("Hide grades"))}
           ${menu("export", _("Totals and export"))}
           ${!view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades"))}
           ${button(_("Keys"), () => setDialog(html`<${Keys} onClose=${onClose} />`))}

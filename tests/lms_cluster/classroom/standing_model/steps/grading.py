@@ -322,3 +322,35 @@ class Release(Step):
             graded = [work for work in term.attempts(student, self.title) if work.grade(drafts=True)]
             for work in graded if task.best else graded[-1:]:
                 _release(run, term, work)
+
+
+@dataclass(repr=False)
+class Hide(Step):
+    """Hides the grades of an assignment that is no quiz, or those of one student and their team."""
+
+    title: str
+    student: str = ""
+    commands = ("hide_grades",)
+
+    @classmethod
+    def draw(cls, random: Random, run: Run) -> Iterator[Step]:
+        work = one_of(
+            random, (each for each in run.term.works if each.released and not run.task(each.title).key)
+        )
+        is_in_class = work.student in run.facts.students(run.term)
+        yield cls(work.title, random.choice(("", work.student)) if is_in_class else "")
+
+    def play(self, run: Run) -> None:
+        task, named = run.task(self.title), [self.student] if self.student else []
+        run.post("grace", hide_grades={"assignment_id": task.id, "students": [*map(run.username, named)]})
+        origins = {work.origin for work in run.term.attempts(self.student, self.title)} - {""}
+        sharing = {work.student for work in run.term.works if work.origin in origins}
+        for student in {
+            *named,
+            *(each for each in run.facts.students(run.term) if each in sharing or not named),
+        }:
+            for work in run.term.attempts(student, self.title):
+                if work.released:
+                    work.released, work.draft = None, work.grade(drafts=True)
+                    note_reason(run.term, work)
+                    run.graded.add(Place(task.id, student))

@@ -1,0 +1,122 @@
+"""The grade of an attempt as a value that an undo can compare and restore."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Iterable, Sequence
+from typing import NamedTuple
+
+from lms_cluster.classroom.context import without_index
+from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
+from lms_cluster.classroom.standing.stored_grades import (
+    StoredGrade,
+    grades_of,
+    parts_by_version,
+    stored_marks,
+)
+from storage.state.models.assignments import Assignment
+from storage.state.models.grading import FeedbackFile, MissingWorkZero, RubricScore
+from storage.state.models.submissions import Submission
+from storage.state.sets import among, grouped, rows_by_key, tuples, values
+
+Place = tuple[int, str, int]
+"""The number of an assignment, a username, and the attempt. Attempt 0 need not exist yet."""
+
+
+class Decision(NamedTuple):
+    """What a grader has decided. The late penalty follows from it."""
+
+    earned: int
+    excused: bool
+    for_student: bool
+    by_tests: bool
+    grader: str
+    details: str
+    """A digest of the feedback, comments, scores and files. Empty if there are none."""
+
+
+class GradeValue(NamedTuple):
+    newest: Decision
+    is_released: bool
+    shown: Decision | None
+    """The grade that the student sees."""
+    maximum: int
+    is_missing_work: bool
+
+    @classmethod
+    def of(cls, stored: GradeValue) -> GradeValue:
+        """A stored value comes back as plain tuples."""
+        value = cls(*stored)
+        return value._replace(newest=Decision(*value.newest), shown=value.shown and Decision(*value.shown))
+
+
+def submissions_at(places: Collection[Place]) -> dict[Place, int]:
+    rows = _attempts({place[0] for place in places}, {place[1] for place in places})
+    wanted = set(places)
+    return {place: number for place, number in rows.items() if place in wanted}
+
+
+def places_of(work: Iterable[tuple[int, str]]) -> set[Place]:
+    """Takes assignment numbers with usernames. Returns all places at which these can get a grade."""
+    wanted = set(work)
+    attempts = _attempts({number for number, _ in wanted}, {student for _, student in wanted})
+    return {*((*each, 0) for each in wanted), *(place for place in attempts if place[:2] in wanted)}
+
+
+def _attempts(assignments: Collection[int], students: Collection[str]) -> dict[Place, int]:
+    rows = Submission.select(Submission.assignment, Submission.student, Submission.attempt, Submission.number)
+    rows = rows.where(among(Submission.assignment, assignments), among(Submission.student, students))
+    return {row[:3]: row[3] for row in tuples(rows.where(without_index(Submission.attempt) >= 0))}
+
+
+class Histories:
+    """All versions of the grades at some places."""
+
+    def __init__(self, places: Collection[Place]) -> None:
+        self.submissions = submissions_at(places)
+        grades = grades_of(self.submissions.values())
+        self._versions = grouped((each.submission, each) for each in grades)
+        graded = sorted(self._versions)
+        self._scores = parts_by_version(graded, RubricScore.place, LINE_SCORE)
+        self._files = parts_by_version(graded, FeedbackFile.place, FeedbackFile.file, FeedbackFile.name)
+        self._marks = stored_marks((each.submission, each.version) for each in grades)
+
+    def versions(self, place: Place) -> list[StoredGrade]:
+        """The oldest first."""
+        return self._versions.get(self.submissions.get(place, 0), [])
+
+    def released(self, place: Place) -> list[StoredGrade]:
+        return [each for each in self.versions(place) if each.released_ms is not None]
+
+    def decision(self, grade: StoredGrade) -> Decision:
+        key = grade.submission, grade.version
+        marks = [content.hex() for _, content in self._marks[key].rows] if key in self._marks else []
+        parts = [
+            [(grade.feedback,)] if grade.feedback else [],
+            self._scores[key],
+            self._files[key],
+            [*zip(marks)],
+        ]
+        # Not `repr`, which depends on Python's tables of printable characters.
+        details = hashlib.sha256(ascii(parts).encode()).hexdigest()[:16] if any(parts) else ""
+        flags = bool(grade.excused), bool(grade.for_student), bool(grade.by_tests)
+        return Decision(grade.earned, *flags, grade.grader, details)
+
+
+def grade_values(places: Sequence[Place]) -> dict[Place, GradeValue]:
+    histories = Histories(places)
+    assignments = rows_by_key(Assignment, {place[0] for place in places})
+    zeros = MissingWorkZero.select(MissingWorkZero.submission)
+    missing = set(values(zeros.where(among(MissingWorkZero.submission, histories.submissions.values()))))
+    found = {}
+    for place, number in histories.submissions.items():
+        if versions := histories.versions(place):
+            released = histories.released(place)
+            found[place] = GradeValue(
+                histories.decision(versions[-1]),
+                versions[-1].released_ms is not None,
+                histories.decision(released[-1]) if released else None,
+                assignments[place[0]].maximum,
+                number in missing,
+            )
+    return found
