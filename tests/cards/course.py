@@ -99,7 +99,15 @@ root: class.csv /importusers | [Confirm] | /disable tony | [Confirm]
 grace: /sections Lab add=edsger,tess
 """
 _NOT_DECIDED = {"applied", "stored_outcome", "event", "audit", "session", "link_code", "claim", "mailing"}
-_NOT_DECIDED |= {"chunk", "stored_file", "file_chunk", "file_owner", "chain_checkpoint", "reminder"}
+_NOT_DECIDED |= {
+    "chunk",
+    "stored_file",
+    "file_chunk",
+    "file_owner",
+    "chain_checkpoint",
+    "reminder",
+    "reversal",
+}
 _COUNTERS = {"log_index", "ticket", "version", "place", "after_answers", "answer_place", "teaching_since"}
 _COUNTERS |= {"removed_index", "key", "card"}  # a draft has random ids for its entries and its request
 _prepared = []

@@ -78,7 +78,7 @@ def _read_extra(students: Sequence[str]) -> Mapping[str, int | None]:
 
 def _restore_extra(earlier: Mapping[str, int | None], context: ApplyContext) -> None:
     for student, days in earlier.items():
-        run_request("grant_late_days", lms.NewExtraLateDays(student=student, days=days), context)
+        run_request("grant_late_days", lms.NewExtraLateDays(student=student, days=days or 0), context)
 
 
 def _describe_extra(earlier: Mapping[str, int | None]) -> Iterator[Effect]:

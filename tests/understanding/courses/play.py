@@ -14,7 +14,7 @@ from tests.understanding.course import Clock, Course, Person
 from tests.understanding.courses.build import NOW, Json
 
 CARDS_MAX = 5
-_BOOKKEEPING_TABLES = frozenset({"applied", "audit", "event", "stored_outcome", "thread_mark"})
+_BOOKKEEPING_TABLES = frozenset({"applied", "audit", "event", "reversal", "stored_outcome", "thread_mark"})
 _BOOKKEEPING_COLUMNS = ("_index",)
 """The ends of their names."""
 
