@@ -14,7 +14,7 @@ PIXELS = (4080, 3072)
 LINE_PIXELS = 128
 QUALITY = 92
 NOISE = 3.2
-"""The standard deviation, of 255 levels. With it, a photo has about 3 MB."""
+"""The standard deviation, of 255 levels. With it, a photo has 3.8 MB."""
 PLACE = b"Lecture hall 2"
 """The location in each photo, which must not reach the nodes."""
 _RESTART = re.compile(rb"\xff[\xd0-\xd7]")

@@ -28,7 +28,7 @@ SPARE_SECONDS = 5.0
 SENDING_SECONDS = 20.0
 REAL_DEADLINE_STUDENTS = 20
 """A deadline lasts until the end of its minute. A smaller hall measures nothing, and does not wait for it."""
-CALM_SECONDS = 120
+CALM_SECONDS = {"file": 60, "photos": 400}
 """The time in which a full hall hands in without a deadline."""
 
 
@@ -116,7 +116,7 @@ async def _hand_in_calmly(hall: Hall, kind: str, title: str) -> Result:
     )
     await hall.quiet()
     scripts = {
-        each: own.script(assignment, hall.arrival(CALM_SECONDS, 1, 1), caption)
+        each: own.script(assignment, hall.arrival(CALM_SECONDS[kind], 1, 1), caption)
         for each, own in handing_in.items()
     }
     with hall.counting() as cost:

@@ -28,6 +28,7 @@ FIRST_NUMBER = 1_000
 SIGN_INS_AT_ONCE = 32
 QUIET_SECONDS = 1.5
 QUIET_SECONDS_MAX = 120.0
+LOOK_SECONDS = 0.25
 READS = "raft_reads_total"
 _SYLLABLES = ("ba", "de", "fi", "go", "ku", "la", "me", "ni", "po", "ru")
 
@@ -105,6 +106,7 @@ class Hall:
     """If set, everybody hands in a scan of this size, and a hall of any size takes the full time."""
     _killed_cpu_seconds: float = 0.0
     _killed_reads: float = 0.0
+    _cpu_when_quiet: dict[str, float] = field(default_factory=dict)
 
     @property
     def everybody(self) -> list[Student]:
@@ -129,11 +131,12 @@ class Hall:
     async def quiet(self) -> None:
         """Waits until the bot is idle. Raises TimeoutError."""
         async with asyncio.timeout(QUIET_SECONDS_MAX):
-            while True:
-                known = self.service.activity()
-                await asyncio.sleep(QUIET_SECONDS)
-                if self.service.activity() == known:
-                    return
+            known, since = -1, 0.0
+            while known != self.service.activity() or time.monotonic() < since + QUIET_SECONDS:
+                has_changed, known = known != self.service.activity(), self.service.activity()
+                await asyncio.sleep(LOOK_SECONDS)
+                if has_changed:
+                    since, self._cpu_when_quiet = time.monotonic(), self._cpu_seconds()
 
     def kill(self, node_id: str) -> None:
         self._killed_reads += metrics_of(self.cluster, node_id)[READS]
@@ -142,14 +145,17 @@ class Hall:
 
     @contextmanager
     def counting(self) -> Iterator[Work]:
-        """The result is complete after the block."""
+        """The result is complete after the block. If that ends with `quiet`, the CPU time leaves out the
+        idle seconds, in which the heartbeats would outweigh the work of a small hall."""
         work, reads, cpu = Work(), self._reads(), self._cpu_seconds()
         calls, messages, too_fast = self.service.calls(), self._messages(), self.service.too_fast()
+        self._cpu_when_quiet = {}
         yield work
+        after = self._cpu_when_quiet or self._cpu_seconds()
         work.calls = self.service.calls() - calls
         work.messages = self._messages() - messages
         work.too_fast = self.service.too_fast() - too_fast
-        work.cpu_seconds = {name: seconds - cpu[name] for name, seconds in self._cpu_seconds().items()}
+        work.cpu_seconds = {name: seconds - cpu[name] for name, seconds in after.items()}
         work.reads = self._reads() - reads
 
     def _reads(self) -> float:
