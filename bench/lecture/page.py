@@ -78,6 +78,7 @@ class _Unsent:
 @dataclass(slots=True)
 class _Sheet:
     assignment: str
+    title: str
     effects: str
     files: Sequence[_Upload]
     uploading: asyncio.Task[list[object]]
@@ -126,7 +127,7 @@ class Page:
             body = {"owner": self._snapshot["owner"], "data": {"assignment": assignment}}
             sheet = (await self._request("POST", "api/actions/work_sheet", json=body))["result"]
             uploading = asyncio.create_task(self._upload_all(chosen))
-            self._sheet = _Sheet(assignment, sheet["card"]["effects"], chosen, uploading)
+            self._sheet = _Sheet(assignment, sheet["title"], sheet["card"]["effects"], chosen, uploading)
             self.on_shown(PageMessage(0, f"Hand in {sheet['title']}", {"Hand in": ""}))
 
         self._begin(show())
@@ -160,7 +161,7 @@ class Page:
         ]
         work = {"assignment": sheet.assignment, "text": "", "files": files}
         stamp = (await self._act("press_hand_in", work))["stamp"]
-        data = {"work": work, "uploads": await sheet.uploading, "stamp": stamp}
+        data = {"work": work, "uploads": await sheet.uploading, "stamp": stamp, "title": sheet.title}
         result = await self._act("hand_in", data, effects=sheet.effects)
         self.on_shown(PageMessage(0, _texts_in(result["receipt"])))
 
