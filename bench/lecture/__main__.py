@@ -8,8 +8,10 @@ import json
 import sys
 import tempfile
 from dataclasses import asdict
+from functools import partial
 from itertools import chain
 from pathlib import Path
+from threading import Barrier
 
 from bench import lecture
 from bench.lecture import earlier
@@ -27,7 +29,7 @@ FOR_COSTS = ("file", "photos", "start")
 """These scenes are played only if they are named."""
 
 
-async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]:
+async def play(folder: Path, arguments: argparse.Namespace, barrier: Barrier | None) -> dict[str, Result]:
     """Raises NoReply."""
     possible = [name for name in SCENES if arguments.web or name not in IN_PAGES]
     names = [name for name in possible if getattr(arguments, name)]
@@ -43,7 +45,7 @@ async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]
         signed_in="invitation" not in names,
         with_tutor="tutor" in names,
     ) as hall:
-        hall.scan_bytes = round(arguments.scans * 1e6)
+        hall.scan_bytes, hall.barrier = round(arguments.scans * 1e6), barrier
         for name in names:
             await hall.quiet()
             print(f"\n{name}: {SCENES[name].__doc__}", flush=True)
@@ -54,10 +56,10 @@ async def play(folder: Path, arguments: argparse.Namespace) -> dict[str, Result]
     return results
 
 
-def run(arguments: argparse.Namespace) -> dict[str, Result]:
+def run(arguments: argparse.Namespace, barrier: Barrier | None = None) -> dict[str, Result]:
     with tempfile.TemporaryDirectory() as folder:
         try:
-            return asyncio.run(play(Path(folder), arguments))
+            return asyncio.run(play(Path(folder), arguments, barrier))
         except NoReply as missing:
             sys.exit(f"FAULT: {missing}")
 
@@ -82,7 +84,7 @@ def main() -> None:
         "--uplink", type=float, default=0, metavar="MBIT", help="with --web: each page's speed for uploads"
     )
     parser.add_argument(
-        "--against", type=Path, metavar="CHECKOUT", help="first play the scenes with its servers"
+        "--against", type=Path, metavar="CHECKOUT", help="also play the scenes with its servers"
     )
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
@@ -90,14 +92,11 @@ def main() -> None:
         parser.error(f"--students must be from 1 to {STUDENTS_MAX}")
     if any(getattr(arguments, name) for name in (*IN_PAGES, "uplink")) and not arguments.web:
         parser.error("--start, --timed, --poll and --uplink need --web")
-    if arguments.against:
-        print(f"With the servers of {arguments.against}:")
-        with earlier.servers_of(arguments.against):
-            before = run(arguments)
-        print("\nWith this checkout:")
-    results = run(arguments)
-    if arguments.against:
-        earlier.compare(results, before)
+    results = (
+        earlier.side_by_side(arguments.against, partial(run, arguments))
+        if arguments.against
+        else run(arguments)
+    )
     rows = {name: [asdict(row) for row in result.rows] for name, result in results.items()}
     for row in chain(*rows.values()) if arguments.web else ():
         del row["least_median"], row["least_p95"]  # they follow from Telegram's limits

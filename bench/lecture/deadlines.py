@@ -119,6 +119,7 @@ async def _hand_in_calmly(hall: Hall, kind: str, title: str) -> Result:
         each: own.script(assignment, hall.arrival(CALM_SECONDS[kind], 1, 1), caption)
         for each, own in handing_in.items()
     }
+    await hall.meet_other_hall()
     with hall.counting() as cost:
         waits = await together(scripts)
         await hall.quiet()

@@ -11,6 +11,7 @@ from contextlib import AbstractAsyncContextManager, asynccontextmanager, context
 from dataclasses import dataclass, field
 from pathlib import Path
 from random import Random
+from threading import Barrier
 from typing import Protocol
 
 from bench.cluster import connect, cpu_seconds_with_children, metrics_of, with_metrics
@@ -104,6 +105,8 @@ class Hall:
     random: Random
     scan_bytes: int = 0
     """If set, everybody hands in a scan of this size, and a hall of any size takes the full time."""
+    barrier: Barrier | None = None
+    """Shared with the hall of an earlier release."""
     _killed_cpu_seconds: float = 0.0
     _killed_reads: float = 0.0
     _cpu_when_quiet: dict[str, float] = field(default_factory=dict)
@@ -137,6 +140,11 @@ class Hall:
                 await asyncio.sleep(LOOK_SECONDS)
                 if has_changed:
                     since, self._cpu_when_quiet = time.monotonic(), self._cpu_seconds()
+
+    async def meet_other_hall(self) -> None:
+        """So that both are measured at the same time. Raises BrokenBarrierError if the other has failed."""
+        if self.barrier:
+            await asyncio.to_thread(self.barrier.wait)
 
     def kill(self, node_id: str) -> None:
         self._killed_reads += metrics_of(self.cluster, node_id)[READS]

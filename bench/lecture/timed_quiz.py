@@ -77,6 +77,7 @@ async def start(hall: Hall) -> Result:
     for each in lone:
         await each.start(0.1)
     await hall.quiet()
+    await hall.meet_other_hall()
     with hall.counting() as cost:
         await asyncio.gather(*(each.start(hall.arrival(START_SECONDS, 2, 2)) for each in writers))
         await hall.quiet()
