@@ -14808,8 +14808,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def work_shown_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
-    def then_read(self) -> _containers.RepeatedCompositeFieldContainer[Global___ItemName]:
-        """Items that the node reads after the post, which saves a call and a round of Raft for each. See PostResponse.read."""
+    def then_read(self) -> _containers.RepeatedCompositeFieldContainer[Global___GetRequest]:
+        """The node answers these after the post or its preview, which saves a call and a round of Raft for each. They search by words only."""
 
     def __init__(
         self,
@@ -14951,7 +14951,7 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         copy_anonymous_files: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
-        then_read: _abc.Iterable[Global___ItemName] | None = ...,
+        then_read: _abc.Iterable[Global___GetRequest] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
@@ -15034,28 +15034,6 @@ class Effect(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Effect: _TypeAlias = Effect  # noqa: Y015
-
-@_typing.final
-class ItemName(_message.Message):
-    DESCRIPTOR: _descriptor.Descriptor
-
-    KIND_FIELD_NUMBER: _builtins.int
-    ID_FIELD_NUMBER: _builtins.int
-    kind: Global___Kind.ValueType
-    id: _builtins.str
-    def __init__(
-        self,
-        *,
-        kind: Global___Kind.ValueType = ...,
-        id: _builtins.str = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "kind", b"kind"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___ItemName: _TypeAlias = ItemName  # noqa: Y015
 
 @_typing.final
 class PostResponse(_message.Message):
@@ -15174,8 +15152,8 @@ class PostResponse(_message.Message):
         """For posts by staff and administrators, also in a preview. Absent until all nodes know it."""
 
     @_builtins.property
-    def read(self) -> _containers.RepeatedCompositeFieldContainer[Global___Item]:
-        """The items of PostRequest.then_read as they are now, also for a repeated post. Empty if one of them could not be read."""
+    def read(self) -> _containers.RepeatedCompositeFieldContainer[Global___GetResponse]:
+        """The responses to PostRequest.then_read, which are current also for a repeated post. Empty if one has failed, or they exceed 1 MiB."""
 
     @_builtins.property
     def publication(self) -> Global___PublicationResult:
@@ -15210,7 +15188,7 @@ class PostResponse(_message.Message):
         test_run: Global___TestRun | None = ...,
         preview: Global___Preview | None = ...,
         report: Global___WriteReport | None = ...,
-        read: _abc.Iterable[Global___Item] | None = ...,
+        read: _abc.Iterable[Global___GetResponse] | None = ...,
         publication: Global___PublicationResult | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015

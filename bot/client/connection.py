@@ -13,7 +13,12 @@ import hmac
 import secrets
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping
-from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
+from contextlib import (
+    AbstractAsyncContextManager,
+    AbstractContextManager,
+    AsyncExitStack,
+    asynccontextmanager,
+)
 from datetime import UTC
 from functools import cache
 from random import Random
@@ -32,6 +37,7 @@ from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
+from bot.client.read_ahead import READ_AHEAD, ReadAhead
 from bot.client.types import (
     FETCHED_PAGES_MAX,
     VALUES,
@@ -68,7 +74,6 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 R = TypeVar("R")
 V = TypeVar("V", bound=Readable)
-W = TypeVar("W", bound=Readable)
 
 NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL", "BUCKET_DOWN"})
 """Errors that can concern only one node. Another node may accept the write."""
@@ -521,19 +526,25 @@ class Calls:
         response = await self._post(post_request(request_id, new))
         return receipt(response, _result_in(response, field))
 
-    async def post_and_read(
-        self, request_id: str, request: Post[T], id_: str, first: type[V], second: type[W]
-    ) -> tuple[Receipt[T], V, W]:
-        """Makes a write, and reads two items with this id in the same call."""
-        field = POST_FIELDS[type(request).__name__]
-        posted = post_request(request_id, to_message(getattr(lms_pb2, field.message_type.name), request))
-        for kind in (first, second):
-            posted.then_read.add(kind=KINDS[kind.__name__], id=id_)
-        response = await self._post(posted)
-        saved = receipt(response, _result_in(response, field))
-        if not response.read:
-            return saved, await self.get(first, id_), await self.get(second, id_)
-        return saved, item_of(first, response.read[0]), item_of(second, response.read[1])
+    def reading_ahead(self, *wanted: tuple[type[Readable], str]) -> AbstractContextManager[object]:
+        """Each post in the block also reads these items, or for an empty id the first page of `get_all`.
+        Asking for them after the post then needs no call. At most two."""
+        requests = [
+            lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_)
+            if id_
+            else _list_request(KINDS[kind.__name__], message_with(lms_pb2.Filter))
+            for kind, id_ in wanted
+        ]
+        return using(READ_AHEAD, ReadAhead(self._token, requests))
+
+    def already_read(self, kind: type[V], id_: str) -> V | None:
+        """Returns the item if it has come with the last post of `reading_ahead`."""
+        response = self._read_ahead(lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_))
+        return item_of(kind, response.items[0]) if response and response.items else None
+
+    def _read_ahead(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse | None:
+        ahead = READ_AHEAD.get()
+        return ahead.response_to(request) if ahead and ahead.token == self._token else None
 
     async def get(self, kind: type[V], id_: str) -> V:
         """Raises LmsError NOT_FOUND if the user can read no such item."""
@@ -576,6 +587,7 @@ class Calls:
     ) -> lms_pb2.GetResponse:
         shared, key = SHARED_READS.get(), (self._token, request.SerializeToString())
         response: lms_pb2.GetResponse | None = shared.get(key) if shared else None
+        response = response or self._read_ahead(request)
         if response is None:
             with using(REHEARSING, False):
                 response = await self._call(
@@ -605,9 +617,7 @@ class Calls:
     async def _list(
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, limit: int | None = None
     ) -> list[T]:
-        _limit_to_shown(wanted, kind)
-        request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
-        return [item_of(value, item) for item in await self._items(request, limit)]
+        return [item_of(value, item) for item in await self._items(_list_request(kind, wanted), limit)]
 
     async def _get_part(
         self,
@@ -701,14 +711,21 @@ class Calls:
         return preview
 
     async def _send(self, request: lms_pb2.PostRequest, try_seconds: float | None) -> lms_pb2.PostResponse:
+        if (ahead := READ_AHEAD.get()) is None or ahead.token != self._token:
+            ahead = ReadAhead(self._token, ())
+        ahead.responses = ()
+        del request.then_read[:]
+        request.then_read.extend(ahead.requests)
         with using(REHEARSING, False):
-            return await self._call(
+            response = await self._call(
                 lambda stub: stub.Post,
                 request,
                 try_seconds or WRITE_SECONDS,
                 self._bearer + self._post_headers,
                 writes=not (request.preview or request.preview_effects),
             )
+        ahead.responses = response.read
+        return response
 
     async def _write(self, value: type[T], request_id: str, new: Message, field: str = "") -> Receipt[T]:
         response = await self._post(post_request(request_id, new, field))
@@ -820,6 +837,11 @@ def _preview_in(response: lms_pb2.PostResponse) -> Preview:
         preview.pressed_at.ToDatetime(UTC) if preview.HasField("pressed_at") else None,
         _reports_in(response),
     )
+
+
+def _list_request(kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter) -> lms_pb2.GetRequest:
+    _limit_to_shown(wanted, kind)
+    return lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=PAGE_SIZE)
 
 
 def _limit_to_shown(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> None:

@@ -59,6 +59,7 @@ STALE_AFTER_SECONDS = 0.5
 FILES_SHARE = 0.7
 """The share of the remaining time for which a read waits for the students' versions of its files."""
 
+AFTER_POST_BYTES_MAX = 1024 * 1024
 MEANING_SECONDS = 1.5
 """A search waits this long for the tutor."""
 MEANING_SHARE = 0.7
@@ -237,7 +238,7 @@ class LmsService(LmsServiceServicer):
                 self.push.check(request.push_subscription)
             await self.anonymous_files.replace_in(request, token_sha256, deadline)
             response = await self.writes.post(request, token_sha256, deadline)
-            if request.then_read and not (request.preview or request.preview_effects):
+            if request.then_read:
                 response.read.extend(await self.reads.after_post(request.then_read, token_sha256, deadline))
             return response
 
@@ -312,18 +313,15 @@ class Reads:
         return response
 
     async def after_post(
-        self, names: Iterable[lms.ItemName], token_sha256: bytes, deadline: Deadline
-    ) -> list[lms.Item]:
-        """Needs no read index, because this node has just applied the post. An error must not hide that the
-        post is stored, so there are no items then."""
-        items: list[lms.Item] = []
+        self, requests: Iterable[lms.GetRequest], token_sha256: bytes, deadline: Deadline
+    ) -> list[lms.GetResponse]:
+        """Needs no read index, because this node has just applied or previewed the post. Nothing may hide
+        that the post is stored, so after an error there are no responses."""
         try:
-            for name in (each for each in names if each.id):
-                request = lms.GetRequest(kind=name.kind, id=name.id)
-                items += (await self._items(request, token_sha256, deadline, WORDS_ALONE)).items
+            responses = [await self._items(each, token_sha256, deadline, WORDS_ALONE) for each in requests]
         except LmsError:
             return []
-        return items
+        return responses if sum(each.ByteSize() for each in responses) <= AFTER_POST_BYTES_MAX else []
 
     async def _search_hits(
         self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline

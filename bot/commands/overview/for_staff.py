@@ -39,7 +39,7 @@ class StaffOverview:
     def note_event(self, event: Event) -> bool:
         return bool(event.kind)
 
-    def note_write(self, command: str, work: Mapping[str, object]) -> bool:
+    def note_write(self, command: str, work: object) -> bool:
         return True
 
     async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:

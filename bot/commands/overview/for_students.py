@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any, TypeVar
@@ -17,7 +16,6 @@ from bot.client import (
     Forum,
     Grade,
     ListSlice,
-    LmsError,
     Material,
     TeamRatings,
     Thread,
@@ -81,8 +79,6 @@ class StudentOverview:
 
     def __init__(self) -> None:
         self._assignments = Kept[list[Assignment]]()
-        self._outdated: set[str] = set()
-        """The ids of those that the student has changed."""
         self._grades = Kept[list[Grade]]()
         self._announcements = Kept[list[Announcement]]()
         self._materials = Kept[list[Material]]()
@@ -136,39 +132,21 @@ class StudentOverview:
             part.forget()
         return True
 
-    def note_write(self, command: str, work: Mapping[str, object]) -> bool:
+    def note_write(self, command: str, work: object) -> bool:
         if command in _IN_THREADS:
             self._forum.forget()
             return True
         if command in _WITHOUT_WORK:
             return False
         self._ratings.forget()
-        if not work:
+        if isinstance(work, Assignment):
+            self._assignments.change(lambda kept: _current(_with(kept, work)))
+        else:
             self._assignments.forget()
             self._grades.forget()
-        for id_, item in work.items():
-            self._note_work(id_, item)
         return True
 
-    def _note_work(self, id_: str, item: object) -> None:
-        if isinstance(item, Assignment):
-            self._assignments.change(lambda kept: _current(_with(kept, item)))
-        else:
-            self._outdated.add(id_)
-
-    async def _read_outdated(self, chat: Chat) -> None:
-        async def read(kept: list[Assignment]) -> list[Assignment]:
-            for id_ in outdated:
-                kept = _with(kept, await chat.lms.get(Assignment, id_))
-            return _current(kept)
-
-        outdated, self._outdated = self._outdated, set()
-        with suppress(LmsError):  # the whole list is read instead
-            await self._assignments.update(read)
-
     async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:
-        if self._outdated:
-            await self._read_outdated(chat)
         now = chat.calendar.now()
         known = [each for each in self._assignments.value or () if _takes_work(each)]
         if any(moment <= now for moment in _deadlines(known)):

@@ -22,12 +22,6 @@ class Kept(Generic[T]):
             self.value = value
         return value
 
-    async def update(self, read: Callable[[T], Awaitable[T]]) -> None:
-        """`read` takes the kept value, and reads what has changed in it. If it fails, nothing is kept."""
-        if (kept := self.value) is not None:
-            self.forget()
-            await self.get(lambda: read(kept))
-
     def change(self, changed: Callable[[T], T | None]) -> None:
         """`changed` returns None if the part has to be read again."""
         self._changes += 1

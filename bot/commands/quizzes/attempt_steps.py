@@ -24,18 +24,19 @@ async def start_attempt(chat: Chat, quiz_id: str, attempt: int, version: int | N
     """A whole class does this at once, so it is one call. After a change of the quiz, the card of `version`
     may name a time that no longer holds, and the student gets a new one."""
     start = NewQuizStart(assignment_id=quiz_id, attempt=attempt, version=version)
-    try:
-        receipt, assignment, quiz = await chat.lms.post_and_read(
-            chat.request_id, start, quiz_id, Assignment, Quiz
-        )
-    except LmsError as error:
-        if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
-            raise
+    receipt, change = None, ""
+    with chat.lms.reading_ahead((Assignment, quiz_id), (Quiz, quiz_id)):
+        try:
+            receipt = await chat.lms.post(chat.request_id, start)
+        except LmsError as error:
+            if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
+                raise
+            change = str(error.message) if error.reason == "QUIZ_CHANGED" else ""
         assignment, quiz = await chat.lms.get(Assignment, quiz_id), await chat.lms.get(Quiz, quiz_id)
-        has_changed = error.reason == "QUIZ_CHANGED"
-        remarks = [error.message] if has_changed and quiz.needs_start else []
-        return await next_reply(chat, assignment, quiz, remarks, again=has_changed)
-    chat.saved_work[quiz_id] = assignment
+    if receipt is None:
+        remarks = [change] if change and quiz.needs_start else []
+        return await next_reply(chat, assignment, quiz, remarks, again=bool(change))
+    chat.saved_work = assignment
     return as_saved(await next_reply(chat, assignment, quiz), receipt)
 
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from bot.chat import Chat
-from bot.client import Submission
+from bot.client import Assignment, LmsError, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import router
@@ -111,12 +111,17 @@ async def work_sheet(chat: Chat, request: OpenSheet) -> WorkSheet:
     begun = {each.assignment_id for each in stored if each.entries} | {*map(assignment_of, chat.drafts)}
     if request.assignment in begun:
         return WorkSheet((await find_assignment(chat, request.assignment)).title, None)
-    await open_assignment(chat, request.assignment, chat.calendar)
-    return await _sheet(chat, request.assignment, None)
+    try:
+        return await _sheet(chat, request.assignment, None)
+    except LmsError as error:
+        if error.code != "UNAVAILABLE":  # the assignment gives a better reason, with local dates
+            await open_assignment(chat, request.assignment, chat.calendar)
+        raise
 
 
 async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None) -> WorkSheet:
-    attempt = await next_attempt(chat, assignment_id, sent_at, has_files=True)
+    with chat.lms.reading_ahead((Assignment, assignment_id), (Submission, "")):
+        attempt = await next_attempt(chat, assignment_id, sent_at, has_files=True)
     assignment, preview = attempt.assignment, attempt.preview
     listed = [each.text.with_times(chat.calendar.absolute) for each in preview.effects if each.listed]
     details = Blocks(lines(*attempt.details(), *hand_in_notes(assignment), *listed))

@@ -65,12 +65,13 @@ async def hand_in_work(
     try:
         with using(WORK_TIMES, None if is_edited else WORK_TIMES.get()):
             await _upload_in_time(chat, uploads, hand_in)
-            receipt = await hand_in(chat.request_id, new_file=b"" if consent.only_time else small)
+            with chat.lms.reading_ahead(*([(Assignment, assignment_id)] if chat.has_history else [])):
+                receipt = await hand_in(chat.request_id, new_file=b"" if consent.only_time else small)
+                chat.saved_work = chat.lms.already_read(Assignment, assignment_id)
     except LmsError as error:
         if error.reason in _CLOSED_REASONS:
             raise await with_local_dates(chat, assignment_id, error) from error
         raise
-    chat.saved_work[assignment_id] = None
     convert_if_idle(chat, receipt.item)
     return receipt
 

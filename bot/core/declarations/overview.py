@@ -46,7 +46,7 @@ class Overview(Protocol):
         """Takes an event of the user's stream. Returns whether the screen may have changed."""
         ...
 
-    def note_write(self, command: str, work: Mapping[str, object]) -> bool:
+    def note_write(self, command: str, work: object) -> bool:
         """The user has saved something with this command. `work` is the chat's `saved_work`. Returns the
         same as `note_event`."""
         ...

@@ -118,9 +118,9 @@ class RunningChat(ABC, Generic[Client_co, Registry_co]):
         """Of the timed attempt that the command shows."""
         self.has_countdown = False
         """Without one, the chat gets warnings before that time ends."""
-        self.saved_work: dict[str, object] = {}
-        """The ids of the assignments in which a student's write has changed something, if that is all. Each
-        has the assignment as it is afterwards, or None. The overview then reads no other."""
+        self.saved_work: object = None
+        """The assignment after a student's write that has changed nothing else. The overview then needs no
+        read."""
         self.to_follow: Reading | None = None
         """The meaning of an earlier plain message, which is carried out after this command's reply."""
         self.changed_draft: Dialog | None = None

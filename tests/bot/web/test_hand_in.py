@@ -90,7 +90,7 @@ async def test_a_small_file_takes_one_write_and_no_draft(deadline, monkeypatch) 
     sheet = Sheet(await deadline.room.open("ada"), "A1", ESSAY)
     calls = record_calls(deadline.room, "ada", monkeypatch)
     await sheet.open()
-    assert calls == ["GetDrafts", "KIND_ASSIGNMENT A1", "preview", "KIND_SUBMISSION"]
+    assert calls == ["GetDrafts", "preview"]
     calls.clear()
     writes = deadline.room.classroom.kinds.copy()
     await sheet.press()

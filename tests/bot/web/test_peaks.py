@@ -101,14 +101,14 @@ async def test_a_post_is_confirmed_although_an_item_cannot_be_read_after_it(room
     assert (await ada.get(Quiz, quiz)).timed_attempt
 
 
-async def test_after_a_hand_in_the_overview_reads_one_assignment(room, monkeypatch) -> None:
+async def test_after_a_hand_in_the_overview_needs_no_read(room, monkeypatch) -> None:
     await set_assignment(await room.open("grace"))
     ada = await room.open("ada")
     before = await overview(ada)
     await hand_in(ada)
     calls = record_calls(room, "ada", monkeypatch)
     after = await changed(ada, before)
-    assert calls == ["KIND_ASSIGNMENT A1"]
+    assert calls == []
     assert "Essay" in text_of(before)
     assert "Nothing is left to do" in text_of(after)
 
