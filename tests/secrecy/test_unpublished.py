@@ -133,7 +133,7 @@ def test_no_way_of_reading_shows_an_unpublished_item(tmp_path: Path, way: str) -
         assert len(faq) == 3
         assert all(map(markers_in, faq))
         assert markers_in(course.get("bob", lms.KIND_PRACTICE_SET))
-        state = {"state": lms.PUBLICATION_STATE_UNPUBLISHED}
+        state: dict[str, Any] = {"state": lms.PUBLICATION_STATE_UNPUBLISHED}
         if way == "until a time":
             state = {"state": lms.PUBLICATION_STATE_SCHEDULED, "at": at(course.now_ms + 50 * MINUTE_MS)}
         ids = ("W1", "N1") if way == "as a week" else ("M1", "A1", "A2", "N1")

@@ -77,7 +77,8 @@ def set_publication(story: Story) -> None:
     """A student reads all items while an item is unpublished. The undo then restores what the model has."""
     publications = [*story.materials.values(), *story.announcements.values()]
     tasks = [task for task in running(story) if not task.awaited_week]
-    item = story.pick(story.pick(([each for each in publications if each.is_current], tasks)))
+    current = [each for each in publications if each.is_current]
+    item = story.pick(current) if story.chance() else story.pick(tasks)
     author = story.author_for("set_publication")
     new = {"item_id": item.id, "state": lms.PUBLICATION_STATE_UNPUBLISHED}
     undo_id = story.send("set_publication", author, items=[new]).report.undo_id

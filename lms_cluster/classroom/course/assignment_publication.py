@@ -11,12 +11,14 @@ from lms_cluster.classroom.assignments.review_settings import reviews_end_ms
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
+from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import Showing
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.questions.outdated_answers import mark_withdrawn
 from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
+from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.timed_attempts import resume_attempts
 from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import is_newest
@@ -49,6 +51,8 @@ def hide_assignment(assignment: Assignment, context: ApplyContext) -> None:
 def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext) -> None:
     """Publishes an unpublished or withdrawn one. Before its opening date, nobody is notified."""
     since_ms = _hidden_since_ms(assignment) or context.now_ms
+    if has_open_timed_attempt(assignment):
+        note_uptime(context)  # while the clocks still stand, so that the pause does not count as an outage
     if how.is_new and not (is_published(assignment) or students_with_work(assignment)):
         # For students, and for the dates of the next term, it is created now.
         assignment.created_ms = context.now_ms

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.course.assignment_publication import students_with_work
@@ -55,7 +55,7 @@ def item_with(item_id: str) -> Item:
         number = week_number(item_id)
         return Week.get_or_none(Week.number == number) or Week(number=number, position=number)
     model = next((each for each, kind in _KINDS.items() if kind.number(item_id) is not None), Material)
-    item: Item = _KINDS[model].existing(model, item_id)
+    item = cast("Item", _KINDS[model].existing(model, item_id))
     if isinstance(item, Scheduled):
         if own_id := ids.MATERIAL.id(item.material_id) if item.material_id else item.item_id:
             return item_with(own_id)

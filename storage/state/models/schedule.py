@@ -81,8 +81,12 @@ def is_waiting() -> Expression:
 
 
 def returning_materials() -> ModelSelect[Scheduled]:
-    """Selects the numbers of the materials that are withdrawn only until a scheduled time."""
-    return Scheduled.select(Scheduled.material).where(is_waiting() & Scheduled.material.is_null(False))
+    """Selects the numbers of the materials that are withdrawn only until a scheduled time or a week. One that
+    staff have unpublished may never return."""
+    is_unpublished = (Scheduled.item_id != "") & (Scheduled.at_ms == WITH_WEEK_MS)
+    return Scheduled.select(Scheduled.material).where(
+        is_waiting(), Scheduled.material.is_null(False), ~is_unpublished
+    )
 
 
 def publication_times(item_ids: Collection[str]) -> dict[str, int]:

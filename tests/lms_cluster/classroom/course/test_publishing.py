@@ -12,6 +12,7 @@ from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
 from tests.lms_cluster.classroom.course.test_weeks import DUE, NOW, QUIZ, TASK, build, events, wait
+from tests.lms_cluster.classroom.materials.test_material_changes import answered
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
 pytestmark = pytest.mark.slow
@@ -165,6 +166,37 @@ def test_what_an_earlier_release_has_withdrawn_is_restored(course: Course) -> No
     course.submission("bob", lab)
 
 
+def test_a_restored_text_that_may_have_hidden_parts_waits_until_the_file_is_read_again(
+    course: Course,
+) -> None:
+    sections = [{"text": "It lands at noon."}]
+    new = {"material": {"title": "Zeppelin", "file": course.upload("grace", b"It lands.", "notes.tex")}}
+    course.accepted("grace", publish_material=new | {"sections": sections}, version=14)
+    answered(course, "M1", "It lands at noon.")
+    course.accepted("grace", withdraw_material={"material_id": "M1"}, version=14)
+    change(course, "M1", PUBLISHED)
+    assert course.one("ann", lms.KIND_MATERIAL, "M1").material.text == ""
+    course.accepted(
+        "", reextract_material={"material_id": "M1", "version": 1, "extraction": 8, "sections": sections}
+    )
+    assert course.one("ann", lms.KIND_MATERIAL, "M1").material.text == "It lands at noon."
+
+
+def test_unpublished_items_stay_so_in_a_new_term_also_for_the_last_class(course: Course) -> None:
+    slides, lab = course.material("Zeppelin", "It lands."), task(course)
+    for id_ in (slides, lab):
+        change(course, id_, UNPUBLISHED)
+    copy = {"assignment_id": lab, "due": DUE}
+    course.accepted("grace", start_term={"name": "Spring", "starts": at(START_MS), "assignments": [copy]})
+    course.add("cem", lms.ROLE_STUDENT)
+    for student in ("ann", "cem"):
+        assert not any(is_listed(course, id_, student) for id_ in (slides, lab, "A2"))
+    assert course.refused("grace", set_publication=request(course, lab, PUBLISHED)).reason == "PAST_TERM"
+    for id_ in (slides, "A2"):
+        change(course, id_, PUBLISHED)
+        assert is_listed(course, id_, "cem")
+
+
 def test_a_cancelled_item_cannot_be_restored(course: Course) -> None:
     course.accepted("grace", schedule_material=material(course))
     course.accepted("grace", change_schedule={"scheduled_id": "P1"})
@@ -270,6 +302,8 @@ def test_a_time_limit_stands_still_while_the_quiz_is_unpublished(course: Course)
     wait(course, 100)
     assert not course.ids("grace", lms.KIND_SUBMISSION)
     assert warnings(course, exam, PUBLISHED) == ["RESUMES_TIMED_ATTEMPTS", "DUE_WHILE_HIDDEN"]
+    wait(course, 0)
+    assert not course.ids("grace", lms.KIND_TIMED_ATTEMPT, filter={"lost_time": True})
     (attempt,) = course.get("ann", lms.KIND_TIMED_ATTEMPT).items
     assert attempt.timed_attempt.ends_at == at(course.now_ms + 20 * MINUTE_MS)
     course.now_ms += 19 * MINUTE_MS
