@@ -1648,10 +1648,12 @@ class ScheduleMaterial(_message.Message):
     SCHEDULED_ID_FIELD_NUMBER: _builtins.int
     MATERIAL_ID_FIELD_NUMBER: _builtins.int
     AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
     scheduled_id: _builtins.str
     """`scheduled_id` is the scheduled material that this one replaces, `material_id` a published one. See NewScheduledMaterial."""
     material_id: _builtins.str
     awaited_week_id: _builtins.str
+    unpublished: _builtins.bool
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -1664,10 +1666,11 @@ class ScheduleMaterial(_message.Message):
         scheduled_id: _builtins.str = ...,
         material_id: _builtins.str = ...,
         awaited_week_id: _builtins.str = ...,
+        unpublished: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "version", b"version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "awaited_week_id", b"awaited_week_id", "material_id", b"material_id", "scheduled_id", b"scheduled_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "awaited_week_id", b"awaited_week_id", "material_id", b"material_id", "scheduled_id", b"scheduled_id", "unpublished", b"unpublished", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1232,8 +1232,12 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """The receiver is invited to a team, or their team has changed."""
     EVENT_KIND_TEAM_SIZE_CHANGED: _EventKind.ValueType  # 28
     """An instructor has changed the size up to which students can form teams for the assignment."""
+    EVENT_KIND_TAKEN_BACK: _EventKind.ValueType  # 5300
+    """To a student who has no team any more, because staff have undone it. The item is the assignment.
+    It has no item and needs no notification. Something was unpublished, published again or undone, and earlier events may be gone.
+    A client reads again what it keeps of the course, and the events whose notifications still wait.
+    """
     EVENT_KIND_TEAM_UNDONE: _EventKind.ValueType  # 5000
-    """To a student who has no team any more, because staff have undone it. The item is the assignment."""
     EVENT_KIND_TEAM_SUBMITTED: _EventKind.ValueType  # 29
     """A member of the receiver's team has handed in. The item is the receiver's own submission."""
     EVENT_KIND_RATINGS_REQUESTED: _EventKind.ValueType  # 3300
@@ -1367,8 +1371,12 @@ EVENT_KIND_TEAM_CHANGED: EventKind.ValueType  # 27
 """The receiver is invited to a team, or their team has changed."""
 EVENT_KIND_TEAM_SIZE_CHANGED: EventKind.ValueType  # 28
 """An instructor has changed the size up to which students can form teams for the assignment."""
+EVENT_KIND_TAKEN_BACK: EventKind.ValueType  # 5300
+"""To a student who has no team any more, because staff have undone it. The item is the assignment.
+It has no item and needs no notification. Something was unpublished, published again or undone, and earlier events may be gone.
+A client reads again what it keeps of the course, and the events whose notifications still wait.
+"""
 EVENT_KIND_TEAM_UNDONE: EventKind.ValueType  # 5000
-"""To a student who has no team any more, because staff have undone it. The item is the assignment."""
 EVENT_KIND_TEAM_SUBMITTED: EventKind.ValueType  # 29
 """A member of the receiver's team has handed in. The item is the receiver's own submission."""
 EVENT_KIND_RATINGS_REQUESTED: EventKind.ValueType  # 3300
@@ -2640,6 +2648,8 @@ class Material(_message.Message):
     AUTHOR_FIELD_NUMBER: _builtins.int
     UNQUOTABLE_FIELD_NUMBER: _builtins.int
     WITHDRAWN_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
+    PUBLISH_AT_FIELD_NUMBER: _builtins.int
     EARLIER_VERSIONS_FIELD_NUMBER: _builtins.int
     EARLIER_FILES_FIELD_NUMBER: _builtins.int
     PLACEMENT_FIELD_NUMBER: _builtins.int
@@ -2655,13 +2665,17 @@ class Material(_message.Message):
     unquotable: _builtins.bool
     """The tutor does not get the text, for example of a solution."""
     withdrawn: _builtins.bool
-    """Only staff see it. If a Scheduled has its id, it is unpublished or scheduled."""
+    """Only staff see it."""
+    unpublished: _builtins.bool
+    """For staff, with `withdrawn`: a Scheduled has its id, so it returns with its week or at `publish_at`. Not in responses to posts."""
     earlier_versions: _builtins.int
     """How many versions came before this one."""
     @_builtins.property
     def file(self) -> Global___File: ...
     @_builtins.property
     def published_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def publish_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def earlier_files(self) -> _containers.RepeatedCompositeFieldContainer[Global___EarlierFile]:
         """For instructors. Not in lists."""
@@ -2688,15 +2702,17 @@ class Material(_message.Message):
         author: _builtins.str = ...,
         unquotable: _builtins.bool = ...,
         withdrawn: _builtins.bool = ...,
+        unpublished: _builtins.bool = ...,
+        publish_at: _timestamp_pb2.Timestamp | None = ...,
         earlier_versions: _builtins.int = ...,
         earlier_files: _abc.Iterable[Global___EarlierFile] | None = ...,
         placement: Global___Placement | None = ...,
         headings: _abc.Iterable[Global___Heading] | None = ...,
         captions: Global___File | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["captions", b"captions", "file", b"file", "placement", b"placement", "published_at", b"published_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["captions", b"captions", "file", b"file", "placement", b"placement", "publish_at", b"publish_at", "published_at", b"published_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "captions", b"captions", "earlier_files", b"earlier_files", "earlier_versions", b"earlier_versions", "file", b"file", "headings", b"headings", "passages", b"passages", "placement", b"placement", "published_at", b"published_at", "text", b"text", "title", b"title", "topic", b"topic", "unquotable", b"unquotable", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "captions", b"captions", "earlier_files", b"earlier_files", "earlier_versions", b"earlier_versions", "file", b"file", "headings", b"headings", "passages", b"passages", "placement", b"placement", "publish_at", b"publish_at", "published_at", b"published_at", "text", b"text", "title", b"title", "topic", b"topic", "unpublished", b"unpublished", "unquotable", b"unquotable", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -6885,6 +6901,7 @@ class SearchHit(_message.Message):
     COUNTS_FOR_FIELD_NUMBER: _builtins.int
     WRITTEN_AT_FIELD_NUMBER: _builtins.int
     WITHDRAWN_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
     item_id: _builtins.str
     """A material, an assignment, an announcement or a thread. For the caller's own feedback, the graded submission."""
     title: _builtins.str
@@ -6907,6 +6924,8 @@ class SearchHit(_message.Message):
     counts_for: _builtins.str
     """For feedback: the id of the assignment, unless another attempt counts."""
     withdrawn: _builtins.bool
+    unpublished: _builtins.bool
+    """As in Material and Assignment."""
     @_builtins.property
     def marks(self) -> _containers.RepeatedCompositeFieldContainer[Global___QuoteMark]:
         """The matching words of `passage`."""
@@ -6933,10 +6952,11 @@ class SearchHit(_message.Message):
         counts_for: _builtins.str = ...,
         written_at: _timestamp_pb2.Timestamp | None = ...,
         withdrawn: _builtins.bool = ...,
+        unpublished: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["written_at", b"written_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["counts_for", b"counts_for", "cut_after", b"cut_after", "cut_before", b"cut_before", "file_name", b"file_name", "file_number", b"file_number", "heading", b"heading", "item_id", b"item_id", "marks", b"marks", "passage", b"passage", "place", b"place", "position", b"position", "post", b"post", "title", b"title", "withdrawn", b"withdrawn", "written_at", b"written_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["counts_for", b"counts_for", "cut_after", b"cut_after", "cut_before", b"cut_before", "file_name", b"file_name", "file_number", b"file_number", "heading", b"heading", "item_id", b"item_id", "marks", b"marks", "passage", b"passage", "place", b"place", "position", b"position", "post", b"post", "title", b"title", "unpublished", b"unpublished", "withdrawn", b"withdrawn", "written_at", b"written_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -9030,12 +9050,15 @@ class NewScheduledMaterial(_message.Message):
     SCHEDULED_ID_FIELD_NUMBER: _builtins.int
     MATERIAL_ID_FIELD_NUMBER: _builtins.int
     AWAITED_WEEK_ID_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_FIELD_NUMBER: _builtins.int
     scheduled_id: _builtins.str
     """The scheduled material that this one replaces, if any."""
     material_id: _builtins.str
     """A published material, if any. It is withdrawn until that time, and returns with its id and this content."""
     awaited_week_id: _builtins.str
     """Instead of `at`: adds it to this Week, unpublished."""
+    unpublished: _builtins.bool
+    """Instead of `at`: saves it unpublished, without a week."""
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp:
         """When it is published. A time that has passed means now."""
@@ -9050,10 +9073,11 @@ class NewScheduledMaterial(_message.Message):
         scheduled_id: _builtins.str = ...,
         material_id: _builtins.str = ...,
         awaited_week_id: _builtins.str = ...,
+        unpublished: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "material", b"material"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "awaited_week_id", b"awaited_week_id", "material", b"material", "material_id", b"material_id", "scheduled_id", b"scheduled_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "awaited_week_id", b"awaited_week_id", "material", b"material", "material_id", b"material_id", "scheduled_id", b"scheduled_id", "unpublished", b"unpublished"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -19007,9 +19031,12 @@ class Publication(_message.Message):
     ITEM_ID_FIELD_NUMBER: _builtins.int
     STATE_FIELD_NUMBER: _builtins.int
     AT_FIELD_NUMBER: _builtins.int
+    RESTORES_FIELD_NUMBER: _builtins.int
     item_id: _builtins.str
     """A material, week, assignment, quiz, announcement or scheduled item."""
     state: Global___PublicationState.ValueType
+    restores: _builtins.bool
+    """With PUBLICATION_STATE_UNPUBLISHED: also if it is withdrawn and students see nothing of it. Such an item otherwise stays withdrawn."""
     @_builtins.property
     def at(self) -> _timestamp_pb2.Timestamp:
         """For PUBLICATION_STATE_SCHEDULED. It must be in the future."""
@@ -19020,10 +19047,11 @@ class Publication(_message.Message):
         item_id: _builtins.str = ...,
         state: Global___PublicationState.ValueType = ...,
         at: _timestamp_pb2.Timestamp | None = ...,
+        restores: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "item_id", b"item_id", "state", b"state"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "item_id", b"item_id", "restores", b"restores", "state", b"state"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

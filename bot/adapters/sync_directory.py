@@ -209,7 +209,7 @@ def _chosen_steps(plan: Plan, arguments: argparse.Namespace) -> list[Step]:
     steps = [*plan.changes, *plan.withdrawals]
     if not (arguments.yes or arguments.dry_run):
         return [*plan.changes, *(step for each in _WITHDRAWING for step in _if_agreed(plan, each))]
-    harmless = [each for each in plan.changes if each.section is not Section.HIDE]
+    harmless = [each for each in plan.changes if each.section not in {Section.HIDE, Section.UNPUBLISH}]
     if arguments.withdraw and plan.withdrawals:
         count, from_chat = len(plan.withdrawals), len(plan.withdrawals_in(Section.UNSYNCED))
         of_these = f", including {from_chat} made in the chat" if from_chat else ""
@@ -224,7 +224,7 @@ def _if_agreed(plan: Plan, section: Section) -> list[Step]:
     steps = plan.withdrawals_in(section)
     if sys.stdin.isatty():
         _show(describe(steps))  # the summary may have only the first ones
-    question = f"{_WITHDRAWING[section]} This cannot be undone. [y/N] "
+    question = f"{_WITHDRAWING[section]} [y/N] "
     return steps if steps and _ask(question).lower() in _YES else []
 
 

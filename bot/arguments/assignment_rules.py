@@ -143,6 +143,8 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
     """Why this student cannot hand in work, with dates in their time zone; empty if they can. `sent`: when
     they sent it, if that was earlier."""
     title, reason = phrases.quoted(assignment.title), ""
+    if not (assignment.is_published or assignment.withdrawn):
+        return _("{assignment} is not published at the moment. Saved work is kept.", assignment=title)
     match assignment.access:
         case Access.PAST_TERM:
             reason = _("{assignment} belongs to a past term.", assignment=title)

@@ -12,9 +12,9 @@ from bot import arguments
 from bot.arguments.kept_lists import KEPT_LISTS
 from bot.arguments.people import unknown_users, user_label
 from bot.arguments.sections import handle, sections_called
-from bot.arguments.titles import items_called, items_of
+from bot.arguments.titles import AnyItemArg, Titled, items_called, items_of, publishable_items
 from bot.chat import Chat
-from bot.client import Assignment, Material, Section, User
+from bot.client import Section, User
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import NameQuestion
@@ -53,17 +53,20 @@ class NameLookup:
         self._chat = chat
         self._command = command
         self._users: dict[People, dict[str, User]] = {}
-        self._items: dict[str, Sequence[Assignment | Material]] = {}
+        self._items: dict[str, Sequence[Titled]] = {}
 
     def people_of(self, arg: Arg) -> People | None:
         """None also for users who may not see the class, or use the command."""
         roles = self._chat.roles
         return arg.people if roles & (STAFF | ADMINISTRATORS) and roles & self._command.roles else None
 
-    async def items(self, arg: Arg) -> Sequence[Assignment | Material]:
+    async def items(self, arg: Arg) -> Sequence[Titled]:
         letter = item_letter(arg)
         if letter not in self._items:
-            self._items[letter] = await items_of(self._chat, letter)
+            read = (
+                publishable_items(self._chat) if isinstance(arg, AnyItemArg) else items_of(self._chat, letter)
+            )
+            self._items[letter] = await read
         return self._items[letter]
 
     async def choices(self, arg: Arg, given: str) -> list[Choice] | None:
@@ -80,7 +83,7 @@ class NameLookup:
     async def value(self, arg: Arg, words: str) -> str:
         """Words that name nothing stay as they are. Raises UnclearName and BadValue."""
         people = self.people_of(arg)
-        if item_letter(arg) and not arg.takes(words):
+        if (item_letter(arg) or isinstance(arg, AnyItemArg)) and not arg.takes(words):
             words = await self.with_item(arg, words)
         if people is None or (people.unless and await people.unless(self._chat, words)):
             return words
@@ -106,7 +109,7 @@ class NameLookup:
                     return self._only_item(arg, title, found, after) + after
         return words
 
-    def _only_item(self, arg: Arg, typed: str, found: Sequence[Assignment | Material], after: str) -> str:
+    def _only_item(self, arg: Arg, typed: str, found: Sequence[Titled], after: str) -> str:
         how = fit(typed, found[0].title)
         # "2" may be A2 as well as "Lab 2".
         is_sure = how >= Fit.WHOLE or (

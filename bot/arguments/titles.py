@@ -5,14 +5,28 @@ from __future__ import annotations
 import asyncio
 import re
 from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 from pathlib import PurePath
 from typing import Protocol, TypeVar
 
 from bot.arguments import number_of
 from bot.arguments.named_lists import QUOTED_NAME
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, LmsClient, LmsError, Material, Regrade, Submission, Thread
+from bot.client import (
+    Announcement,
+    Assignment,
+    LmsClient,
+    LmsError,
+    Material,
+    PublicationState,
+    Regrade,
+    Scheduled,
+    Submission,
+    Thread,
+    Week,
+)
 from bot.core import phrases, references
+from bot.core.declarations.args import Arg
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
@@ -163,6 +177,43 @@ async def items_of(chat: Chat, letter: str) -> Sequence[Assignment | Material]:
     except LmsError as error:
         log.info("a command is read without titles", code=error.code, reason=error.reason)
         return ()
+
+
+class AnyItemArg(Arg):
+    """The id or the title of anything that staff publish."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Named:
+    id: str
+    title: str
+    withdrawn: bool = False
+
+
+async def publishable_items(chat: Chat) -> list[Titled]:
+    """For staff. The first words of an announcement are its title. Raises LmsError."""
+    if chat.role is not Role.INSTRUCTOR:
+        return []
+    assignments, materials, scheduled, weeks, announcements = await asyncio.gather(
+        chat.lms.get_all(Assignment, without_counts=True),
+        chat.lms.get_all(Material),
+        chat.lms.get_all(Scheduled),
+        chat.lms.get_all(Week),
+        chat.lms.get_all(Announcement),
+    )
+    texts = {each.id: each.text for each in announcements}
+    texts |= {each.id: each.announcement.text for each in scheduled if each.announcement}
+    return [
+        *assignments,
+        *(_Named(each.id, each.title, each.state is PublicationState.WITHDRAWN) for each in materials),
+        *(
+            _Named(each.id, each.material.title)
+            for each in scheduled
+            if each.material and not each.material_id
+        ),
+        *(_Named(each.id, each.title) for each in weeks if each.title),
+        *(_Named(id_, " ".join(text.split())[:TITLE_CHARACTERS_MAX]) for id_, text in texts.items()),
+    ]
 
 
 def title_of(file_name: str) -> str:

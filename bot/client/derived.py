@@ -20,7 +20,9 @@ from bot.client.values import (
     GradeChangeFields,
     GradeFields,
     GroupTotalFields,
+    MaterialFields,
     ProgressFields,
+    PublicationState,
     QuizFields,
     QuizQuestionFields,
     Rating,
@@ -72,6 +74,15 @@ class Citation(CitationFields):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Material(MaterialFields):
+    @property
+    def state(self) -> PublicationState:
+        if self.unpublished:
+            return PublicationState.SCHEDULED if self.publish_at else PublicationState.UNPUBLISHED
+        return PublicationState.WITHDRAWN if self.withdrawn else PublicationState.PUBLISHED
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Assignment(AssignmentFields):
     everybodys_due: datetime = field(metadata={"message": "due"})
     rules: AssignmentRules
@@ -98,6 +109,14 @@ class Assignment(AssignmentFields):
     def has_opened(self) -> bool:
         """False while it is unpublished, or waits for its opening date."""
         return self.is_published and not self.opens_later
+
+    @property
+    def state(self) -> PublicationState:
+        if self.withdrawn:
+            return PublicationState.WITHDRAWN
+        if self.is_published:
+            return PublicationState.PUBLISHED
+        return PublicationState.SCHEDULED if self.publish_at else PublicationState.UNPUBLISHED
 
     @property
     def can_hand_in(self) -> bool:

@@ -23,7 +23,7 @@ MATERIALS = Topic(
     N_("Materials"),
     (
         *("materials", "upload", "withdrawmaterial", "announcements", "announce", "edit"),
-        *("week", "publishweek", "scheduled", "sync"),
+        *("week", "publishweek", "publish", "unpublish", "scheduled", "sync"),
     ),
 )
 ASSIGNMENTS = Topic(
@@ -70,7 +70,7 @@ QUESTIONS = Topic(
 TUTOR = Topic(
     "answers",
     N_("Tutor and FAQ"),
-    ("publish", "rephrase", "endorse", "correct", "tutor", "gaps", "answergap", "dismissgap"),
+    ("rephrase", "endorse", "correct", "tutor", "gaps", "answergap", "dismissgap"),
 )
 POLLS = Topic(
     "polls",

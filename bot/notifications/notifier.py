@@ -199,6 +199,8 @@ class ChatStream:
         """When the last two new materials have arrived."""
         self._poll_message: tuple[str, str] | None = None
         """The lecture and the message of the last notification, if that is a poll."""
+        self._read_again_at: set[str] = set()
+        """The cursors of the events after which the waiting notifications were read again."""
 
     async def run(self) -> None:
         pause = BACKOFF_SECONDS_MIN
@@ -208,6 +210,7 @@ class ChatStream:
             self._collected_at = self._calendar.now() + COLLECT
             try:
                 await self._follow(self._lms.watch(before.cursor))
+                continue
             except ChatGone:
                 log.info("a chat no longer receives messages", chat=self._chat)
                 return
@@ -249,6 +252,7 @@ class ChatStream:
             await self._send(Reply(plain(text)))
 
     async def _follow(self, events: AsyncIterator[Event]) -> None:
+        """Returns if the stream has to be read again."""
         coming: asyncio.Future[Event] | None = None
         collect_until = 0.0
         try:
@@ -257,6 +261,8 @@ class ChatStream:
                 await asyncio.wait({coming}, timeout=self._seconds_to_wait())
                 if coming.done():
                     event, coming = coming.result(), None
+                    if self._outdates_waiting(event):
+                        return
                     await self._add(event)
                     if time.monotonic() < collect_until:
                         continue
@@ -266,6 +272,14 @@ class ChatStream:
             if coming is not None:
                 coming.cancel()
                 await asyncio.wait({coming})
+
+    def _outdates_waiting(self, event: Event) -> bool:
+        """Whether the nodes may have dropped an event whose notification waits here."""
+        if event.kind != lms_pb2.EVENT_KIND_TAKEN_BACK or event.cursor in self._read_again_at:
+            return False
+        if is_waiting := any(pending.reply for pending in self._pending):
+            self._read_again_at.add(event.cursor)
+        return is_waiting
 
     async def _add(self, event: Event) -> None:
         if isinstance(event.item, User) and event.item.username != self._session.username:
@@ -482,6 +496,7 @@ class ChatStream:
         while self._pending and self._pending[0].reply is None:
             cursor = self._pending.pop(0).cursor
             ahead.discard(cursor)
+            self._read_again_at.discard(cursor)
         ahead.update(pending.cursor for pending in self._pending if pending.is_sent)
         notified = Notified(cursor, frozenset(ahead))
         if notified != self._notified:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.chat import Chat
-from bot.client import Tutoring
+from bot.client import Assignment, LmsError, Quiz, Tutoring
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
@@ -22,3 +22,17 @@ async def require_practice(chat: Chat) -> None:
     """Raises BadValue during a timed attempt that allows no help."""
     if (tutoring := await chat.lms.get_only(Tutoring)).paused_by:
         raise BadValue(why_off(tutoring))
+
+
+async def own_quiz(chat: Chat, quiz_id: str) -> Quiz:
+    """Raises BadValue if it was unpublished after the student had begun it."""
+    try:
+        return await chat.lms.get(Quiz, quiz_id)
+    except LmsError as error:
+        if error.code == "NOT_FOUND" and not (task := await chat.lms.get(Assignment, quiz_id)).is_published:
+            why = _(
+                "{quiz} is not published at the moment. Your saved answers are kept. Go on when it is back.",
+                quiz=task.label,
+            )
+            raise BadValue(why) from error
+        raise

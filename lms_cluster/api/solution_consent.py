@@ -96,10 +96,11 @@ def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int 
         # Another title or topic gives nothing away, and the publication of a hidden one checks it.
         is_harmless = old and (old.withdrawn or old.file_id == new.material.file.sha256)
         return None if is_harmless else new.material, 0
-    if request.scheduled_material.awaited_week_id:
-        return None, None  # the publication of the week checks it
     if request.HasField("scheduled_material"):
-        return request.scheduled_material.material, instant_ms(request.scheduled_material.at)
+        waiting = request.scheduled_material
+        if waiting.awaited_week_id or waiting.unpublished or not waiting.HasField("at"):
+            return None, None  # its publication checks it
+        return waiting.material, instant_ms(waiting.at)
     change = request.schedule_change
     row = Scheduled.get_or_none(number=ids.SCHEDULED.number(change.scheduled_id))
     return content_of(row).material if row and change.HasField("at") else None, instant_ms(change.at)

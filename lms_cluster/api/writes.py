@@ -329,7 +329,7 @@ def _fill_material(request: lms.PostRequest, command: Command) -> PublishMateria
     else:
         new, data = request.scheduled_material, command.schedule_material
         data.scheduled_id, data.material_id = new.scheduled_id, new.material_id
-        data.awaited_week_id = new.awaited_week_id
+        data.awaited_week_id, data.unpublished = new.awaited_week_id, new.unpublished
         if new.HasField("at"):
             data.at.CopyFrom(new.at)
         part, material = data.version, new.material

@@ -72,6 +72,8 @@ class ApplyContext:
     """Whether the author has said that the new grades are for missing work."""
     counts_as_change: bool = False
     """Even if no row changes: the response shows a secret, or a dry run has skipped its writing."""
+    takes_back: bool = False
+    """Whether clients have to read again what they keep, although nobody is notified."""
     _events: int = field(default=0, init=False)
 
     @property

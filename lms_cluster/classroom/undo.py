@@ -17,7 +17,7 @@ from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, sto
 from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
-from storage.state.events import drop_events_of_entry
+from storage.state.events import drop_events_of_entry, entry_has_events
 from storage.state.models.undo import Reversal
 from storage.state.sets import among, records
 
@@ -41,6 +41,7 @@ def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
             _require_same_values(change)
         for kind, earlier, _ in changes:
             kind.restore(earlier, context)
+        context.takes_back |= entry_has_events(reversal.log_index)
         drop_events_of_entry(reversal.log_index)
         Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()
     note_undone(sorted(each.log_index for each in reversals), context)

@@ -12,6 +12,7 @@ from google.protobuf.message import Message
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import sentences_of
+from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.operations import CommandType
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
 from lms_cluster.classroom.reversal import (
@@ -27,10 +28,12 @@ from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from protos.limits import RESTORES_DESCRIBED_MAX
-from storage.state.events import drop_events_of_entry, entry_has_events
+from storage.state.events import Audience, drop_events_of_entry, entry_has_events
 from storage.state.row_changes import RowChanges
 
 T = TypeVar("T")
+
+declare_event(lms.EVENT_KIND_TAKEN_BACK, of=lms.KIND_MATERIAL, mail=None, find=lambda search: [])
 
 
 def gets_report(declared: CommandType, context: ApplyContext) -> bool:
@@ -60,6 +63,8 @@ def run_with_report(
         report.unchanged = True
         drop_events_of_entry(context.index)
     report.notifies = context.has_notified and entry_has_events(context.index)
+    if context.takes_back and not report.unchanged:
+        context.notify(lms.EVENT_KIND_TAKEN_BACK, "", Audience.COURSE, "")
     response.report.CopyFrom(report)
     return response, result
 

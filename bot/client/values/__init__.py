@@ -113,7 +113,6 @@ __all__ = [
     "LivePoll",
     "Mark",
     "MarkPlace",
-    "Material",
     "MaterialsWithHiddenParts",
     "Minimum",
     "MinimumState",

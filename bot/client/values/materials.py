@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from bot.client.contract import Post
 
 if TYPE_CHECKING:
+    from bot.client.derived import Material
     from bot.client.values.assignments import EarlierFile
     from bot.client.values.course import NewAnnouncement
     from bot.client.values.course import Scheduled
@@ -36,7 +37,7 @@ class Heading:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Material:
+class MaterialFields:
     id: str = ""
     title: str = ""
     topic: str = ""
@@ -47,6 +48,8 @@ class Material:
     author: str = ""
     unquotable: bool = False
     withdrawn: bool = False
+    unpublished: bool = False
+    publish_at: datetime | None = None
     earlier_versions: int = 0
     earlier_files: tuple[EarlierFile, ...] = ()
     placement: Placement
@@ -110,6 +113,7 @@ class NewScheduledMaterial(Post["Scheduled"]):
     scheduled_id: str = ""
     material_id: str = ""
     awaited_week_id: str = ""
+    unpublished: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -162,6 +166,7 @@ class Publication:
     item_id: str
     state: PublicationState | None = None
     at: datetime | None = None
+    restores: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -254,6 +254,7 @@ class SearchHit:
     counts_for: str = ""
     written_at: datetime | None = None
     withdrawn: bool = False
+    unpublished: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -11,6 +11,7 @@ from typing import TypedDict
 if TYPE_CHECKING:
     from bot.client.derived import Assignment
     from bot.client.derived import Grade
+    from bot.client.derived import Material
     from bot.client.derived import Progress
     from bot.client.derived import Quiz
     from bot.client.derived import Statistics
@@ -43,7 +44,6 @@ if TYPE_CHECKING:
     from bot.client.values.invitations import Invitation
     from bot.client.values.invitations import JoinRequest
     from bot.client.values.materials import FileDecision
-    from bot.client.values.materials import Material
     from bot.client.values.materials import Origin
     from bot.client.values.materials import Week
     from bot.client.values.papers import Paper

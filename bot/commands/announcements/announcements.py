@@ -10,7 +10,15 @@ from bot import arguments
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section, describe_sections
 from bot.chat import Chat
-from bot.client import Announcement, ListSlice, NewAnnouncement, NewScheduledAnnouncement, User, current_term
+from bot.client import (
+    Announcement,
+    ListSlice,
+    NewAnnouncement,
+    NewScheduledAnnouncement,
+    PublicationState,
+    User,
+    current_term,
+)
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
 from bot.commands.materials.scheduled import scheduled_card
@@ -27,6 +35,7 @@ from bot.core.i18n import N_, LazyText, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import quote
 from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, saved_card, searched
+from bot.replies.publication import hidden_until, publication_buttons, state_badge
 from bot.replies.text_edits import describe_edits
 from bot.settings.materials import MATERIAL_SETTINGS
 from protos.errors import ERRORS
@@ -45,9 +54,14 @@ async def show_announcement(chat: Chat, announcement_id: str) -> Reply:
     return card(
         _("Announcement by {author}, {when}", author=announcement.author, when=when),
         *describe_readers(chat, announcement),
+        *([hidden_until(chat, announcement.publish_at)] if announcement.unpublished else []),
         quote(announcement.text),
         *describe_edits(announcement.edits, chat.calendar),
-        buttons=[*edit, menu_button("announcements")],
+        buttons=[
+            *edit,
+            menu_button("announcements"),
+            *publication_buttons(chat, announcement.id, _state(announcement)),
+        ],
     )
 
 
@@ -105,7 +119,7 @@ def _row(chat: Chat, announcement: Announcement) -> Row:
         announcement.author,
         describe_readers(chat, announcement),
         chat.calendar.when(announcement.announced_at),
-        Badge(_("Edited")) if announcement.edits else None,
+        state_badge(_state(announcement)) or (Badge(_("Edited")) if announcement.edits else None),
         quote(excerpt),
         opens if has_more else None,
     )
@@ -124,6 +138,12 @@ def describe_readers(chat: Chat, announcement: Announcement) -> list[str]:
             announcement.recipients,
         )
     ]
+
+
+def _state(announcement: Announcement) -> PublicationState:
+    if not announcement.unpublished:
+        return PublicationState.PUBLISHED
+    return PublicationState.SCHEDULED if announcement.publish_at else PublicationState.UNPUBLISHED
 
 
 def _edit_button(announcement: Announcement) -> Button:

@@ -17,6 +17,7 @@ from bot.core.richtext import bold, join
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.grade_lines import grade_points, grade_tone
+from bot.replies.publication import state_badge
 from bot.replies.review_lines import reviews_left
 
 DUE_SOON = timedelta(days=3)
@@ -60,12 +61,9 @@ def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     row, opens = Row(assignment.label, button=open_button(assignment)), assignment.opens_later
     if assignment.withdrawn:
         return replace(row, badge=Badge(_("Withdrawn")))
-    if assignment.rules.awaited_week_id:
-        return replace(
-            row,
-            when=chat.calendar.when_due(assignment.due, _("due")),
-            badge=Badge(_("Unpublished"), Tone.WARNING),
-        )
+    if not assignment.is_published:
+        due = chat.calendar.when_due(assignment.due, _("due"))
+        return replace(row, when=due, badge=state_badge(assignment.state))
     if opens is not None and assignment.past_term:
         return replace(row, badge=Badge(_("Never opened")))
     if opens is not None:

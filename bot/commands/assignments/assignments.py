@@ -46,6 +46,7 @@ from bot.replies.assignment_changes import describe_change
 from bot.replies.due_date_calendar import calendar_file, google_link, outlook_link
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
 from bot.replies.late_day_lines import late_days_available
+from bot.replies.publication import hidden_until, publication_buttons
 from bot.replies.review_lines import hand_in_notes, review_buttons
 from bot.replies.scheduled import waits_for_week
 from bot.replies.spots import AT, Spot, with_spot
@@ -179,7 +180,11 @@ async def _list(chat: Chat, found: Sequence[Assignment], values: AssignmentsArgs
 
 def _upcoming(assignments: Sequence[Assignment]) -> list[Assignment]:
     needed = (each for each in assignments if each.resit_needed is not False)
-    return [each for each in needed if not (each.past_due or each.withdrawn or each.past_term)]
+    return [
+        each
+        for each in needed
+        if each.is_published and not (each.past_due or each.withdrawn or each.past_term)
+    ]
 
 
 def _all_for_calendar(chat: Chat, assignments: Sequence[Assignment]) -> Reply:
@@ -241,12 +246,12 @@ async def assignment_card(
 ) -> Reply:
     """Without content, only its document has the files and the students' instructions."""
     chat.opened_id = assignment.id
-    is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and assignment.opens_later is not None
+    is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and not assignment.has_opened
     has_key_figures = chat.role is Role.INSTRUCTOR and not with_content
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
     details: list[Content] = [
         *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
-        *([waits_for_week()] if assignment.rules.awaited_week_id and not assignment.withdrawn else []),
+        *_hidden_line(chat, assignment),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
         await _facts(chat, assignment, about, with_state=not (is_hidden or has_key_figures)),
         *_extended(chat, assignment),
@@ -254,9 +259,9 @@ async def assignment_card(
         *(hand_in_notes(assignment) if chat.role is Role.STUDENT and not assignment.submissions else []),
         *await own_admission(chat, assignment.id),
     ]
-    if is_hidden and (assignment.withdrawn or assignment.past_term):
+    if is_hidden and assignment.is_published and (assignment.withdrawn or assignment.past_term):
         details.append(_("It will not open."))
-    elif is_hidden:
+    elif is_hidden and assignment.is_published:
         details.append(_("You can read the instructions when it opens."))
     previews = []
     if chat.role is Role.INSTRUCTOR:
@@ -296,10 +301,21 @@ async def assignment_card(
             *(review_buttons(assignment) if chat.role in {Role.STUDENT, Role.INSTRUCTOR} else []),
             *await _poll_button(chat, assignment),
             *rating_buttons(chat, assignment),
+            *([] if assignment.past_term else publication_buttons(chat, assignment.id, assignment.state)),
         ],
         files=[*instructions.pictures, *sent],
         document=document,
     )
+
+
+def _hidden_line(chat: Chat, assignment: Assignment) -> list[str]:
+    if assignment.is_published or assignment.withdrawn:
+        return []
+    if chat.role is not Role.INSTRUCTOR:
+        return [assignment_rules.refusal(assignment, chat.calendar)]
+    if assignment.rules.awaited_week_id and not assignment.publish_at:
+        return [waits_for_week()]
+    return [hidden_until(chat, assignment.publish_at)]
 
 
 async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_state: bool) -> Content:
@@ -440,9 +456,14 @@ def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
     else:
         first = menu_button("pending", assignment.id)
     add_tests = button(_("Add tests"), "tests", assignment.id, "set")
-    if assignment.rules.awaited_week_id:
+    if not assignment.is_published:
         tests = menu_button("tests", assignment.id) if assignment.autograded else add_tests.in_page
-        return [*_change_buttons(assignment), *([] if assignment.questions else [tests])]
+        return [
+            *_change_buttons(assignment),
+            *([] if assignment.questions else [tests, menu_button("setteams", assignment.id)]),
+            button(_("Grant an extension"), "extend", assignment.id),
+            *(submissions[:1] if assignment.submissions else []),
+        ]
     takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
     is_timed = assignment.limit_minutes and chat.roles & MAY_EXTEND
     return [

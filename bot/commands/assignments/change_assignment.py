@@ -316,7 +316,7 @@ async def preview_withdrawal(chat: Chat, values: WithdrawAssignmentArgs) -> Repl
         _("Withdraw {assignment}?", assignment=assignment.label),
         _("Students no longer see it in their list and cannot hand in work."),
         *([_("The students are notified.")] if assignment.has_opened else []),
-        _("It cannot be published again."),
+        _("You can restore it later."),
         *_kept(assignment),
     )
 

@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime
 
 from bot import arguments
 from bot.arguments import assignment_rules
-from bot.arguments.weeks import parse_week_id
 from bot.chat import Chat
 from bot.client import (
     Assignment,
     AssignmentContent,
-    AssignmentRules,
     Autograder,
     AutograderSettings,
     File,
@@ -31,6 +29,18 @@ from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, team_size
 from bot.commands.assignments.copied_dates import copy_section_dates, moved_rules, section_lines
+from bot.commands.assignments.first_state import (
+    IN_WEEK,
+    PUBLISHED,
+    FirstState,
+    choose_state,
+    created_lines,
+    first_rules,
+    label_in_week,
+    next_button,
+    saving_question,
+    state_buttons,
+)
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, add_resit_rule, resit_line
 from bot.commands.routing import menu_button
@@ -41,32 +51,22 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts, rearranged
 from bot.core.date_reader import END_OF_DAY
 from bot.core.dates import Calendar
-from bot.core.declarations.arg_kinds import ButtonOption, DateArg, NameArg, OptionalFiles, TextArg
+from bot.core.declarations.arg_kinds import DateArg, NameArg, OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
-from bot.core.i18n import N_, AnyText, LazyText, _
-from bot.core.messages import Button, FileRef, Reply
+from bot.core.i18n import N_, AnyText, _
+from bot.core.messages import FileRef, Reply
 from bot.core.richtext import Content, Text, bold, lines, quote
-from bot.replies import button, card, saved_card, total_group, upload_files
+from bot.replies import button, card, in_rows, saved_card, total_group, upload_files
 from bot.replies.assignment_changes import early_marks
 from bot.replies.early_reading import readable_exam
-from bot.replies.scheduled import waits_for_week
 from bot.settings import default_penalty
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 
-IN_WEEK = ButtonOption("week", parse_week_id)
-"""Adds the new assignment or quiz to this week, unpublished."""
 
-
-def label_in_week(given: Collection[str]) -> LazyText | None:
-    """The label of the form's button if IN_WEEK is among the given arguments."""
-    return N_("Add to the week") if IN_WEEK.name in given else None
-
-
-class NewAssignmentArgs(Prepared):
-    week: str | None
+class NewAssignmentArgs(Prepared, FirstState):
     title: str
     points: int
     due: datetime
@@ -118,6 +118,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
     shown, has_remarks = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
+    shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(chat, content.rules))))
     if values["group"] is None and (group.name or group.notes):
         has_remarks = True
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
@@ -134,6 +135,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     *ASSIGNMENT_SETTINGS.without("instructions").args(
         due=_due_or_exam_arg, group=total_group.arg(_likely_group), **default_penalty.args()
     ),
+    PUBLISHED,
     IN_WEEK,
     ASSIGNMENT_SETTINGS["instructions"].arg(TextArg, named=False, rest=True, grows_on_card=True),
     OptionalFiles(
@@ -141,7 +143,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
         N_("What are the instructions? Send text, files or both, then choose Done."),
         label=N_("Files"),
     ),
-    confirm=Confirmation(preview_assignment),
+    confirm=AmendableConfirmation(preview_assignment, amend=choose_state, by_buttons=True),
     submit_label=lambda given: label_in_week(given) or N_("Publish"),
     label=N_("New assignment"),
 )
@@ -284,9 +286,8 @@ def _publication_card(
     remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
     warnings = [*readable_exam(content, chat.calendar.now(), has_files=bool(files)), *doubts]
     shown = card(
-        _("Add “{title}” to the week?", title=content.title)
-        if content.rules.awaited_week_id
-        else _("Publish the assignment “{title}”?", title=content.title),
+        saving_question(content.title, content.rules)
+        or _("Publish the assignment “{title}”?", title=content.title),
         _described(chat, content, files, questions),
         *notes,
         *remarks,
@@ -312,22 +313,10 @@ async def _published(chat: Chat, receipt: Receipt[Assignment], in_total: str | N
         buttons=[
             open_button(assignment),
             *scans,
-            week_button(assignment) or menu_button("assignments"),
+            next_button(assignment) or menu_button("assignments"),
             *to_group,
         ],
     )
-
-
-def created_lines(assignment: Assignment) -> list[str]:
-    """The headline for a new assignment or quiz, and a note if it is unpublished."""
-    if assignment.rules.awaited_week_id:
-        return [_("Added “{title}” to the week", title=assignment.title), waits_for_week()]
-    return [phrases.published(assignment.id, assignment.title)]
-
-
-def week_button(assignment: Assignment) -> Button | None:
-    week = assignment.rules.awaited_week_id
-    return button(_("Open the week"), "week", week) if week else None
 
 
 def _described(
@@ -339,7 +328,7 @@ def _described(
         assignment_rules.quiz_fact(questions),
         *ASSIGNMENT_SETTINGS.facts(content, chat.calendar),
     ]
-    notes = [_("Students are notified when it opens.")] if opens else []
+    notes = [_("Students are notified when it opens.")] if opens and not content.rules.unpublished else []
     names = [phrases.file_line(file.name, file.size) for file in files]
     with_files = facts(*pairs, (_("Files"), lines(*names)))
     return rearranged(facts(*pairs), *notes, *names, in_page=[with_files, *notes])
@@ -379,7 +368,7 @@ def _require_consistent(chat: Chat, values: NewAssignmentArgs, *, has_penalty: b
 
 def _content(values: NewAssignmentArgs, default: LatePolicy | None, group: str) -> AssignmentContent:
     """What the arguments of /newassignment say, without the files."""
-    empty = AssignmentContent("", "", 0, values["due"], AssignmentRules(awaited_week_id=values["week"] or ""))
+    empty = AssignmentContent("", "", 0, values["due"], first_rules(values))
     minimum = default.minimum_percent if default and values["min"] is None else values["min"]
     content = ASSIGNMENT_SETTINGS.with_values(empty, {**values, "group": group})
     content = default_penalty.applied(content, default, minimum)

@@ -14,6 +14,7 @@ from bot.core.declarations.roles import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
+from bot.replies.publication import may_publish, publish_button
 
 
 class Step(NamedTuple):
@@ -27,6 +28,9 @@ async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> St
     if week := assignment.rules.awaited_week_id:
         opening = Step(_("Unpublished"), button(_("Open the week"), "week", week))
         return opening if chat.roles & MAY_PUBLISH else None
+    if not assignment.is_published:
+        publishing = Step(_("Students do not see it"), publish_button(assignment.id))
+        return publishing if may_publish(chat, assignment.id) else None
     if assignment.opens_later:
         return Step(_("It has not opened yet"), preview_button("assignments", assignment.id))
     if not stats.students:

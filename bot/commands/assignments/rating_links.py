@@ -53,7 +53,7 @@ def no_teams_row(assignment_id: str) -> Row:
 
 async def missing_teams(chat: Chat, assignment: Assignment) -> list[Listing]:
     """Warns staff of ratings in an assignment that everybody does alone."""
-    can_have_teams = not (assignment.withdrawn or assignment.past_term or assignment.rules.awaited_week_id)
+    can_have_teams = not (assignment.withdrawn or assignment.past_term)
     if not (assignment.rules.ratings_due and can_have_teams) or assignment.team_max > 1:
         return []
     teams = await unless_failed(chat.lms.get_part(Team, ListSlice(0, 1), assignment_id=assignment.id))

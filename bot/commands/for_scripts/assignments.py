@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.chat import Chat
+from bot.client import AssignmentRules
 from bot.commands.assignments.change_assignment import (
     NEW,
     ChangeAssignmentArgs,
@@ -12,6 +13,7 @@ from bot.commands.assignments.change_assignment import (
     try_with_method,
     values_as_choices,
 )
+from bot.commands.assignments.first_state import state_buttons
 from bot.commands.assignments.new_assignment import NewAssignmentArgs, preview_assignment
 from bot.commands.assignments.subscription import links_to_apps
 from bot.commands.for_scripts import scripts
@@ -20,6 +22,7 @@ from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
+from bot.core.messages import Button
 from bot.core.richtext import Content
 from bot.replies import total_group
 from bot.settings.setting import NONE
@@ -47,6 +50,11 @@ def _card_also_after_a_form(command: Command) -> Command:
         return replace(card, only_repeats_input=False)
 
     return with_card(command, confirm)
+
+
+@scripts.instead_of(state_buttons)
+def _only_confirm_and_cancel(chat: Chat, rules: AssignmentRules) -> list[Button]:
+    return []
 
 
 @scripts.instead_of(links_to_apps)

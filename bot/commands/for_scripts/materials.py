@@ -1,4 +1,4 @@
-"""/upload and /materials for scripts."""
+"""/upload, /materials and /publish for scripts."""
 
 from __future__ import annotations
 
@@ -11,11 +11,14 @@ from bot.client import SearchHit
 from bot.commands.for_scripts import scripts
 from bot.commands.materials.replacement import REPLACES, UploadArgs, doubts_about_replacement
 from bot.commands.materials.search import Result, is_in_material, result_card
+from bot.commands.questions.questions import WHICH_QUESTION, latest_questions
 from bot.content.reading.display import published_materials
 from bot.core.chat_state import Dialog
+from bot.core.declarations.args import Arg
 from bot.core.dialogs.questions import choice_data
-from bot.core.messages import FileRef, ForScripts, Reply
+from bot.core.messages import Button, FileRef, ForScripts, Reply
 from bot.core.turn.dialog_steps import values
+from bot.replies.publication import unpublish_buttons, withdraw_button
 
 scripts.always_ask("upload", "notify")
 
@@ -39,6 +42,16 @@ async def _new_material_by_default(chat: Chat, dialog: Dialog, reply: Reply) -> 
 @scripts.instead_of(doubts_about_replacement)
 async def _replace_recording_without_card(chat: Chat, file: FileRef, values: UploadArgs) -> list[str]:
     return []
+
+
+@scripts.instead_of(unpublish_buttons)
+def _only_a_material_offers_its_withdrawal(chat: Chat, item_id: str) -> list[Button]:
+    return [withdraw_button(item_id)] if item_id.startswith("M") else []
+
+
+@scripts.argument("publish", "item")
+def _publish_offers_questions(arg: Arg) -> Arg:
+    return replace(arg, prompt=WHICH_QUESTION, choices=latest_questions)
 
 
 @scripts.instead_of(result_card)

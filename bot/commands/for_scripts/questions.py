@@ -14,6 +14,7 @@ from bot.commands.grading.grades import ResolveArgs, ask_before_reply
 from bot.commands.questions import suggestions
 from bot.commands.questions.ask import find_study, suggestions_before_asking
 from bot.commands.questions.class_threads import Posting, reply_needs_card
+from bot.commands.questions.corrections import notification_buttons
 from bot.commands.questions.inbox import AnswerContent, answer_needs_card
 from bot.commands.questions.study import both_ways
 from bot.commands.questions.threads import replies_per_page
@@ -21,7 +22,7 @@ from bot.content.files.photos import upload_anonymously, upload_anonymously_for_
 from bot.content.study.requests import StudyQuestion
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.messages import FileRef, LineBelow, Reply
+from bot.core.messages import Button, FileRef, LineBelow, Reply
 from bot.core.richtext import Content
 from protos.tutor_index import abridged
 
@@ -74,6 +75,11 @@ async def _question_keeps_its_text(
 @scripts.instead_of(upload_anonymously_for_staff)
 async def _any_file_may_be_attached(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
     return await upload_anonymously(chat, files, takes_any_file=True)
+
+
+@scripts.instead_of(notification_buttons)
+def _edit_has_only_confirm_and_cancel(chat: Chat, *, is_silent: bool) -> list[Button]:
+    return []
 
 
 @scripts.instead_of(replies_per_page)

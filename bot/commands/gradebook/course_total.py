@@ -228,7 +228,7 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
     notice = _("The students are notified.")
-    if any(task.rules.awaited_week_id for task in await chat.lms.get_all(Assignment, without_counts=True)):
+    if any(not task.is_published for task in await chat.lms.get_all(Assignment, without_counts=True)):
         notice = _("The students are notified, unless the change concerns only unpublished work.")
     removed = await _removed_rules(chat, weights.rules)
     return Card(card(question, *describe_weights(weights), *removed, *changes, notice), change)

@@ -20,6 +20,7 @@ from bot.client import (
     NewMaterial,
     NewMaterialVersion,
     NewReading,
+    PublicationState,
     Receipt,
     Scheduled,
     User,
@@ -81,6 +82,7 @@ from bot.replies import (
     upload_files,
 )
 from bot.replies.earlier_files import EARLIER, earlier_button, show_earlier
+from bot.replies.publication import hidden_until, publication_buttons
 from bot.replies.spots import AT, Spot, page_at, with_spot
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import PHOTOS, recording_type
@@ -248,12 +250,16 @@ async def material_facts(chat: Chat, material: Material) -> Reply:
 
 def _staff_buttons(chat: Chat, material: Material, removed: Sequence[str]) -> list[Button]:
     earlier = earlier_button("materials", material)
-    return [*_preview_button(material, removed), *earlier, *_withdraw_button(chat.role, material)]
+    return [
+        *_preview_button(material, removed),
+        *earlier,
+        *publication_buttons(chat, material.id, material.state),
+    ]
 
 
 def _captions_buttons(role: Role, material: Material) -> list[Button]:
     is_recording = material.file and recording_type(material.file.name)
-    if role is not Role.INSTRUCTOR or material.withdrawn or not is_recording:
+    if role is not Role.INSTRUCTOR or material.state is PublicationState.WITHDRAWN or not is_recording:
         return []
     label = _("Replace the captions") if material.captions else _("Add captions")
     buttons = [button(label, "upload", f"replaces={material.id}", "notify=no")]
@@ -317,7 +323,7 @@ async def _page(
         buttons=[
             *shown.links,
             *_preview_button(material, removed),
-            *_withdraw_button(chat.role, material),
+            *publication_buttons(chat, material.id, material.state),
             *earlier_button("materials", material),
         ],
         files=[replace(each, takes_caption=False) for each in shown.pictures],
@@ -346,7 +352,10 @@ def _details(chat: Chat, material: Material, *, is_attached: bool = False) -> li
         ),
         Attached(file if is_attached else []),
     ]
-    details += [_("Withdrawn: only instructors still see it.")] if material.withdrawn else []
+    if material.state is PublicationState.WITHDRAWN:
+        details.append(_("Withdrawn: only instructors still see it."))
+    elif material.withdrawn:
+        details.append(hidden_until(chat, material.publish_at))
     if not material.passages:
         details.append(_without_text(material.file))
     elif material.unquotable:
@@ -565,12 +574,6 @@ def unread_file_lines(receipt: Receipt[Any]) -> list[str]:
         receipt.skipped_count,
     )
     return [headline, *shown, *phrases.and_more(receipt.skipped_count - len(shown))]
-
-
-def _withdraw_button(role: Role, material: Material) -> list[Button]:
-    if role is not Role.INSTRUCTOR or material.withdrawn:
-        return []
-    return [button(_("Withdraw it"), "withdrawmaterial", material.id).dangerous]
 
 
 def _upload_headline(material: Material, planned: Upload, *, replaces: bool) -> str:

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from bot.arguments.weeks import week_in, week_meant, week_of
 from bot.chat import Chat
-from bot.client import Assignment, Material, NewWeekChange, Scheduled, Week
+from bot.client import Assignment, Material, NewWeekChange, PublicationState, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
 from bot.commands.materials.overview import Group, groups_of, material_row
@@ -18,6 +18,7 @@ from bot.core.blocks import Badge, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
+from bot.replies.publication import publication_buttons, unpublish_buttons
 from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 
 
@@ -26,13 +27,18 @@ class OutlineItem:
     id: str
     title: str
     row: Row
-    removal: Sequence[Button]
-    """Empty if it is withdrawn, or the user lacks the permission."""
+    buttons: Sequence[Button]
+    """They change its state. Empty if the user lacks the permission."""
     is_unpublished: bool = False
-    """It waits for the publication of its week."""
+    """It has no time, and waits for the publication of its week."""
     is_visible: bool = False
     """Students can read it."""
     is_withdrawn: bool = False
+
+    @property
+    def is_published(self) -> bool:
+        """Also an assignment that opens later is. A scheduled material has the id of its Scheduled."""
+        return not (self.is_unpublished or self.is_withdrawn or self.id.startswith("P"))
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,12 +104,12 @@ async def read_outline(chat: Chat) -> Outline:
 
     def item_of(each: Material | Assignment, heading: str) -> OutlineItem:
         if isinstance(each, Assignment):
-            return _task(each, assignment_row(chat, each, own))
+            return _task(chat, each, assignment_row(chat, each, own))
         row = material_row(each, heading)
         return (
             _scheduled(chat, scheduled[each.id], each.title, row)
             if each.id in scheduled
-            else _material(each, row)
+            else _material(chat, each, row)
         )
 
     groups = groups_of(_with_scheduled(chat, materials, waiting), chat.calendar.now(), tasks)
@@ -145,6 +151,7 @@ def _with_scheduled(
     chat: Chat, materials: Sequence[Material], scheduled: Sequence[Scheduled]
 ) -> list[Material]:
     """Adds each scheduled material as it will be, so that it is sorted as it will be."""
+    scheduled = [each for each in scheduled if not (each.material_id and each.awaits_week)]
     returning = {each.material_id for each in scheduled}
     coming = [
         Material(
@@ -161,11 +168,16 @@ def _with_scheduled(
     return [*(each for each in materials if each.id not in returning), *coming]
 
 
-def _material(material: Material, row: Row) -> OutlineItem:
-    if material.withdrawn:
-        return OutlineItem(material.id, material.title, row, (), is_withdrawn=True)
-    removal = button(_("Withdraw it"), "withdrawmaterial", material.id).dangerous
-    return OutlineItem(material.id, material.title, row, [removal], is_visible=True)
+def _material(chat: Chat, material: Material, row: Row) -> OutlineItem:
+    return OutlineItem(
+        material.id,
+        material.title,
+        row,
+        publication_buttons(chat, material.id, material.state),
+        is_unpublished=material.state is PublicationState.UNPUBLISHED,
+        is_visible=not material.withdrawn,
+        is_withdrawn=material.state is PublicationState.WITHDRAWN,
+    )
 
 
 def _scheduled(chat: Chat, item: Scheduled, title: str, row: Row) -> OutlineItem:
@@ -176,15 +188,16 @@ def _scheduled(chat: Chat, item: Scheduled, title: str, row: Row) -> OutlineItem
         row = replace(row, badge=Badge(_("On hold"), Tone.WARNING))
     elif item.at:
         row = replace(row, when=chat.calendar.when(item.delayed_until or item.at, _("opens")))
+    state = PublicationState.UNPUBLISHED if item.awaits_week else PublicationState.SCHEDULED
     removal = button(_("Delete"), "scheduled", item.id, "cancel").dangerous
-    return OutlineItem(item.id, title, row, [removal], is_unpublished=item.awaits_week)
+    buttons = [*publication_buttons(chat, item.id, state), removal]
+    return OutlineItem(item.id, title, row, buttons, is_unpublished=item.awaits_week)
 
 
-def _task(task: Assignment, row: Row) -> OutlineItem:
+def _task(chat: Chat, task: Assignment, row: Row) -> OutlineItem:
     row = replace(row, details=[_("Quiz") if task.questions else _("Assignment"), *row.details])
-    removal = button(_("Withdraw it"), "withdrawassignment", task.id).dangerous
-    is_unpublished = bool(task.rules.awaited_week_id)
-    return OutlineItem(task.id, task.title, row, [removal], is_unpublished, task.has_opened)
+    buttons = publication_buttons(chat, task.id, task.state)
+    return OutlineItem(task.id, task.title, row, buttons, not task.is_published, task.has_opened)
 
 
 def _adding(week: int) -> list[Button]:
@@ -199,6 +212,7 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     group, id_ = OutlineGroup(week.number, name, items, adding=_adding(week.number)), week_id(week.number)
     count, is_visible = sum(each.is_unpublished for each in items), any(each.is_visible for each in items)
     now = button(_("Publish now"), "publishweek", id_, "now")
+    unpublishing = unpublish_buttons(chat, id_) if any(each.is_published for each in items) else []
     if week.publish_at:
         note = _(
             "Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(week.publish_at)
@@ -207,6 +221,7 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
             now,
             button(_("Change the time"), "publishweek", id_),
             button(_("Remove the time"), "publishweek", id_, "no"),
+            *unpublishing,
         ]
         badge = Badge(_("Scheduled"), Tone.NEW)
         items = [
@@ -215,13 +230,15 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
         ]
         return replace(group, items=items, badge=badge, note=note, publishing=buttons)
     if not count:
-        return replace(group, badge=Badge(_("Published"), Tone.GOOD) if is_visible else None)
+        return replace(
+            group, badge=Badge(_("Published"), Tone.GOOD) if is_visible else None, publishing=unpublishing
+        )
     note = ngettext("Students do not see {count} item yet.", "Students do not see {count} items yet.", count)
     return replace(
         group,
         badge=Badge(_("Partly published") if is_visible else _("Unpublished"), Tone.WARNING),
         note=why_stopped() if week.stopped else note,
-        publishing=[now.primary, button(_("Publish later"), "publishweek", id_)],
+        publishing=[now.primary, button(_("Publish later"), "publishweek", id_), *unpublishing],
     )
 
 

@@ -20,6 +20,7 @@ from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Search, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.replies import PAGE, PAGE_ITEMS, button, paginate
+from bot.replies.publication import state_badge
 
 LONG_PAGE_ITEMS = 20
 """The weeks of a term fit on one page, and so does a week."""
@@ -159,8 +160,9 @@ def material_row(material: Material, heading: str = "") -> Row:
     if material.file is not None and material.file.size:
         details.append(phrases.format_size(material.file.size))
     label = phrases.item_label(material.id, material.title)
-    badge = Badge(_("Withdrawn")) if material.withdrawn else None
-    return Row(label, details, badge=badge, button=button(label, "materials", material.id))
+    return Row(
+        label, details, badge=state_badge(material.state), button=button(label, "materials", material.id)
+    )
 
 
 def _list(headline: str, rows: Sequence[Row], page: int | None, *words: str, size: int = PAGE_ITEMS) -> Reply:

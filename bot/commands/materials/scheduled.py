@@ -9,7 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import describe_sections
 from bot.chat import Chat
-from bot.client import Event, NewScheduleChange, Receipt, Scheduled
+from bot.client import Event, NewScheduleChange, PublicationState, Receipt, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
 from bot.commands.routing import Notice, menu_button
@@ -27,6 +27,7 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
+from bot.replies.publication import only_for_staff, state_badge, unpublish_buttons
 from bot.replies.scheduled import name_of, waits_for_week
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
@@ -44,7 +45,7 @@ def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Re
     item = receipt.item
     return saved_card(
         receipt,
-        _("Scheduled {item}", item=_label(item)),
+        _("Scheduled {item}", item=scheduled_label(item)),
         *_when(chat, item),
         *details,
         buttons=[button(phrases.open_item(item.id), "scheduled", item.id), menu_button("scheduled")],
@@ -75,7 +76,7 @@ class ScheduledArgs(TypedDict):
 async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
-    label = _label(await chat.lms.get(Scheduled, values["item"]))
+    label = scheduled_label(await chat.lms.get(Scheduled, values["item"]))
     if values["change"] == NOW:
         return card(_("Publish {item} now?", item=label))
     return card(_("Delete {item}?", item=label)).dangerous
@@ -111,7 +112,7 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
     )
     if change not in {NOW, CANCEL}:
         return scheduled_card(chat, receipt)
-    label = _label(receipt.item)
+    label = scheduled_label(receipt.item)
     headline = (
         _("{item} is published in a few seconds", item=label)
         if change == NOW
@@ -121,7 +122,7 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    items = [each for each in await chat.lms.get_all(Scheduled) if not each.awaits_week]
+    items = [each for each in await chat.lms.get_all(Scheduled) if not _waits_for_week(each)]
     if not items:
         return card(
             _("Nothing is scheduled."),
@@ -136,12 +137,18 @@ async def _list(chat: Chat, page: int | None) -> Reply:
 
 
 def _row(item: Scheduled, calendar: Calendar) -> Row:
-    return Row(
-        _label(item),
+    row = Row(scheduled_label(item), button=button(scheduled_label(item), "scheduled", item.id))
+    if item.awaits_week:
+        return replace(row, badge=state_badge(PublicationState.UNPUBLISHED))
+    return replace(
+        row,
         when=calendar.when(item.delayed_until or item.at) if item.at else None,
         badge=Badge(_("On hold"), Tone.WARNING) if item.stopped else None,
-        button=button(_label(item), "scheduled", item.id),
     )
+
+
+def _waits_for_week(item: Scheduled) -> bool:
+    return item.awaits_week and item.placement.week is not None
 
 
 async def _show(chat: Chat, item: Scheduled) -> Reply:
@@ -156,17 +163,20 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         details += [_("The tutor does not use it.")] if item.material.unquotable else []
         details += await removed_from_stored(chat, item.id, item.material.file)
     shown = card(
-        _label(item),
+        scheduled_label(item),
         *_when(chat, item),
         *details,
         _("To publish it apart from its week, reply with a date.")
+        if _waits_for_week(item)
+        else _("To publish it later, reply with a date.")
         if item.awaits_week
         else _("To move it, reply with the new date."),
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
             button(_("Publish now"), "scheduled", item.id, NOW),
-            button(_("Delete"), "scheduled", item.id, CANCEL).dangerous,
-            menu_button("week" if item.awaits_week else "scheduled"),
+            *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
+            menu_button("week" if _waits_for_week(item) else "scheduled"),
+            *([] if item.awaits_week else unpublish_buttons(chat, item.id)),
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
         document=material_document(item),
@@ -174,13 +184,13 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
     return replace(shown, on_reply=f"scheduled:{item.id}")
 
 
-def _label(item: Scheduled) -> str:
-    return phrases.item_label(item.id, name_of(item.material or item.announcement))
+def scheduled_label(item: Scheduled) -> str:
+    return phrases.item_label(item.id, item.title or name_of(item.material or item.announcement))
 
 
 def _when(chat: Chat, item: Scheduled) -> list[str]:
     if item.awaits_week:
-        return [waits_for_week()]
+        return [waits_for_week() if _waits_for_week(item) else only_for_staff()]
     if item.stopped:
         return [_why_stopped(item)]
     at = item.delayed_until or item.at
@@ -216,5 +226,5 @@ def _why_stopped(item: Scheduled) -> str:
 def stopped(event: Event, item: Scheduled, calendar: Calendar) -> Notice | None:
     if not item.stopped:
         return None
-    headline = _("{item} was not published", item=_label(item))
-    return Notice(headline, _why_stopped(item), button(_label(item), "scheduled", item.id))
+    headline = _("{item} was not published", item=scheduled_label(item))
+    return Notice(headline, _why_stopped(item), button(scheduled_label(item), "scheduled", item.id))

@@ -11,7 +11,7 @@ from bot import arguments
 from bot.arguments import spelling
 from bot.arguments.titles import id_of
 from bot.chat import Chat
-from bot.client import SearchHit
+from bot.client import PublicationState, SearchHit
 from bot.commands.materials.overview import search_field
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -23,6 +23,7 @@ from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
 from bot.replies import ListPage, button, card, read_page
 from bot.replies.passage_places import page_of, place_words, second_of
+from bot.replies.publication import state_badge
 from bot.replies.spots import AT, Spot
 from protos.shared.fences import BACKTICKS
 
@@ -47,6 +48,12 @@ async def search(chat: Chat, values: Prepared, words: str, page: int | None) -> 
         return [shown] if shown.items else []
 
     return await spelling.search(chat, values, words, find)
+
+
+def _badge(hit: SearchHit) -> Badge | None:
+    if hit.unpublished:
+        return state_badge(PublicationState.UNPUBLISHED)
+    return state_badge(PublicationState.WITHDRAWN) if hit.withdrawn else None
 
 
 def material_titled(words: str, result: Result) -> str:
@@ -87,7 +94,7 @@ def hit_rows(chat: Chat, hits: Sequence[SearchHit], *, in_page: bool) -> list[Ro
             title,
             [_kind(hit), *where],
             when=chat.calendar.day(hit.written_at) if hit.written_at else None,
-            badge=Badge(_("Withdrawn")) if hit.withdrawn else None,
+            badge=_badge(hit),
             body=_passage(hit),
             button=button(label, *_call(hit, in_page=in_page)),
         )

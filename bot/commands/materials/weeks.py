@@ -28,10 +28,11 @@ from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoC
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_PUBLISH
-from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import lines
 from bot.replies import PAGE, button, card, paginate, saved_card
+from bot.replies.publication import unpublish_button
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -166,7 +167,7 @@ async def _find(chat: Chat, word: str) -> tuple[int, OutlineGroup]:
 
 
 async def _unpublished_weeks(chat: Chat, values: object) -> list[Choice]:
-    weeks = [each for each in (await read_outline(chat)).weeks if each.publishing]
+    weeks = [each for each in (await read_outline(chat)).weeks if each.note]
     if not weeks:
         raise BadValue(_("No week has anything unpublished. Add files with /week."))
     return [Choice(week_id(each.week or 0), each.name) for each in weeks]
@@ -220,8 +221,7 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
         note = _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(when))
         return saved_card(receipt, _("Scheduled {item}", item=phrases.quoted(group.name)), note)
     if when == NOT_YET:
-        receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number)))
-        return saved_card(receipt, _("“{week}” waits until you publish it", week=group.name))
+        return await _remove_time(chat, number, group)
     receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), now=True))
     held = [
         _("“{title}” is on hold, because it may be the solution of open work.", title=each.material.title)
@@ -234,6 +234,22 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
         *held,
         buttons=[menu_button("materials").outside_page],
     )
+
+
+async def _remove_time(chat: Chat, number: int, group: OutlineGroup) -> Reply:
+    """It hides nothing, so the reply names what students keep."""
+    receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number)))
+    count = sum(item.is_published for item in group.items)
+    if not count:
+        return saved_card(receipt, _("“{week}” waits until you publish it", week=group.name))
+    kept = ngettext(
+        "Students still get {count} item of “{week}”",
+        "Students still get {count} items of “{week}”",
+        count,
+        week=group.name,
+    )
+    others = [_("The others wait until you publish them.")] if group.note else []
+    return card(kept, *others, buttons=[unpublish_button(week_id(number)).primary])
 
 
 @router.notification(Week, lms.EVENT_KIND_WEEK_PUBLISHED, lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED)

@@ -3,11 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TypedDict
+from typing import Any, TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Material, NewMaterialVersion, NewMaterialWithdrawal
+from bot.client import (
+    Material,
+    NewMaterialVersion,
+    NewMaterialWithdrawal,
+    NewPublication,
+    Publication,
+    PublicationState,
+    Receipt,
+)
 from bot.commands.materials import router
 from bot.commands.routing import menu_button
 from bot.content.reading.display import published_materials
@@ -40,10 +48,15 @@ class WithdrawMaterialArgs(TypedDict):
 async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     material = await chat.lms.get(Material, values["material"])
     label = phrases.item_label(material.id, material.title)
-    if material.withdrawn:
+    if material.state is PublicationState.WITHDRAWN:
         raise BadValue(_("{material} was already withdrawn.", material=label))
     if values["captions"]:
         return card(_("Withdraw the captions of {material}?", material=label), _("The recording stays."))
+    if material.unpublished:
+        return card(
+            _("Withdraw {material}?", material=label),
+            _("It is then no longer published with its week, or at a time."),
+        )
     copies = [
         _("{material} has the same file, and stays.", material=phrases.item_label(each.id, each.title))
         for each in await published_materials(chat)
@@ -71,8 +84,13 @@ async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
 async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     if values["captions"]:
         return await _withdraw_captions(chat, values["material"])
-    receipt = await chat.lms.post(chat.request_id, NewMaterialWithdrawal(material_id=values["material"]))
-    material = receipt.item
+    material = await chat.lms.get(Material, values["material"])
+    receipt: Receipt[Any]
+    if material.unpublished:
+        withdrawn = Publication(item_id=material.id, state=PublicationState.WITHDRAWN)
+        receipt = await chat.lms.post(chat.request_id, NewPublication(items=[withdrawn]))
+    else:
+        receipt = await chat.lms.post(chat.request_id, NewMaterialWithdrawal(material_id=material.id))
     return saved_card(
         receipt,
         _("Withdrew {material}", material=phrases.item_label(material.id, material.title)),

@@ -56,7 +56,7 @@ async def _teaching(chat: Chat) -> Screen:
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
         outstanding = [await _outstanding(chat, each) for each in _nearest(chat, incomplete)]
-    has_published = any(not each.rules.awaited_week_id for each in assignments)
+    has_published = any(each.is_published for each in assignments)
     first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps()]
     reply = overview_reply(
         *describe_sections(sections),

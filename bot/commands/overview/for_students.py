@@ -56,7 +56,12 @@ QUESTIONS_READ = 10
 EXCERPT_CHARACTERS = 140
 
 _ABOUT_EVERYTHING = frozenset(
-    {lms.EVENT_KIND_ACCOUNT_CHANGED, lms.EVENT_KIND_TERM_ENDED, lms.EVENT_KIND_TERM_STARTED}
+    {
+        lms.EVENT_KIND_ACCOUNT_CHANGED,
+        lms.EVENT_KIND_TERM_ENDED,
+        lms.EVENT_KIND_TERM_STARTED,
+        lms.EVENT_KIND_TAKEN_BACK,
+    }
 )
 ABOUT_THREADS = frozenset(kind for name, kind in lms.EventKind.items() if "_THREAD_" in name)
 _WITHOUT_WORK = frozenset({"ask", "followup", "note_look", "personal", "rate", "settings"})

@@ -85,7 +85,7 @@ def _heading(chat: Chat, assignment: Assignment, own: OwnWork) -> str:
         return _("Done")
     if chat.role is Role.STUDENT and (assignment.can_hand_in or assignment.reviews_left):
         return _("To do")
-    if assignment.rules.awaited_week_id:
+    if not assignment.is_published:
         return _("Unpublished")
     if assignment.opens_later:
         return _("Opens later")

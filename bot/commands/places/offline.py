@@ -70,7 +70,7 @@ def can_be_kept(material: Material) -> bool:
 
 
 def _has_deadline(assignment: Assignment) -> bool:
-    if assignment.withdrawn or assignment.past_term or assignment.rules.awaited_week_id:
+    if assignment.withdrawn or assignment.past_term or not assignment.is_published:
         return False
     if assignment.resit_needed is False:
         return False

@@ -19,7 +19,7 @@ async def for_student(chat: Chat, view: PlaceView, assignment: Assignment) -> Pl
     buttons = list(view.buttons)
     if assignment.submissions:
         buttons.append(menu_button("submissions", assignment.id))
-    if assignment.withdrawn or assignment.past_term:
+    if assignment.withdrawn or assignment.past_term or not assignment.is_published:
         return replace(view, buttons=buttons)
     attempts = (
         await chat.lms.get_all(Submission, assignment_id=assignment.id) if assignment.submissions else []

@@ -118,12 +118,7 @@ async def _rename_scheduled(chat: Chat, item_id: str, title: str) -> None:
         await chat.lms.upload_again(item_id, old.material.file)
         new = replace(old.material, title=title)
         if old.awaits_week:
-            await chat.lms.post(
-                chat.request_id,
-                NewScheduledMaterial(
-                    awaited_week_id=week_id(old.placement.week or 0), material=new, scheduled_id=item_id
-                ),
-            )
+            await chat.lms.post(chat.request_id, NewScheduledMaterial(material=new, scheduled_id=item_id))
         else:
             await chat.lms.post(
                 chat.request_id, NewScheduledMaterial(at=old.at, material=new, scheduled_id=item_id)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from bot import arguments
 from bot.arguments.people import student_names
@@ -28,10 +28,20 @@ from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest
 from bot.commands.questions.threads import class_thread, signed_post
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.confirmation import (
+    AMENDMENTS,
+    PREPARED,
+    AmendableConfirmation,
+    Card,
+    Confirmation,
+    Prepared,
+    amendment_button,
+)
 from bot.core.declarations.meanings import Meaning, Sort
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -45,6 +55,7 @@ from protos.shared.person_names import people_named_in
 
 CHOICES_MAX = 8
 NAMES_MAX = 5
+_SILENT, _NOTIFY = "silent", "notify"
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,23 +70,51 @@ class _Published:
     sections: Sequence[str] = ()
     """Of an announcement that is not for the whole course."""
     recipients: int = 0
+    is_hidden: bool = False
+    """An unpublished announcement."""
 
 
 class EditArgs(Prepared):
+    amendments: NotRequired[str]
     item: str
     answer: int | None
     notify: bool | None
     text: str
 
 
+def _is_silent(values: EditArgs) -> bool:
+    chosen = values.get(AMENDMENTS)
+    return values["notify"] is False if chosen is None else chosen == _SILENT
+
+
+def _choose_notification(values: object, line: str) -> str | None:
+    return line if line in {_SILENT, _NOTIFY} else None
+
+
+@Replaceable
+def notification_buttons(chat: Chat, *, is_silent: bool) -> list[Button]:
+    if is_silent:
+        return [amendment_button(_("Notify them"), _NOTIFY)]
+    return [amendment_button(_("Do not notify anybody"), _SILENT)]
+
+
+def _new_text(chat: Chat, before: str, values: EditArgs) -> str:
+    """A form sends the whole text, in which an arrow replaces nothing. So do its later cards."""
+    shown = json.loads(values[PREPARED])[2] if PREPARED in values else ""
+    is_whole = chat.incoming.form is not None or shown == values["text"]
+    return values["text"] if is_whole else corrected(before, values["text"])
+
+
 async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     item_id = values["item"]
     now = await _published(chat, item_id, values["answer"])
-    text, label = corrected(now.text, values["text"]), phrases.item_label(item_id)
+    text, label = _new_text(chat, now.text, values), phrases.item_label(item_id)
     if text == now.text:
         raise BadValue(_("{item} already has this text.", item=label))
     thread = await chat.lms.get(Thread, item_id) if item_id.startswith("Q") else None
-    if values["notify"] is False or (thread and thread.started_for_class):
+    can_notify = not (now.is_hidden or (thread and thread.started_for_class))
+    is_silent = _is_silent(values) or not can_notify
+    if is_silent:
         notice = _("Nobody is notified.")
     elif now.recipients:
         notice = _("The students who got it are notified.")
@@ -86,8 +125,20 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     else:
         notice = _("The student is notified.")
     names = await names_warning(chat, "", text) if thread and thread.endorsed else []
-    reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice)
+    buttons = notification_buttons(chat, is_silent=is_silent) if can_notify else []
+    reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice, buttons=buttons)
     return Card(reply, json.dumps([now.place, now.edits, text]))
+
+
+class WhichText(TypedDict):
+    item: str
+
+
+async def _present_announcement(chat: Chat, values: WhichText) -> Present | None:
+    if not values["item"].startswith("N"):
+        return None
+    announcement = await chat.lms.get(Announcement, values["item"])
+    return Present({"text": announcement.text} | ({} if announcement.unpublished else {"notify": "yes"}))
 
 
 class EditSoFar(TypedDict):
@@ -127,24 +178,30 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
         N_("Which announcement? To correct an answer, open its question with /questions."),
         parse=arguments.item_id("N", "Q"),
         choices=_announcement_choices,
+        label=N_("Announcement"),
     ),
     arguments.number_option(
         "answer", N_("Which answer? 1 is the first one by an instructor."), 1, ANSWERS_MAX
     ),
-    arguments.yes_no_option("notify", N_("Notify those who got the text: yes or no?")),
+    arguments.switch(
+        "notify", N_("Notify those who got the text: yes or no?"), N_("Notify the readers again")
+    ),
     TextArg(
         "text",
         N_("What is the correct text? Or a replacement, such as 10:15 -> 11:15."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
         parts=_ask_for_text,
+        label=N_("Text"),
+        hint=N_("Readers see that it was edited."),
         meaning=Meaning(Sort.TEXT, letters="N", separator=" -> "),
     ),
-    confirm=Confirmation(preview_edit),
+    confirm=AmendableConfirmation(preview_edit, amend=_choose_notification, by_buttons=True),
+    present=_present_announcement,
     lists=("announcements", "questions"),
     title=N_("Correction"),
 )
 async def edit(chat: Chat, values: EditArgs) -> Reply:
-    item_id, silent = values["item"], values["notify"] is False
+    item_id, silent = values["item"], _is_silent(values)
     place, edits, text = json.loads(values[PREPARED])
     is_announcement = item_id.startswith("N")
     receipt = (
@@ -281,6 +338,7 @@ async def _published(chat: Chat, item_id: str, number: int | None) -> _Published
             len(announcement.edits),
             sections=announcement.sections,
             recipients=announcement.recipients,
+            is_hidden=announcement.unpublished,
         )
     thread = await chat.lms.get(Thread, item_id)
     label = phrases.item_label(thread.id, thread.title)

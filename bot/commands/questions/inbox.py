@@ -1,4 +1,4 @@
-"""What instructors do with questions: /inbox, /answer, /publish, /endorse, /correct and /reveal."""
+"""What instructors do with questions: /inbox, /answer, /endorse, /correct, /reveal, and the FAQ's entries."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ _REVEAL_RECORDED = N_(
 
 _WORDS = arguments.bounded(TEXT_CHARACTERS_MAX)
 _QUESTION = Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions)
-_INTO_FAQ = arguments.yes_no_option("faq", N_("Add it to the FAQ: yes or no?"))
+INTO_FAQ = arguments.yes_no_option("faq", N_("Add it to the FAQ: yes or no?"))
 
 
 class InboxArgs(TypedDict):
@@ -229,7 +229,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
         _QUESTION,
         choices=CountedChoices(_waiting_choices, _count_waiting, lambda: menu_button("inbox")),
     ),
-    _INTO_FAQ,
+    INTO_FAQ,
     TextArg("text", N_("What is your answer?"), parse=_WORDS, choices=_draft_choice),
     FILES,
     confirm=Confirmation(
@@ -278,12 +278,12 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
     )
 
 
-class PublishArgs(Prepared):
+class FaqArgs(Prepared):
     question: str
     faq: bool | None
 
 
-async def preview_publication(chat: Chat, values: PublishArgs) -> Card | Reply | None:
+async def preview_faq(chat: Chat, values: FaqArgs) -> Card | Reply | None:
     """Returns None if the question cannot be published, or is being removed."""
     if values["faq"] is False:
         return None
@@ -307,18 +307,8 @@ async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
     return Card(await publication_card(chat, thread, best, opens), json.dumps([best.number, best.text]))
 
 
-@router.command(
-    "publish",
-    N_("add an answered question to the FAQ, or remove it"),
-    "/publish Q1",
-    STAFF,
-    _QUESTION,
-    _INTO_FAQ,
-    confirm=Confirmation(preview_publication, when=N_("Asks for confirmation before it adds a question.")),
-    lists=("questions",),
-    title=N_("FAQ"),
-)
-async def publish(chat: Chat, values: PublishArgs) -> Reply:
+async def change_faq(chat: Chat, values: FaqArgs) -> Reply:
+    """/publish for a question."""
     if values["faq"] is False:
         return await _withdraw(chat, values["question"])
     if proposed := values.get(PREPARED):

@@ -16,6 +16,7 @@ from bot.commands.submissions.submissions import receipt_line
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import as_saved
+from bot.replies.quiz_rules import own_quiz
 
 _NOT_HANDED_IN = frozenset({"ANSWERS_CHANGED", "NOTHING_ANSWERED"})
 
@@ -32,7 +33,7 @@ async def start_attempt(chat: Chat, quiz_id: str, attempt: int, version: int | N
             if error.reason not in ANSWERED | CLOSED | {"QUIZ_CHANGED"}:
                 raise
             change = str(error.message) if error.reason == "QUIZ_CHANGED" else ""
-        assignment, quiz = await chat.lms.get(Assignment, quiz_id), await chat.lms.get(Quiz, quiz_id)
+        assignment, quiz = await chat.lms.get(Assignment, quiz_id), await own_quiz(chat, quiz_id)
     if receipt is None:
         remarks = [change] if change and quiz.needs_start else []
         return await next_reply(chat, assignment, quiz, remarks, again=bool(change))
@@ -77,7 +78,7 @@ async def take_step(
                 ),
             )
             cleared = [_("Your answer is cleared.")]
-            quiz = await chat.lms.get(Quiz, assignment.id)
+            quiz = await own_quiz(chat, assignment.id)
             return as_saved(
                 await next_reply(chat, assignment, quiz, cleared, again=True, chosen=place), receipt
             )
@@ -85,7 +86,7 @@ async def take_step(
         if error.reason not in ANSWERED | CLOSED | _NOT_HANDED_IN:
             raise
         why = [] if is_closed else [error.message]
-        quiz = await chat.lms.get(Quiz, assignment.id)
+        quiz = await own_quiz(chat, assignment.id)
         reply = await next_reply(
             chat, assignment, quiz, why, again=attempt == quiz.attempt, after=len(quiz.questions)
         )
@@ -98,5 +99,5 @@ async def hand_in(chat: Chat, assignment: Assignment, attempt: int, revisions: S
     receipt = await chat.lms.post(
         chat.request_id, NewQuizHandIn(assignment_id=assignment.id, attempt=attempt, revisions=revisions)
     )
-    assignment, quiz = await chat.lms.get(Assignment, assignment.id), await chat.lms.get(Quiz, assignment.id)
+    assignment, quiz = await chat.lms.get(Assignment, assignment.id), await own_quiz(chat, assignment.id)
     return as_saved(await result_card(chat, assignment, quiz, [], [receipt_line(receipt.item)]), receipt)

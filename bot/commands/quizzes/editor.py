@@ -113,6 +113,8 @@ class QuizEdits(WhichQuiz):
     """A new quiz is added to this week, unpublished."""
     group: str = ""
     """QuizPreview.group."""
+    unpublished: bool = False
+    """For a new quiz."""
 
     @property
     def uploads(self) -> set[str]:
@@ -291,7 +293,7 @@ class _Reader:
 
     def __init__(self, chat: Chat, request: QuizEdits, before: Quiz) -> None:
         self.before = before
-        self._week = request.week
+        self._week, self._is_published = request.week, not request.unpublished
         self.problems: list[EditorProblem] = []
         self._chat, self._edited, self._pictures = chat, request.quiz, Pictures()
         self._untouched = {edited_from(each): each for each in before.questions}
@@ -363,6 +365,7 @@ class _Reader:
             return None
         return QuizPlan(
             week=self._week,
+            published=self._is_published,
             title=typed.title.strip(),
             closes=closes,
             group=typed.group or None,

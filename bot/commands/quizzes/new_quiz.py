@@ -15,7 +15,6 @@ from bot.client import (
     Assignment,
     AssignmentContent,
     AssignmentEffects,
-    AssignmentRules,
     Quiz,
     Receipt,
     drawn_points,
@@ -29,13 +28,19 @@ from bot.commands.assignments.assignments import (
     require_not_withdrawn,
 )
 from bot.commands.assignments.change_assignment import send_change, try_change
-from bot.commands.assignments.new_assignment import (
+from bot.commands.assignments.first_state import (
     IN_WEEK,
+    PUBLISHED,
+    FirstState,
+    choose_state,
     created_lines,
+    first_rules,
     label_in_week,
-    opens_at_night,
-    week_button,
+    next_button,
+    saving_question,
+    state_buttons,
 )
+from bot.commands.assignments.new_assignment import opens_at_night
 from bot.commands.assignments.rescoring import (
     WithRescoring,
     choose_rescoring,
@@ -56,7 +61,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
+from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Prepared
 from bot.core.declarations.inputs import Column, Input, Kind, Rows
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -96,8 +101,7 @@ _FORMAT = N_(
 )
 
 
-class QuizPlan(TypedDict):
-    week: str | None
+class QuizPlan(FirstState):
     title: str
     closes: datetime
     group: str | None
@@ -128,13 +132,13 @@ async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Card:
         raise BadArgument("opens", f"opens: {why}")
     group = await total_group.choose(chat, values["group"], await likely_group(chat, values))
     shown = card(
-        _("Add “{title}” to the week?", title=values["title"])
-        if values["week"]
-        else _("Publish the quiz “{title}”?", title=values["title"]),
+        saving_question(values["title"], first_rules(values))
+        or _("Publish the quiz “{title}”?", title=values["title"]),
         *describe_new(chat, quiz, values, group.name),
         *group.notes,
         *remarks,
         describe(quiz.questions),
+        buttons=state_buttons(chat, first_rules(values)),
     )
     return Card(shown, group.name)
 
@@ -202,6 +206,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         group=total_group.arg(likely_group),
     ),
     *QUIZ_SETTINGS.args(),
+    PUBLISHED,
     IN_WEEK,
     _ONLY,
     TextArg(
@@ -222,7 +227,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         label=N_("Or a file with the questions"),
         hint=N_("Also GIFT, Aiken, text2qti, Moodle XML, Canvas QTI, Word or a table."),
     ),
-    confirm=Confirmation(preview_quiz),
+    confirm=AmendableConfirmation(preview_quiz, amend=choose_state, by_buttons=True),
     submit_label=label_in_week,
     label=N_("New quiz"),
 )
@@ -236,14 +241,12 @@ async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
         *created_lines(quiz),
         *describe_new(chat, written, values, quiz.rules.group),
         *notes,
-        buttons=[open_button(quiz), week_button(quiz) or button(_("Results"), "quiz", quiz.id), *to_group],
+        buttons=[open_button(quiz), next_button(quiz) or button(_("Results"), "quiz", quiz.id), *to_group],
     )
 
 
 def _content(plan: QuizPlan, group: str) -> AssignmentContent:
-    rules = AssignmentRules(
-        cutoff=plan["closes"], attempts_max=_attempts(plan), awaited_week_id=plan["week"] or ""
-    )
+    rules = replace(first_rules(plan), cutoff=plan["closes"], attempts_max=_attempts(plan))
     content = AssignmentContent(plan["title"], "", 0, plan["closes"], rules)
     return _SHARED_OPTIONS.with_values(content, {**plan, "group": group})
 

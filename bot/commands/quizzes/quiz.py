@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 
 from bot import arguments
@@ -44,6 +45,7 @@ from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.messages import Button, Reply, Role
 from bot.core.turn import repeatable
 from bot.replies import button, card
+from bot.replies.quiz_rules import own_quiz
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 OFFERED_QUIZZES_MAX = 3
@@ -112,7 +114,12 @@ class _QuizAnswers(AnswerListener):
     async def why_ended(self, chat: Chat, words: Words) -> str:
         if "question" not in words:
             return ""
-        quiz = await chat.lms.get(Quiz, words["assignment"])
+        try:
+            quiz = await own_quiz(chat, words["assignment"])
+        except BadValue:
+            return (
+                ""  # It may be published again, so the question stays open, and says why it takes no answer.
+            )
         purpose = await purpose_of(
             chat,
             quiz,
@@ -131,7 +138,8 @@ class _QuizAnswers(AnswerListener):
 
     async def on_leave(self, chat: Chat, words: Words) -> None:
         if "question" in words:
-            await undecided_texts.leave(chat, await chat.lms.get(Quiz, words["assignment"]))
+            with suppress(BadValue):
+                await undecided_texts.leave(chat, await own_quiz(chat, words["assignment"]))
 
     async def note_held(self, chat: Chat, line: str) -> None:
         if chat.role is Role.STUDENT:
@@ -194,7 +202,7 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
 async def _for_student(chat: Chat, assignment: Assignment, values: QuizArgs) -> Reply:
     if values["step"] == review.START and values["question"]:
         return await start_attempt(chat, assignment.id, *values["question"][1:])
-    quiz = await chat.lms.get(Quiz, assignment.id)
+    quiz = await own_quiz(chat, assignment.id)
     if quiz.needs_start and values["question"] and values["question"][1] == quiz.attempt:
         return replace(await next_reply(chat, assignment, quiz, again=True), refused=bool(values["answer"]))
     if values["question"] is not None:
@@ -309,7 +317,7 @@ async def _practise(chat: Chat, round_: Round | None, words: str, *, repeats: bo
         if (
             assignment.can_hand_in
             and len(graded) < OFFERED_QUIZZES_MAX
-            and not (await chat.lms.get(Quiz, assignment.id)).finished
+            and not (await own_quiz(chat, assignment.id)).finished
         ):
             label = _("Graded quiz: {quiz}", quiz=assignment.title)
             graded.append(button(phrases.shorten(label), "quiz", assignment.id))

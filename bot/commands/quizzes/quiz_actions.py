@@ -15,7 +15,7 @@ from typing import Annotated
 from bot import arguments
 from bot.arguments import assignment_rules
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, NewQuizAnswer, Quiz, QuizAnswer
+from bot.client import Assignment, LmsError, NewQuizAnswer, QuizAnswer
 from bot.commands.quizzes import changed_questions, quiz_clock, review, router
 from bot.commands.quizzes.attempt_steps import hand_in, start_attempt, take_step
 from bot.commands.quizzes.quiz_page import NO_CHOICE, FieldAnswer, Kind, deadlines_ms, field_answers, words_of
@@ -30,6 +30,7 @@ from bot.core.memory.known_passwords import MASK
 from bot.core.phrases import item_label
 from bot.core.turn.passwords import without_passwords
 from bot.replies import card
+from bot.replies.quiz_rules import own_quiz
 
 LargeInt = Annotated[int, range(2**53)]
 _LETTERS = re.compile(r"[a-z-](?: [a-z-])*")
@@ -102,7 +103,7 @@ class SavedAnswer:
 
 @router.query("quiz_attempt", STUDENTS)
 async def read_attempt(chat: Chat, request: ShownAttempt) -> StoredAttempt:
-    assignment, quiz = await chat.lms.get(Assignment, request.quiz), await chat.lms.get(Quiz, request.quiz)
+    assignment, quiz = await chat.lms.get(Assignment, request.quiz), await own_quiz(chat, request.quiz)
     timed = quiz.timed_attempt if request.attempt == quiz.attempt and not assignment.withdrawn else None
     is_closed = assignment.closed_since is not None
     stored = StoredAttempt(
@@ -133,7 +134,7 @@ async def start_quiz(chat: Chat, request: StartQuiz) -> Nothing:
 async def hand_in_quiz(chat: Chat, request: HandInQuiz) -> Nothing:
     """The receipt is a message, so that it stays in the history."""
     shown, reply = request.shown, None
-    assignment, quiz = await chat.lms.get(Assignment, shown.quiz), await chat.lms.get(Quiz, shown.quiz)
+    assignment, quiz = await chat.lms.get(Assignment, shown.quiz), await own_quiz(chat, shown.quiz)
     if quiz.finished and shown.attempt == quiz.attempt - 1:
         with suppress(LmsError):  # a repetition gets its receipt again
             reply = await hand_in(chat, assignment, shown.attempt, request.revisions)
@@ -238,7 +239,7 @@ async def _too_late(
 
 
 async def _is_stored(chat: Chat, request: SaveAnswer, given: QuizAnswer) -> bool:
-    quiz = await chat.lms.get(Quiz, request.shown.quiz)
+    quiz = await own_quiz(chat, request.shown.quiz)
     stored = present_answers(quiz).get(request.question, QuizAnswer())
     if request.shown.attempt != quiz.attempt - quiz.finished:
         return False
@@ -253,7 +254,7 @@ async def _has_changed(chat: Chat, shown: ShownAttempt) -> bool:
 
 async def _stored_answer(chat: Chat, request: SaveAnswer) -> FieldAnswer | None:
     """Returns None if another question may have the field's place by now."""
-    answers = field_answers(await chat.lms.get(Quiz, request.shown.quiz))
+    answers = field_answers(await own_quiz(chat, request.shown.quiz))
     is_gone = request.question >= len(answers) or await _has_changed(chat, request.shown)
     return None if is_gone else answers[request.question]
 
@@ -269,7 +270,7 @@ async def _parsed(chat: Chat, request: SaveAnswer) -> QuizAnswer:
         try:
             return QuizAnswer(number=parse_answer_number(words, ""))
         except BadValue:
-            quiz = await chat.lms.get(Quiz, request.shown.quiz)
+            quiz = await own_quiz(chat, request.shown.quiz)
             if await _has_changed(chat, request.shown):
                 return changed_questions.readings(quiz, words)
             units = [each.unit for each in quiz.questions[request.question : request.question + 1]]

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 
 from bot.chat import Chat
-from bot.client import LmsError, Quiz
+from bot.client import LmsError
 from bot.commands.assignments.assignments import find_quiz
 from bot.commands.quizzes import review, router
 from bot.commands.quizzes.attempt_steps import take_step
@@ -28,6 +28,7 @@ from bot.core.declarations.arg_kinds import ButtonOption, InPlaceOption
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.richtext import plain
+from bot.replies.quiz_rules import own_quiz
 
 _READ = "read"
 _REVISIONS = re.compile(r"\d{1,15}(?: \d{1,15})*", re.ASCII)
@@ -64,7 +65,7 @@ async def from_page(chat: Chat, values: PageArgs) -> Reply:
     if not (asked and values["step"] == review.HAND_IN and chat.role is Role.STUDENT):
         return await take_quiz(chat, values)
     assignment = await find_quiz(chat, values["assignment"])
-    quiz = await chat.lms.get(Quiz, assignment.id)
+    quiz = await own_quiz(chat, assignment.id)
     return await take_step(chat, assignment, quiz, asked, review.HAND_IN, revisions=values["revisions"] or ())
 
 

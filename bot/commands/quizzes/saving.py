@@ -35,6 +35,7 @@ from bot.core.memory.known_passwords import MASK
 from bot.core.messages import Reply
 from bot.core.richtext import bold, lines
 from bot.replies import as_saved, button, card
+from bot.replies.quiz_rules import own_quiz
 
 LATE_TEXTS = timedelta(days=1)
 """For so long after the close, a message below a question is read as something else only after a tap."""
@@ -163,9 +164,7 @@ async def _answer_as_shown(
     if replaces is None or receipt.item is not None:
         return await _after_answer(chat, assignment, place, receipt)
     kept = [_("The quiz has changed. Your saved answers are kept.")]
-    return as_saved(
-        await next_reply(chat, assignment, await chat.lms.get(Quiz, assignment.id), kept), receipt
-    )
+    return as_saved(await next_reply(chat, assignment, await own_quiz(chat, assignment.id), kept), receipt)
 
 
 async def _refuse_as_changed(chat: Chat, assignment: Assignment, quiz: Quiz, place: int, words: str) -> Reply:
@@ -180,7 +179,7 @@ async def _after_answer(
         return as_saved(_passed_on_card(assignment, place), receipt)
     if receipt.item is not None and receipt.item.held:
         return as_saved(_held_card(chat, assignment, receipt.item), receipt)
-    quiz = await chat.lms.get(Quiz, assignment.id)
+    quiz = await own_quiz(chat, assignment.id)
     answer = next((each for each in quiz.answers if each.question == place), None)
     stored = [] if answer is None else [answer_remark(quiz, answer)]
     if receipt.item is None:
@@ -267,7 +266,7 @@ async def keep_text(
 
 
 async def _show_kept_text(chat: Chat, assignment: Assignment, words: str, version: int) -> Reply:
-    quiz = await chat.lms.get(Quiz, assignment.id)
+    quiz = await own_quiz(chat, assignment.id)
     if not quiz.drafts:
         return await next_reply(chat, assignment, quiz)
     # A message that was undecided keeps its position.
@@ -317,7 +316,7 @@ async def press_below_text(
     removed = _("Removed from your answer: “{text}”", text=excerpt(text))
     if action == text_answers.INSTEAD and (other := (await text_answers.meanings(chat, text)).get(meaning)):
         chat.to_follow = other
-    quiz = await chat.lms.get(Quiz, assignment.id)
+    quiz = await own_quiz(chat, assignment.id)
     return as_saved(await next_reply(chat, assignment, quiz, [removed], again=True), receipt)
 
 

@@ -36,6 +36,7 @@ from bot.core.parsing.vocabulary import begins_as_question, is_short
 from bot.core.richtext import lines
 from bot.core.turn import repeatable
 from bot.core.turn.dialog_steps import request_id_of
+from bot.replies.quiz_rules import own_quiz
 from protos.limits import QUESTION_CHARACTERS_MAX
 
 AWAY_SECONDS = 3600.0
@@ -149,7 +150,7 @@ async def _open_questions(
         is_delayed = assignment.closed_after(sent)
         if not (is_delayed or assignment.can_hand_in):
             continue
-        quiz = await chat.lms.get(Quiz, assignment.id)
+        quiz = await own_quiz(chat, assignment.id)
         shown = quiz.open_question
         if shown is None or not (is_delayed or shown.attempt == quiz.attempt):
             continue

@@ -14,7 +14,7 @@ from bot.content.course_folder.choices import Choices, about_files
 from bot.content.course_folder.chosen_tasks import chosen_tasks
 from bot.content.course_folder.course_file import TEXT_BYTES_MAX, CourseFile, Problems, Table
 from bot.content.course_folder.embedding import Embedder
-from bot.content.course_folder.entries import week_of
+from bot.content.course_folder.entries import published_of, week_of
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_assignments import AssignmentReader, FolderAssignment
 from bot.content.course_folder.folder_materials import FolderMaterial, read_materials
@@ -43,6 +43,7 @@ class TimedAnnouncement:
     content: NewAnnouncement
     place: str = ""
     """Its line in the course file, if it comes from there."""
+    published: bool | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -196,12 +197,12 @@ def _weeks(top: Table, calendar: Calendar) -> Weeks:
 
 
 def _announcement(table: Table, weeks: Weeks) -> TimedAnnouncement | None:
-    table.allow(("at", "week", "text", "sections"))
+    table.allow(("at", "week", "text", "sections", "published"))
     table.require("text", *([] if "week" in table.values else ["at"]))
     week = week_of(table, None)
     text = table.get("text", arguments.bounded(TEXT_CHARACTERS_MAX))
     with table.problems.at(table.place("at")):
         at = weeks.opening(table.get("at", str) or "", week)
         content = NewAnnouncement(text=text or "", sections=tuple(table.all("sections", str.strip)))
-        return TimedAnnouncement(at, content, table.place())
+        return TimedAnnouncement(at, content, table.place(), published_of(table))
     return None

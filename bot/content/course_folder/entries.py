@@ -16,6 +16,7 @@ from bot.arguments.weeks import Weeks, needs_week, readable, task_number, week_i
 from bot.client import File
 from bot.content.course_folder.course_file import Table, text_of
 from bot.content.course_folder.folder import Folder, FolderFile
+from bot.content.course_folder.origins import PUBLISHED
 from bot.content.course_folder.screening import names_exactly
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
@@ -99,6 +100,10 @@ def described(file: FolderFile) -> File:
 def week_of(table: Table, path: PurePosixPath | None) -> int | None:
     week = table.get("week", arguments.whole_number(0, WEEKS_MAX))
     return week_in(path) if week is None and path is not None else week
+
+
+def published_of(table: Table) -> bool | None:
+    return table.get(PUBLISHED, arguments.yes_or_no)
 
 
 def default_opening(table: Table, week: int | None, weeks: Weeks) -> datetime | None:

@@ -138,14 +138,25 @@ async def _read(lms: LmsClient, calendar: Calendar) -> _Export:
         tests = (await lms.get(Autograder, assignment.id)).settings if assignment.autograded else None
         export.add_assignment(replace(assignment, rules=rules), quiz, tests)
     export.add_weeks(await lms.get_all(Week))
-    texts = [(each.announced_at, each.text, each.sections) for each in announcements]
+    texts = [(each.announced_at, each.text, each.sections, each.unpublished) for each in announcements]
     texts += [
-        (each.at, each.announcement.text, each.announcement.sections)
+        (
+            calendar.now() if each.awaits_week else each.at,
+            each.announcement.text,
+            each.announcement.sections,
+            each.awaits_week,
+        )
         for each in scheduled
         if each.announcement and each.at
     ]
-    for at, text, sections in sorted(texts):
-        export.add("announcement", at=export.weeks.written(at), sections=list(sections) or None, text=text)
+    for at, text, sections, is_unpublished in sorted(texts):
+        export.add(
+            "announcement",
+            at=export.weeks.written(at),
+            sections=list(sections) or None,
+            text=text,
+            published=False if is_unpublished else None,
+        )
     return export
 
 
@@ -189,7 +200,7 @@ class _Export:
         material_id: str = "",
     ) -> None:
         """A synced material keeps its path, because links and pictures depend on that. Without `at`, it
-        waits for its week."""
+        is unpublished."""
         week = week_in(PurePosixPath(content.topic)) if placement.week is None else placement.week
         default_folder = _week_folder(week) or MATERIALS
         folder = _folder_of(placement.path) if placement.path else default_folder
@@ -204,6 +215,7 @@ class _Export:
             file=path,
             id=self._entry_ids.get(material_id or item_id),
             week=placement.week,
+            published=_published_key(self._placed[-1]),
             **MATERIAL_SETTINGS.to_file(publication, self.weeks),
         )
 
@@ -235,12 +247,13 @@ class _Export:
             name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
             path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
             settings = ASSIGNMENT_SETTINGS.without("instructions").to_file(item.content, self.weeks)
-        self._placed.append(_Placed(path, item.placement, is_unpublished=bool(rules.awaited_week_id)))
+        self._placed.append(_Placed(path, item.placement, is_unpublished=not item.is_published))
         self.add(
             "quiz" if quiz else "assignment",
             file=path,
             id=self._entry_ids.get(item.id),
             week=item.placement.week,
+            published=_published_key(self._placed[-1]),
             **settings,
             files=[self._store(folder, file.name, _Stored(item.id, file)) for file in rules.files] or None,
             **(self._tests(folder, item.id, tests) if tests else {}),
@@ -295,6 +308,11 @@ class _Export:
         path = next(path for path in paths if path.casefold() not in used)
         self.files[path] = file
         return path
+
+
+def _published_key(item: _Placed) -> bool | None:
+    """An item that has a position in a week is among that week's `unpublished` instead."""
+    return False if item.is_unpublished and not item.placement.position else None
 
 
 def _folder_of(path: str) -> str:

@@ -31,6 +31,7 @@ from bot.content.course_folder.entries import (
     id_of,
     is_for_another_week,
     named_by,
+    published_of,
     split_heading,
     week_of,
     weeks_by_number,
@@ -58,7 +59,7 @@ from protos.limits import (
     TEXT_CHARACTERS_MAX,
 )
 
-_SHARED_KEYS = ("file", "files", "week", "id")
+_SHARED_KEYS = ("file", "files", "week", "id", "published")
 _KEYS = {
     "assignment": (*_SHARED_KEYS, *ASSIGNMENT_SETTINGS.file_keys, "tests", *TEST_KEYS),
     "quiz": (*_SHARED_KEYS, *SHARED_WITH_QUIZZES.file_keys, *QUIZ_SETTINGS.file_keys),
@@ -89,6 +90,7 @@ class FolderAssignment:
     tests: FolderTests | None = None
     typed: str = ""
     """The part of the instructions that is in the course file, and so was not screened as a file."""
+    published: bool | None = None
 
 
 @dataclass(eq=False, repr=False)
@@ -302,6 +304,7 @@ class AssignmentReader:
             content.rules.group.strip(),
             week,
             typed=content.instructions,
+            published=published_of(table),
         )
 
     def _files_to_attach(self, source: FolderFile | None, table: Table) -> dict[FolderFile, bool]:

@@ -20,6 +20,7 @@ from bot.content.course_folder.entries import (
     described,
     id_of,
     named_by,
+    published_of,
     week_of,
 )
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -38,7 +39,7 @@ from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from documents.addresses import is_picture
 from protos.limits import TITLE_CHARACTERS_MAX
 
-_KEYS = ("file", "id", "week", *MATERIAL_SETTINGS.file_keys)
+_KEYS = ("file", "id", "week", "published", *MATERIAL_SETTINGS.file_keys)
 _ABOUT_THE_FOLDER = re.compile(
     r"(?:readme|licen[sc]e|copying|contributing|changelog|code.of.conduct)(?:\..*)?|makefile|dockerfile"
 )
@@ -60,6 +61,7 @@ class FolderMaterial:
     entry_id: str
     week: int | None
     captions: FolderFile | None = None
+    published: bool | None = None
 
 
 def read_materials(
@@ -94,7 +96,8 @@ def read_materials(
     ids: dict[str, str] = {}
     for source in admitted:
         entry = entries.get(source.path, Table({}, {"": 1}, file.top.problems))
-        if source.path in meant and is_solution(str(source.path)):
+        published = published_of(entry)
+        if source.path in meant and is_solution(str(source.path)) and published is not False:
             # Otherwise it would open together with its task.
             entry.require("opens")
         week = _week(source.path, entry, choices.of(source.path))
@@ -104,7 +107,9 @@ def read_materials(
         publication = MATERIAL_SETTINGS.with_values(defaults, values)
         own_captions = captions.get(source.path)
         content = replace(publication.content, captions=described(own_captions) if own_captions else None)
-        materials.append(FolderMaterial(source, content, publication.at, entry_id, week, own_captions))
+        materials.append(
+            FolderMaterial(source, content, publication.at, entry_id, week, own_captions, published)
+        )
     return materials
 
 

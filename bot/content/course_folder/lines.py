@@ -16,9 +16,12 @@ class Section(Enum):
     """A question about folders."""
     HIDE = auto()
     """A published material or an open assignment is hidden until its date."""
+    UNPUBLISH = auto()
     CHANGE = auto()
     PUBLISH = auto()
     SCHEDULE = auto()
+    UNPUBLISHED = auto()
+    """A new or restored item that only staff see."""
     REFUSED = auto()
     KEPT = auto()
     """A decision in the chat stays in force."""

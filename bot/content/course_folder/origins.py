@@ -24,6 +24,10 @@ Settings = Mapping[str, str]
 """The value of each setting by its name, as a result of `digest` or `opening`."""
 CHOSEN_PREFIX = "chosen:"
 """Begins the id of an assignment that an answer has made of a file."""
+PUBLISHED = "published"
+"""A key of course.toml. Only an entry that has it has this setting, and no item has. See `plan_states`."""
+REMOVED = "removed"
+"""In the origin of an item that a sync has withdrawn: whether it was published."""
 _OPEN = "open"
 
 
@@ -56,6 +60,10 @@ class Entry(Described[T]):
     """The SHA-256 of the file with the task, if its words cannot be read."""
     week: int | None = None
     week_start: datetime | None = None
+
+    @property
+    def published(self) -> bool | None:
+        return self.settings[PUBLISHED] == "yes" if PUBLISHED in self.settings else None
 
     def origin(self, item_id: str) -> Origin:
         return Origin(
@@ -137,13 +145,19 @@ def opening(moment: datetime | None) -> str:
     return _OPEN if moment is None else f"@{_minute(moment)}"
 
 
+def state_setting(published: bool | None) -> Settings:
+    return {} if published is None else {PUBLISHED: "yes" if published else "no"}
+
+
 def effective(settings: Settings, now: datetime) -> Settings:
-    """Gives all openings that have passed the same value."""
+    """Gives all openings that have passed the same value, and leaves out the state."""
 
     def has_passed(value: str) -> bool:
         return value.startswith("@") and value[1:].isdecimal() and int(value[1:]) <= _minute(now)
 
-    return {name: _OPEN if has_passed(value) else value for name, value in settings.items()}
+    return {
+        name: _OPEN if has_passed(value) else value for name, value in settings.items() if name != PUBLISHED
+    }
 
 
 def _minute(moment: datetime) -> int:

@@ -95,9 +95,7 @@ async def _read_earlier(lms: LmsClient, now: datetime) -> Earlier:
     later = [each.material.file for each in scheduled if each.material]
     for assignment in (each for each in assignments if not each.withdrawn):
         has_opened = assignment.rules.opens is None or assignment.rules.opens <= now
-        (files if has_opened and not assignment.rules.awaited_week_id else later).extend(
-            assignment.rules.files
-        )
+        (files if has_opened and assignment.is_published else later).extend(assignment.rules.files)
     attached = {origins[each.id].path: each.rules.files for each in assignments if each.id in origins}
     digests = frozenset(file.sha256 for file in files)
     bytes_max = await lms.file_bytes_max(Role.INSTRUCTOR)

@@ -4,11 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.client import Announcement, LmsClient, NewAnnouncement, NewScheduledAnnouncement, Scheduled
+from bot.client import (
+    Announcement,
+    LmsClient,
+    NewAnnouncement,
+    NewScheduledAnnouncement,
+    PublicationState,
+    Scheduled,
+)
 from bot.content.course_folder.contents import TimedAnnouncement
 from bot.content.course_folder.lines import Line, Section, Step
-from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening
+from bot.content.course_folder.origins import Entry, Item, Settings, digest, opening, state_setting
 from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
+from bot.content.course_folder.plan_states import add_with_state, state_change
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import N_, _
 from bot.replies.scheduled import name_of
@@ -31,15 +39,15 @@ def _text_digest(text: str) -> str:
 async def plan_announcements(plan: Plan, scheduled: Sequence[Scheduled]) -> None:
     now = plan.calendar.now()
     items = [
-        _item(plan, each.id, TimedAnnouncement(each.at, each.announcement))
+        _item(plan, each.id, TimedAnnouncement(each.at, each.announcement, published=not each.awaits_week))
         for each in scheduled
         if each.announcement and each.at
     ]
     items += cancelled_items(plan, scheduled, with_setting="text")
     pairs, missing = await plan.match(await _unsent(plan, items), items)
     for entry, item in pairs:
-        if item is None:
-            await _schedule(plan, entry, entry.value, "", [plan.calendar.absolute(entry.value.at)])
+        if item is None or item.value is None:
+            await _create(plan, entry)
         elif item.value.at > now:
             await _change(plan, entry, item)
     for item in missing:
@@ -59,16 +67,35 @@ async def _unsent(plan: Plan, items: Sequence[Item[TimedAnnouncement]]) -> list[
     unsent = []
     for entry in entries:
         is_ahead = entry.value.at > plan.calendar.now()
-        if entry.origin("").settings in sent_entries:
+        same = next((each for each in sent if _text_digest(each.text) == entry.content), None)
+        if same and entry.published is not None and entry.path not in waiting_times:
+            await _change_sent(plan, entry, same)
+        elif entry.origin("").settings in sent_entries:
             if is_ahead:
                 plan.remarks.append(
                     Line(Section.KEPT, name_of(entry.value.content), [_("It was sent early.")])
                 )
         elif is_ahead or entry.path in waiting_times:
             unsent.append(entry)
-        elif entry.path not in sent_times and entry.content not in sent_texts:
+        elif (
+            entry.published is not False and entry.path not in sent_times and entry.content not in sent_texts
+        ):
             _too_late(plan, entry)
     return unsent
+
+
+async def _change_sent(plan: Plan, entry: Entry[TimedAnnouncement], sent: Announcement) -> None:
+    """Only its state follows the folder."""
+    item = _item(plan, sent.id, entry.value)
+    state = PublicationState.UNPUBLISHED if sent.unpublished else PublicationState.PUBLISHED
+    if change := state_change(plan, entry, item, state, entry.value.at):
+        await add_with_state(plan, change, _only_origin(plan, entry, item))
+    else:
+        plan.remember(entry.origin(sent.id))
+
+
+def _only_origin(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> Step:
+    return Step(Section.CHANGE, item.name, (), entry.key, run=lambda _id: _record(plan, entry, item.id))
 
 
 def _too_late(plan: Plan, entry: Entry[TimedAnnouncement]) -> None:
@@ -76,7 +103,7 @@ def _too_late(plan: Plan, entry: Entry[TimedAnnouncement]) -> None:
 
 
 def _entry(new: TimedAnnouncement) -> Entry[TimedAnnouncement]:
-    settings = _settings(new)
+    settings = {**_settings(new), **state_setting(new.published)}
     return Entry(
         value=new, key=new.place, path=settings["at"], title="", content=settings["text"], settings=settings
     )
@@ -94,7 +121,31 @@ def _item(plan: Plan, scheduled_id: str, old: TimedAnnouncement) -> Item[TimedAn
     )
 
 
+async def _create(plan: Plan, entry: Entry[TimedAnnouncement]) -> None:
+    if entry.published is False:
+        plan.screening.leave_out(entry.key, _("It is marked as unpublished."))
+    else:
+        await _schedule(plan, entry, entry.value, "", [plan.calendar.absolute(entry.value.at)])
+
+
+async def _change_state(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> bool:
+    """Returns whether it is or was unpublished. Other changes wait until it is scheduled again."""
+    state = PublicationState.SCHEDULED if item.value.published else PublicationState.UNPUBLISHED
+    change = state_change(plan, entry, item, state, entry.value.at)
+    if change and change.hides:
+        await add_with_state(plan, change, _only_origin(plan, entry, item))
+    elif change:
+        await _schedule(plan, entry, entry.value, item.id, [plan.calendar.absolute(entry.value.at)])
+    return bool(change) or not item.value.published
+
+
+async def _record(plan: Plan, entry: Entry[TimedAnnouncement], item_id: str) -> None:
+    await plan.lms.record_sync([entry.origin(item_id)])
+
+
 async def _change(plan: Plan, entry: Entry[TimedAnnouncement], item: Item[TimedAnnouncement]) -> None:
+    if await _change_state(plan, entry, item):
+        return
     new, old, differences = entry.value, item.value, plan.compare(entry, item)
     plan.keep(item.name, (_LABELS[name] for name in differences.from_chat))
     changed = differences.from_folder
@@ -136,7 +187,7 @@ async def _schedule(
         await post(plan.lms.previewing, request_id)
 
     async def run(request_id: str) -> None:
-        await plan.lms.record_sync([entry.origin(await post(plan.lms, request_id))])
+        await _record(plan, entry, await post(plan.lms, request_id))
 
     section = Section.CHANGE if scheduled_id else Section.SCHEDULE
     await plan.add(Step(section, name_of(new.content), details, entry.key, run=run), preview)

@@ -27,7 +27,16 @@ from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.content.course_folder.identity import words_of
 from bot.content.course_folder.lines import Section, Step, WorkSoFar
-from bot.content.course_folder.origins import Entry, Item, Settings, digest, digests, remembered
+from bot.content.course_folder.origins import (
+    Entry,
+    Item,
+    Settings,
+    digest,
+    digests,
+    remembered,
+    state_setting,
+)
+from bot.content.course_folder.plan_states import add_with_state, as_removal, state_change
 from bot.content.course_folder.sent_files import doubt_about_instructions
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
@@ -182,7 +191,8 @@ async def plan_assignments(plan: Plan, default_late: LatePolicy | None) -> dict[
     for item in missing:
         withdraw = partial(plan.lms.post, request=NewAssignmentWithdrawal(assignment_id=item.id))
         details = [WorkSoFar(item.work)] if item.work else []
-        step = Step(section_of_missing(item), item.name, details, item.id, run=withdraw, decides_points=True)
+        run = as_removal(plan, item, item.value[0].state, withdraw)
+        step = Step(section_of_missing(item), item.name, details, item.id, run=run, decides_points=True)
         await plan.add(step, partial(_scores_after_withdrawal, plan, item.id))
     return ids
 
@@ -225,7 +235,7 @@ def _entry(plan: Plan, new: FolderAssignment) -> Entry[FolderAssignment]:
         kind=task.kind,
         title=new.content.title,
         content=task.fingerprint,
-        settings=task.settings,
+        settings={**task.settings, **state_setting(new.published)},
         text=task.text,
     )
 
@@ -262,6 +272,8 @@ async def _create(
     content = default_penalty.for_request(new.content, default_late or await default_penalty.read(plan.lms))
     if (week := plan.contents.awaited_week(entry.path)) is not None:
         content = replace(content, rules=replace(content.rules, awaited_week_id=week_id(week)))
+    elif new.published is False:
+        content = replace(content, rules=replace(content.rules, unpublished=True))
     embedded = await _embedded(plan, entry, content)
 
     async def post(lms: LmsClient, request_id: str, rules: AssignmentRules) -> str:
@@ -311,7 +323,9 @@ async def _create(
     details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
     details += readable_exam(content, calendar.now())
-    section = Section.SCHEDULE if when else Section.PUBLISH
+    section = (
+        Section.UNPUBLISHED if content.rules.unpublished else Section.SCHEDULE if when else Section.PUBLISH
+    )
     return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
 
 
@@ -340,14 +354,15 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     before = _of_course(*item.value)
     after = before.with_settings_of(_of_folder(new), changed)
     embedded = await _embedded(plan, entry, after.content)
-    if not changed:
+    state = state_change(plan, entry, item, old.state)
+    if not (changed or state):
         await plan.record_unchanged(item.name, entry, item.id, embedded, old.placement)
         return True
 
     async def preview(request_id: str) -> list[str]:
         """Lists hidden parts and the effects on grades. It leaves out new files, which are not uploaded."""
         found = await asyncio.to_thread(_hidden_parts, new) if {"instructions", "files"} & {*changed} else []
-        if changed != ["files"]:
+        if changed not in ([], ["files"]):
             await upload_pictures(lms, after.questions, new.pictures)
             request = _request(old, after.with_settings_of(before, ["files"]), changed)
             effects = (await lms.previewing.change_assignment(request_id, request)).item.effects
@@ -358,8 +373,9 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     async def run(request_id: str) -> None:
         if "files" in changed:
             await _upload(plan, new, old.rules.files)
-        await upload_pictures(lms, after.questions, new.pictures)
-        await lms.change_assignment(request_id, _request(old, after, changed))
+        if changed:
+            await upload_pictures(lms, after.questions, new.pictures)
+            await lms.change_assignment(request_id, _request(old, after, changed))
         await plan.record(entry, item.id, embedded, old.placement)
 
     details = _describe(plan, changed, before, after)
@@ -376,7 +392,7 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE
     step = Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run, decides_points=True)
-    return await plan.add(step, preview)
+    return await add_with_state(plan, state, step, preview)
 
 
 async def _embedded(plan: Plan, entry: Entry[FolderAssignment], content: AssignmentContent) -> Embedded:

@@ -19,6 +19,7 @@ from bot.client import (
     NewScheduledMaterial,
     Origin,
     Placement,
+    PublicationState,
     Scheduled,
 )
 from bot.client.weeks import week_id
@@ -30,6 +31,7 @@ from bot.content.course_folder.folder_materials import FolderMaterial
 from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.names import is_named_as_solution
 from bot.content.course_folder.origins import (
+    REMOVED,
     Differences,
     Entry,
     Item,
@@ -37,9 +39,12 @@ from bot.content.course_folder.origins import (
     digest,
     digests,
     encoded,
+    opening,
     remembered,
+    state_setting,
 )
 from bot.content.course_folder.plan_schedule import cancellation, cancelled_items, describe_move
+from bot.content.course_folder.plan_states import add_with_state, as_removal, state_change
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.caption_names import is_captions, recordings_for
@@ -77,6 +82,17 @@ class _Existing:
     withdrawn: bool = False
     awaited_week: int | None = None
     """The week with which it is published, instead of at a time."""
+    is_unpublished: bool = False
+    material_id: str = ""
+    """That of an unpublished or scheduled material that students have had before."""
+
+    @property
+    def state(self) -> PublicationState:
+        if self.withdrawn:
+            return PublicationState.WITHDRAWN
+        if self.is_unpublished:
+            return PublicationState.UNPUBLISHED
+        return PublicationState.PUBLISHED if self.at is None else PublicationState.SCHEDULED
 
 
 async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: Sequence[Scheduled]) -> None:
@@ -88,7 +104,10 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
     notes = await asyncio.to_thread(_notes, new_files)
     for entry, item in pairs:
         about_file = [] if entry.value.captions else notes.get(entry.value.source, [])
-        if item and is_captions(entry.path) and _is_recording_from_chat(item):
+        if item and item.value is None:  # It was deleted before students got it.
+            is_hidden = remembered(item.origin).get(REMOVED) == "unpublished"
+            await _create(plan, entry, about_file, is_hidden=is_hidden)
+        elif item and is_captions(entry.path) and _is_recording_from_chat(item):
             await _change_captions(plan, entry, item)
         elif item:
             await _change(plan, entry, item, about_file)
@@ -99,12 +118,12 @@ async def plan_materials(plan: Plan, materials: Sequence[Material], scheduled: S
             await _withdraw_captions(plan, item, item.origin)
         elif item.value.at is None:
             withdraw = partial(plan.lms.post, request=NewMaterialWithdrawal(material_id=item.id))
-            await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=withdraw))
+            run = as_removal(plan, item, item.value.state, withdraw)
+            await plan.add(Step(section_of_missing(item), item.name, key=item.id, run=run))
         elif item.value.at > plan.calendar.now():
             step = cancellation(plan, item, item.value.id, item.name)
-            await plan.add(
-                step if item.value.awaited_week is None else replace(step, details=[_("Unpublished")])
-            )
+            step = replace(step, run=as_removal(plan, item, item.value.state, step.run))
+            await plan.add(replace(step, details=[_("Unpublished")]) if item.value.is_unpublished else step)
 
 
 def _items(
@@ -119,7 +138,13 @@ def _items(
             # A material that is hidden until a date keeps its id.
             week = waiting.placement.week if waiting.awaits_week else None
             existing[waiting.material_id or waiting.id] = _Existing(
-                waiting.id, waiting.material, waiting.at, awaited_week=week
+                waiting.id,
+                waiting.material,
+                waiting.at,
+                False,
+                week,
+                waiting.awaits_week,
+                waiting.material_id,
             )
     titles = [old.content.title for old in existing.values() if not old.withdrawn]
     return [
@@ -130,7 +155,7 @@ def _items(
             name=title_among(old.id, old.content.title, titles),
             title=old.content.title,
             content=old.content.file.sha256,
-            settings=_settings(old.content, old.at if old.awaited_week is None else None),
+            settings=_settings(old.content, None if old.is_unpublished else old.at),
             hint=_hint(old.content),
             withdrawn=old.withdrawn,
             files=frozenset({old.content.file.sha256}),
@@ -184,7 +209,7 @@ def _entry(plan: Plan, new: FolderMaterial) -> Entry[FolderMaterial]:
         entry_id=new.entry_id,
         title=new.content.title,
         content=new.content.file.sha256,
-        settings=_settings(new.content, new.opens),
+        settings={**_settings(new.content, new.opens), **state_setting(new.published)},
         hint=_hint(new.content),
         week=new.week,
         week_start=plan.contents.weeks.beginning(new.week),
@@ -205,11 +230,15 @@ def _hint(content: NewMaterial) -> str:
     return f"{content.topic}/{portable_name(content.file.name).casefold()}"
 
 
-async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str]) -> None:
+async def _create(
+    plan: Plan, entry: Entry[FolderMaterial], about_file: list[str], *, is_hidden: bool = False
+) -> None:
     lms, new, content = plan.lms, entry.value, entry.value.content
     later = new.opens if new.opens and new.opens > plan.calendar.now() else None
     embedded = await _embedded(plan, new, content, later)
     week = plan.contents.awaited_week(entry.path)
+    if is_hidden := week is None and (is_hidden or new.published is False):
+        later = None
 
     async def run(request_id: str) -> None:
         await plan.upload(new.source)
@@ -221,6 +250,10 @@ async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str
                     request_id, NewScheduledMaterial(awaited_week_id=week_id(week), material=content)
                 )
             ).item.id
+        elif is_hidden:
+            id_ = (
+                await lms.post(request_id, NewScheduledMaterial(unpublished=True, material=content))
+            ).item.id
         elif later:
             id_ = (await lms.post(request_id, NewScheduledMaterial(at=later, material=content))).item.id
         else:
@@ -231,6 +264,7 @@ async def _create(plan: Plan, entry: Entry[FolderMaterial], about_file: list[str
     details += await _about_captions(new, None, content.captions)
     details += [] if week is None else [_("with its week")]
     section = Section.SCHEDULE if later or week is not None else Section.PUBLISH
+    section = Section.UNPUBLISHED if is_hidden else section
     runs_last = not later and _may_be_solution(content)
     step = Step(section, entry.key, details, entry.key, [Verb.PRIVATE], run=run, runs_last=runs_last)
     if await plan.add(step):
@@ -241,8 +275,9 @@ async def _change(
     plan: Plan, entry: Entry[FolderMaterial], item: Item[_Existing], about_file: list[str]
 ) -> None:
     lms, new, old, now = plan.lms, entry.value, item.value, plan.calendar.now()
-    if plan.contents.awaited_week(entry.path) is not None:
-        # The folder has no time for it, so it keeps the one that staff have given it since.
+    state = state_change(plan, entry, item, old.state, new.opens)
+    if state or plan.contents.awaited_week(entry.path) is not None or _stays_hidden(entry, item):
+        # The folder's time does not apply, so it keeps the one that staff have given it since, or none.
         item = replace(item, settings={**item.settings, "opens": entry.settings["opens"]})
     differences = plan.compare(entry, item)
     plan.keep(entry.key, (_LABELS[name] for name in differences.from_chat))
@@ -255,26 +290,24 @@ async def _change(
     details += await _about_captions(new, old.content.captions, content.captions)
     if old.at and old.at > now and old.content.silent != content.silent:
         details.append(_("Notification: changed"))
-    only_moves = old.at is not None and not details
-    if "opens" in differences.from_folder:
-        details.append(describe_move(plan, old.at if old.awaited_week is None else None, later))
+    has_new_content, only_moves = bool(details), old.at is not None and not details
+    moves = "opens" in differences.from_folder
+    if moves:
+        details.append(describe_move(plan, None if old.is_unpublished else old.at, later))
     embedded, before = await _embedded(plan, new, content, later, old), await _placement(lms, old)
-    if not details:
+    if not (details or state):
         await plan.record_unchanged(entry.key, entry, item.id, embedded, before)
         return
 
     async def run(request_id: str) -> None:
-        if only_moves:
+        if only_moves and moves:
             await lms.post(request_id, NewScheduleChange(scheduled_id=old.id, at=later or now))
-        else:
+        elif has_new_content or moves:
             await _upload_files(plan, content, new, old)
-            if old.awaited_week is not None and later == old.at:
-                await lms.post(
-                    request_id,
-                    NewScheduledMaterial(
-                        awaited_week_id=week_id(old.awaited_week), material=content, scheduled_id=old.id
-                    ),
-                )
+            if old.is_unpublished and old.material_id and not moves:
+                await lms.post(request_id, NewMaterialVersion(material_id=old.material_id, material=content))
+            elif old.is_unpublished and not moves:
+                await lms.post(request_id, NewScheduledMaterial(material=content, scheduled_id=old.id))
             elif old.at is not None:
                 await lms.post(
                     request_id, NewScheduledMaterial(at=later or now, material=content, scheduled_id=old.id)
@@ -295,7 +328,9 @@ async def _change(
     details += overwritten(_LABELS[name] for name in differences.from_both)
     section = Section.HIDE if old.at is None and later else Section.CHANGE
     runs_last = not later and _may_be_solution(content)
-    await plan.add(
+    await add_with_state(
+        plan,
+        state,
         Step(
             section,
             entry.key,
@@ -305,8 +340,15 @@ async def _change(
             item.id,
             run=run,
             runs_last=runs_last,
-        )
+        ),
     )
+
+
+def _stays_hidden(entry: Entry[FolderMaterial], item: Item[_Existing]) -> bool:
+    """A new time in the folder publishes only what has waited for its week from the start."""
+    old, had_time = item.value, remembered(item.origin).get("opens", opening(None)) != opening(None)
+    waits_for_week = old.awaited_week is not None and not (old.material_id or had_time)
+    return old.is_unpublished and (entry.published is False or not waits_for_week)
 
 
 async def _change_captions(plan: Plan, entry: Entry[FolderMaterial], recording: Item[_Existing]) -> None:

@@ -22,6 +22,7 @@ from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.folder_weeks import FolderWeek
 from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, opening
+from bot.content.course_folder.questions import few_names
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import N_, _
 
@@ -36,8 +37,15 @@ async def plan_weeks(plan: Plan, materials: Sequence[Material], scheduled: Seque
     assignments = await plan.lms.get_all(Assignment, without_counts=True)
     placements = {each.id: each.placement for items in (materials, scheduled, assignments) for each in items}
     by_path = {path: placements[id_] for path, id_ in plan.item_ids.items() if id_ in placements}
+    hidden = {each.material_id or each.id for each in scheduled if each.awaits_week}
+    hidden |= {each.id for each in assignments if not each.is_published}
     for week in plan.contents.week_entries:
-        await _plan_week(plan, week, stored.get(week.number), by_path)
+        unpublished = [
+            path
+            for path, each in by_path.items()
+            if each.week == week.number and plan.item_ids[path] in hidden
+        ]
+        await _plan_week(plan, week, stored.get(week.number), by_path, unpublished)
     await _plan_order(plan, stored)
 
 
@@ -46,8 +54,13 @@ def _settings(title: str, paths: Sequence[str], publish_at: datetime | None) -> 
 
 
 async def _plan_week(
-    plan: Plan, new: FolderWeek, old: Week | None, placements: Mapping[str, Placement]
+    plan: Plan,
+    new: FolderWeek,
+    old: Week | None,
+    placements: Mapping[str, Placement],
+    unpublished: Sequence[str],
 ) -> None:
+    """`unpublished` are the paths of the items that the course would publish with the week."""
     lms, now, key = plan.lms, plan.calendar.now(), f"week {new.number}"
     paths = [path for path in new.items if path in plan.item_ids]
     positions = {path: each.position for path, each in placements.items() if each.week == new.number}
@@ -84,6 +97,8 @@ async def _plan_week(
     details = [str(_LABELS[each]) for each in changed if each != "publish"]
     if "publish" in changed and (later or old):
         details.append(plan.calendar.absolute(later) if later else _("Not yet"))
+    if "publish" in changed and later and (hidden := [x for x in unpublished if x not in new.unpublished]):
+        details.append(_("also publishes what was unpublished: {names}", names=few_names(hidden)))
     details += overwritten(_LABELS[each] for each in differences.from_both)
     await plan.add(Step(Section.CHANGE, name, details, key, run=run, runs_last=True))
 

@@ -17,7 +17,15 @@ from bot.content.course_folder.entries import described
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.identity import Matching, New, Old
 from bot.content.course_folder.lines import Line, Section, Step
-from bot.content.course_folder.origins import Differences, Entry, Item, compare
+from bot.content.course_folder.origins import (
+    PUBLISHED,
+    REMOVED,
+    Differences,
+    Entry,
+    Item,
+    compare,
+    remembered,
+)
 from bot.content.course_folder.screening import Screening
 from bot.core.dates import Calendar
 from bot.core.i18n import _
@@ -168,7 +176,7 @@ class Plan:
             elif entry in matching.waiting:
                 why = _("It waits for your answer about {name}.", name=quoted(matching.waiting[entry].name))
                 self.screening.leave_out(entry.key, why)
-            elif item and item.withdrawn:
+            elif item and item.withdrawn and not _returns(entry, item):
                 why = _("It stays withdrawn.")
                 self.remarks.append(Line(Section.KEPT, entry.key, [why], entry.key, [Verb.NEW], item.id))
                 self.remember(entry.origin(item.id))
@@ -204,7 +212,7 @@ class Plan:
 
     def _is_held_back(self, item: Item[Any]) -> bool:
         """Whether the item's file is held back, or may have moved to a folder that is not chosen yet. Its
-        line then gets a warning, and the item stays, because a withdrawal cannot be undone."""
+        line then gets a warning, and the item stays."""
         origin = item.origin.path if item.origin else ""
         held = (
             path
@@ -217,6 +225,12 @@ class Plan:
                 path, _("The course has it already, as {name}.", name=quoted(item.name))
             )
         return path in self.screening.lines
+
+
+def _returns(entry: Entry[Any], item: Item[Any]) -> bool:
+    """Whether a sync has withdrawn the item, or the folder now says that it is published."""
+    before = remembered(item.origin)
+    return REMOVED in before or bool(entry.published and before.get(PUBLISHED) != "yes")
 
 
 def section_of_missing(item: Item[Any]) -> Section:

@@ -36,8 +36,8 @@ class State(StrEnum):
 
 
 _STATES = {
-    **dict.fromkeys((Section.PUBLISH, Section.SCHEDULE), State.NEW),
-    **dict.fromkeys((Section.CHANGE, Section.HIDE), State.CHANGED),
+    **dict.fromkeys((Section.PUBLISH, Section.SCHEDULE, Section.UNPUBLISHED), State.NEW),
+    **dict.fromkeys((Section.CHANGE, Section.HIDE, Section.UNPUBLISH), State.CHANGED),
     **dict.fromkeys((Section.HELD_BACK, Section.QUESTION, Section.REFUSED), State.HELD),
     Section.LEFT_OUT: State.PRIVATE,
 }
@@ -152,7 +152,8 @@ def _with_unticked_folders(files: Sequence[TreeFile]) -> Iterator[TreeFile]:
 
 def is_in_tree(line: Line, paths: Iterable[str]) -> bool:
     """Whether the row of a file says all that the line does."""
-    is_ordinary = line.section in _STATES and line.section not in {Section.HIDE, Section.QUESTION}
+    own_lines = {Section.HIDE, Section.UNPUBLISH, Section.UNPUBLISHED, Section.QUESTION}
+    is_ordinary = line.section in _STATES and line.section not in own_lines
     return is_ordinary and not line.decides_points and (line.key or line.name) in paths
 
 

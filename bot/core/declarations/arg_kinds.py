@@ -107,6 +107,15 @@ class DecidingArg(Arg):
         return ""
 
 
+class SubmitOption(Option):
+    """An option with two values, for which a form has two buttons instead of a field."""
+
+    def submit_labels(self, words: Words) -> list[tuple[str, str]]:
+        """Returns the label and the word of each button, the present value first. Without a label, that
+        keeps the form's own. Returns nothing if the option has no use."""
+        raise NotImplementedError
+
+
 # Files
 
 

@@ -18,7 +18,15 @@ from enum import Enum
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command, Present
-from bot.core.declarations.arg_kinds import FilesArg, InPlaceOption, ItemArg, SecretArg, SkippableChoice
+from bot.core.declarations.arg_kinds import (
+    FilesArg,
+    InPlaceOption,
+    ItemArg,
+    SecretArg,
+    SkippableChoice,
+    SubmitOption,
+    TextArg,
+)
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.inputs import Kind
 from bot.core.dialogs import form_rows
@@ -116,6 +124,8 @@ class Form(Block):
     """Those of the question that the fields replace."""
     opens: bool = False
     """It is SHOWING, and open until the user closes it."""
+    other_submit: Sequence[str] = ()
+    """The label of a second button that sends the form, and the name and the word that it adds."""
 
     @property
     def text(self) -> Text:
@@ -262,11 +272,11 @@ class Forms:
         args = sorted(
             command.fields, key=lambda arg: (not arg.required, isinstance(arg, FilesArg) != arg.required)
         )
-        required = [arg for arg in args if arg.required]
+        required = list(filter(_names_item, args))
         present = None
         if command.present and not all(arg.name in dialog.words for arg in required):
             # The others depend on the item. Files that were sent must stay in the form.
-            args = [arg for arg in args if arg.required or (isinstance(arg, FilesArg) and dialog.files)]
+            args = [arg for arg in args if arg in required or (isinstance(arg, FilesArg) and dialog.files)]
         elif command.present:
             if (present := await self._present(command, dialog)) is None:
                 return None
@@ -285,7 +295,7 @@ class Forms:
         has_card = present is None and (command.always_confirms or (command.confirm and command.present))
         submit = _("Continue") if has_card or asks_secret(command) else _("Save")
         own_label = command.submit_label(sent) if callable(command.submit_label) else command.submit_label
-        return Form(
+        form = Form(
             command=command.name,
             tag=_tag(dialog),
             cancel=f"cancel:{steps.tag(dialog)}",
@@ -303,6 +313,10 @@ class Forms:
             note="",
             buttons=(),
         )
+        for arg in command.args:
+            if isinstance(arg, SubmitOption) and (labels := arg.submit_labels(dialog.words)):
+                form = _with_two_buttons(form, arg.name, *labels)
+        return form
 
     async def _needs_field(self, command: Command, arg: Arg, values: Mapping[str, object]) -> bool:
         return not isinstance(arg, SkippableChoice) or len(await self._choices(command, arg, values)) != 1
@@ -329,7 +343,7 @@ class Forms:
             is_missing = not (value if arg.is_word else dialog.files)
             error = _("This is required.") if is_missing else ""
         is_pressed = self._conversation.incoming.press and arg.name in dialog.words and not error
-        is_fixed = arg.required and (present or (isinstance(arg, ItemArg) and is_pressed))
+        is_fixed = _names_item(arg) and (present or (isinstance(arg, ItemArg) and is_pressed))
         kind = Kind.FIXED if is_fixed else arg.kind
         has_choices = kind in {Kind.CHOICE, Kind.FIXED} or (arg.kind is Kind.LINE and arg.choices)
         choices = await self._choices(command, arg, values) if has_choices else []
@@ -392,6 +406,18 @@ class Forms:
 
 def has_form(reply: Reply) -> bool:
     return any(isinstance(part, Form) for part in reply.text.parts)
+
+
+def _with_two_buttons(form: Form, name: str, first: tuple[str, str], second: tuple[str, str]) -> Form:
+    """Each button is a label and the word that it sends for this argument."""
+    if first[0]:
+        form = replace(form, submit=first[0], kept=[*(dict(form.kept) | {name: first[1]}).items()])
+    return replace(form, other_submit=(second[0], name, second[1]))
+
+
+def _names_item(arg: Arg) -> bool:
+    """Whether it says what a command with `present` changes. A required text is the new value."""
+    return arg.required and not isinstance(arg, TextArg)
 
 
 def _is_sent_whole(arg: Arg) -> bool:

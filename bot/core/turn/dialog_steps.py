@@ -414,7 +414,8 @@ def _is_replaced(command: Command, dialog: Dialog, arg: Arg) -> bool:
         for each in command.args
         if (has_files if isinstance(each, FilesArg) else each.name in dialog.words)
     ]
-    return any(each.name in arg.replaced_by for each in given) and not any(each.replaced_by for each in given)
+    has_own_way = any(each.replaced_by and arg.name not in each.replaced_by for each in given)
+    return any(each.name in arg.replaced_by for each in given) and not has_own_way
 
 
 def earliest(command: Command, *args: Arg | None) -> Arg | None:

@@ -84,6 +84,7 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
         scheduled_id=data.scheduled_id,
         material_id=data.material_id,
         awaited_week_id=data.awaited_week_id,
+        unpublished=data.unpublished,
     )
 
 
@@ -97,7 +98,11 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     correctable=True,
     fingerprint=_requested,
     since=9,
-    new_fields={"ScheduleMaterial.awaited_week_id": 14, **CAPTIONS_FIELD},
+    new_fields={
+        "ScheduleMaterial.awaited_week_id": 14,
+        "ScheduleMaterial.unpublished": PUBLICATION_VERSION,
+        **CAPTIONS_FIELD,
+    },
 )
 def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
     new = checked_version(data.version, context, replaced_files(data)).material
@@ -156,7 +161,7 @@ def _new_or_replaced(
     else:
         require_room()
         row = Scheduled()
-    if isinstance(data, ScheduleMaterial) and data.awaited_week_id:
+    if isinstance(data, ScheduleMaterial) and (data.awaited_week_id or data.unpublished):
         row.at_ms = WITH_WEEK_MS
     elif data.HasField("at"):
         row.at_ms = _checked_time(data.at)

@@ -52,7 +52,7 @@ from storage.state.models.materials import (
     MaterialVersion,
     Reading,
 )
-from storage.state.models.schedule import returning_materials
+from storage.state.models.schedule import WITH_WEEK_MS, returning_materials, times_of_return
 from storage.state.search import (
     SEARCH_TERMS_MAX,
     PassageRow,
@@ -201,8 +201,12 @@ def find_materials(search: Search) -> list[lms.Item]:
     rows = search.rows(_matching, Material.number)
     placements = Placements([ids.MATERIAL.id(row.number) for row in rows], search)
     authors = shown_names(row.author_id for row in rows)
+    returning = times_of_return() if search.principal.is_staff and any(row.withdrawn for row in rows) else {}
     for row in rows:
         item = material_item(row, authors[row.author_id])
+        item.material.unpublished = row.number in returning
+        if returning.get(row.number, WITH_WEEK_MS) != WITH_WEEK_MS:
+            item.material.publish_at.CopyFrom(timestamp(returning[row.number]))
         if search.in_full:
             item.material.text = current_text(row.number)
             item.material.headings.extend(headings_of(stored_passages(row.number)))

@@ -103,7 +103,9 @@ def _checked_state(item: Item, wanted: lms.Publication, context: ApplyContext) -
     if is_given and isinstance(item, Assignment) and is_due_before(item, max(at_ms, context.now_ms)):
         raise lms_error("DUE_BEFORE_PUBLICATION", assignment=id_of(item))
     is_hidden = isinstance(item, Material) or before.is_secret
-    if before.kind == WITHDRAWN and (wanted.state == WITHDRAWN or (is_hidden and not is_given)):
+    if before.kind == WITHDRAWN and (
+        wanted.state == WITHDRAWN or (is_hidden and not (is_given or wanted.restores))
+    ):
         return before  # as an unpublished item, it would come back with its week
     return State(wanted.state, at_ms)
 
@@ -131,6 +133,7 @@ def _publish_week(
     has_items = unpublished_materials(week.number).exists() or unpublished_assignments(week.number).exists()
     if has_items or wanted.state == SCHEDULED:
         set_week_publication(_week_request(wanted, data), context, silent=data.silent)
+        context.takes_back |= data.silent and wanted.state == PUBLISHED
 
 
 def with_solutions_of_weeks(request: lms.NewPublication, now_ms: int) -> lms.NewPublication:

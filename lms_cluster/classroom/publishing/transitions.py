@@ -66,6 +66,7 @@ def set_state(item: Item, wanted: State, how: Showing, context: ApplyContext) ->
     before = state_of(item)
     if wanted == before:
         return
+    context.takes_back |= before.kind == PUBLISHED or (wanted.kind == PUBLISHED and not how.notifies)
     if isinstance(item, Week):
         _set_time_of_week(item, wanted, context)
     elif wanted.kind == PUBLISHED:

@@ -11,7 +11,7 @@ from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.search.found import Found, TitleSearch, WholeHit
 from lms_cluster.classroom.search.passages import PassageMatches, first_passage, with_passage
 from protos import lms_pb2 as lms
-from storage.state.models.assignments import Assignment, AssignmentFile
+from storage.state.models.assignments import Assignment, AssignmentFile, is_published
 from storage.state.models.sheets import IS_SHEET_OF_FILE, AttachedSheet, SheetIndex, SheetPassage
 from storage.state.sets import among, records, tuples
 from storage.state.word_query import WordQuery
@@ -65,6 +65,7 @@ class Assignments:
 
     def _hit(self, assignment: int) -> lms.SearchHit:
         row = self._rows[assignment]
-        return lms.SearchHit(
-            item_id=ids.ASSIGNMENT.id(assignment), title=row.title, withdrawn=row.withdrawn_ms is not None
-        )
+        hit = lms.SearchHit(item_id=ids.ASSIGNMENT.id(assignment), title=row.title)
+        hit.withdrawn = row.withdrawn_ms is not None
+        hit.unpublished = not (hit.withdrawn or is_published(row))
+        return hit

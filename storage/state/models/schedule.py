@@ -89,6 +89,11 @@ def returning_materials() -> ModelSelect[Scheduled]:
     )
 
 
+def times_of_return() -> dict[int, int]:
+    """When the unpublished and scheduled materials return, by their numbers."""
+    return dict(tuples(returning_materials().select_extend(Scheduled.at_ms)))
+
+
 def publication_times(item_ids: Collection[str]) -> dict[str, int]:
     """When those of the assignments and announcements that are scheduled will be published, by id."""
     if not item_ids:

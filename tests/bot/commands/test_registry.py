@@ -131,6 +131,7 @@ def test_every_kind_of_event_has_a_notification() -> None:
         edits_a_message,
         lms_pb2.EVENT_KIND_POLL_CHANGED,
         lms_pb2.EVENT_KIND_THREAD_CHANGED,
+        lms_pb2.EVENT_KIND_TAKEN_BACK,
     }
     assert TOPIC_OF_EVENT.keys() == notifications().keys()
     assert set(TOPIC_OF_EVENT.values()) == {"", *TOPIC_NAMES}

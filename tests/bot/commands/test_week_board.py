@@ -68,6 +68,7 @@ async def test_an_unpublished_assignment_is_not_shown_as_open_work(chat: Chats, 
     page = await coursework.assignments(grace, PlaceRequest(item="A1"))
     labels = [button.label for button in page.buttons]
     assert labels[0] == "Open the week"
-    assert not {"Grant an extension", "Hand in for a student"}.intersection(labels)
+    assert {"Set teams", "Grant an extension", "Publish"} <= set(labels)
+    assert "Hand in for a student" not in labels
     assert "notified" not in (await grace.card("withdrawassignment", assignment="A1")).text.plain
     assert [subject.label for subject in (await threads.thread_form(grace, Nothing())).subjects] == ["herons"]

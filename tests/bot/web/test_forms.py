@@ -13,6 +13,7 @@ from bot.core.turn import dialog_steps as dialog
 from bot.settings.catalog import CATALOG
 from bot.tools.generate import full_registry
 from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.room import announce
 
 pytestmark = pytest.mark.slow
 
@@ -44,6 +45,7 @@ FILLED = {
         "questions": 'Is x=1 "true"?\n* yes\n- no',
     },
     "/announce": {"text": TEXT, "section": "Lab", "at": DUE},
+    "/edit N1": {"item": "N1", "text": TEXT, "notify": "yes"},
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
@@ -106,9 +108,10 @@ WITHOUT_FORM = {
     "They show something, and buttons give their options.": "assignments behind download gradebook grades "
     "exportstudents materials outstanding pending progress questions regrades stats students "
     "submissions teams",
-    "They take one text or file for an item.": "answer answergap ask correct edit followup "
+    "They take one text or file for an item.": "answer answergap ask correct followup "
     "importgrades personal post regrade rephrase resolve reveal submit thread",
-    "They do one thing at a time to an item of a list.": "addtime approve assistants release scheduled",
+    "They do one thing at a time to an item of a list.": "addtime approve assistants publish release "
+    "scheduled",
     "A button gives all but one value.": "reviewgrades",
     "They are one line or one tap, in a lecture.": "attendance poll vote",
     "They have a page or a panel.": "feedback grade gradenext quiz week writereview",
@@ -190,6 +193,7 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
     await grace.press("Confirm")
     await grace.say("/sections Lab add=ada")
     await grace.say("/upload notify=no", files=[await grace.upload("notes.md", b"# Notes")])
+    await announce(grace, "No lab today.")
     await grace.say("/poll Clear? yes / no")
     await ada.say("/vote a")
     for line, words in FILLED.items():

@@ -841,7 +841,7 @@ export interface OutlineItem {
   id: string;
   title: string;
   row: Row;
-  removal: Button[];
+  buttons: Button[];
   isUnpublished: boolean;
   isVisible: boolean;
   isWithdrawn: boolean;
@@ -1063,6 +1063,7 @@ export interface QuizEdits {
   rescoring?: "keep_deductions" | "scale" | "keep_points" | null;
   week?: string | null;
   group?: string;
+  unpublished?: boolean;
 }
 
 export interface QuizPreview {

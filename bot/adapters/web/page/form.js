@@ -125,6 +125,7 @@ function changedValues({ fields }, entered) {
 /** @param {{block: FormBlock, controls: Controls, entered: Filled, takesFocus: boolean, onClose: () => void}} props */
 function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   const { command, stage, fields } = block;
+  const [otherLabel, otherName, otherWord] = block.otherSubmit ?? [];
   const form = useRef(/** @type {HTMLFormElement | null} */ (null));
   const [problems, setProblems] = useState(/** @type {Record<string, string>} */ ({}));
   const isSending = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
@@ -172,7 +173,8 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
       return setProblems({ "": _("You have changed nothing.") });
     submitter?.focus(); // the fields are about to be disabled
     keepFilled([{ ...entered, isOpen: true, isSent: true }]); // a refusal can end the dialog
-    controls.send(`/${command}`, files, { ...Object.fromEntries(block.kept), ...values });
+    const chosen = otherName && submitter?.getAttribute("name") === otherName && { [otherName]: otherWord };
+    controls.send(`/${command}`, files, { ...Object.fromEntries(block.kept), ...values, ...chosen });
     sent = { id: controls.id, actions: outbox.state.actions };
   }
 
@@ -230,6 +232,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
       </fieldset>
       <div class="form-buttons">
         <button class="button primary" aria-disabled=${isSending}>${block.submit}</button>
+        ${otherLabel && html`<button class="button" name=${otherName} aria-disabled=${isSending}>${otherLabel}</button>`}
         <button type="button" class="button" onClick=${onClose}>
           ${stage === "checking" ? _("Discard the changes") : _("Cancel")}
         </button>

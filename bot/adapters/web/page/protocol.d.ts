@@ -104,6 +104,8 @@ export interface FormBlock {
   kept: string[][];
   zone: string;
   submit: string;
+  /** The label of a second button, and the name and the word that it adds. */
+  otherSubmit?: string[];
   isChange: boolean;
   opens?: boolean;
   error: string;

@@ -168,11 +168,13 @@ export class Editing extends Store {
     this.showProblems(Object.fromEntries(named));
   }
 
-  async save() {
+  /** @param {boolean} [unpublished] for a new quiz */
+  async save(unpublished = false) {
     const { preview, isBusy } = this.state;
     if (!preview || isBusy) return;
     this.set({ isBusy: true, failure: "" });
-    const { question, refusal } = await act("save_quiz", preview.request, { effects: preview.effects });
+    const request = { ...preview.request, unpublished };
+    const { question, refusal } = await act("save_quiz", request, { effects: preview.effects });
     this.set({ isBusy: false, preview: null });
     if (!question && !refusal) return;
     await this.preview(preview.request.rescoring);

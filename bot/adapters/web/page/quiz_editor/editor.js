@@ -110,6 +110,7 @@ function Screen({ editing }) {
     <div class="editor-bar">
       ${failure && html`<p class="field-error" role="alert">${failure}</p>`}
       ${button(editing.id ? _("Save the changes") : creation, () => editing.save(), "primary")}
+      ${!editing.id && !editing.week && button(_("Save unpublished"), () => editing.save(true))}
       ${button(_("Edit"), back)}
     </div>`;
 }

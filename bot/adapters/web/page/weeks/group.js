@@ -51,7 +51,7 @@ export function Group({ group, weeks, onMove, onMoveItem }) {
         week !== null &&
         html`<div class="buttons">
           <${AddFiles} onFiles=${drop.add} />
-          ${group.adding.map(commandButton)}
+          ${[...group.adding, ...(note ? [] : group.publishing)].map(commandButton)}
           ${items.length === 0 && html`<span class="drop-hint">${_("You can also drop files here.")}</span>`}
         </div>`
       }
@@ -79,7 +79,11 @@ function Item({ item, group, weeks, onMove }) {
       </div>
       <div class="week-tools">
         ${group.week !== null && html`<${Arrows} title=${title} at=${group.items.indexOf(item)} count=${group.items.length} onMove=${move} />`}
-        <${IconButton} name="edit" label=${_("Edit “{title}”", { title })} isOff=${item.removal.length === 0} onClick=${() => setEditing(!isEditing)} />
+        ${
+          item.isWithdrawn
+            ? item.buttons.map(commandButton)
+            : html`<${IconButton} name="edit" label=${_("Edit “{title}”", { title })} isOff=${item.buttons.length === 0} onClick=${() => setEditing(!isEditing)} />`
+        }
       </div>
       ${isEditing && !item.isWithdrawn && html`<${ItemForm} item=${item} week=${group.week} weeks=${weeks} onClose=${() => setEditing(false)} />`}
     </li>`;
@@ -106,5 +110,5 @@ function ItemForm({ item, week, weeks, onClose }) {
         ${weeks.map((each) => html`<option value=${String(each.week)}>${each.name}</option>`)}
       </select>
     </label>`;
-  return html`<${TitleForm} title=${item.title} onSave=${save} onClose=${onClose} field=${field} buttons=${item.removal.map(commandButton)} />`;
+  return html`<${TitleForm} title=${item.title} onSave=${save} onClose=${onClose} field=${field} buttons=${item.buttons.map(commandButton)} />`;
 }
