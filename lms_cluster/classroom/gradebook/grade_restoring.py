@@ -102,15 +102,9 @@ def _earlier_versions(
             raise lms_error("UNDO_CHANGED", changed=GRADES.name)
         version = newest.version + 1 if newest else 1
         penalty = penalties.of(assignments[place[0]], place[1], submitted[number], decision.earned)
-        scoring = Scoring(
-            decision.earned,
-            decision.grader,
-            old.graded_ms if old else context.now_ms,
-            *(() if decision.excused else penalty),
-            excused=decision.excused,
-            for_student=decision.for_student,
-            by_tests=decision.by_tests,
-        )
+        given = decision.earned, decision.grader, old.graded_ms if old else context.now_ms
+        scoring = Scoring(*given, excused=True) if decision.excused else Scoring(*given, *penalty)
+        scoring = scoring._replace(for_student=decision.for_student, by_tests=decision.by_tests)
         if old is None:
             yield NewVersion(number, version, scoring, marks=())
             continue

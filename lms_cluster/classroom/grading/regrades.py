@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from peewee import Function, fn
+from peewee import Expression, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
@@ -192,12 +192,12 @@ def find_regrades(search: Search) -> list[lms.Item]:
     return items
 
 
-def is_mark_of_shown_grade() -> Function:
+def is_mark_of_shown_grade() -> Expression:
     """A condition on RegradeMark. The comment that a request quotes is hidden together with its grade."""
     released = GradeVersion.select().join(Regrade, on=Regrade.submission == GradeVersion.submission)
-    return fn.EXISTS(
-        released.where(Regrade.number == RegradeMark.regrade, GradeVersion.released_ms.is_null(False))
-    )
+    released = released.where(Regrade.number == RegradeMark.regrade, GradeVersion.released_ms.is_null(False))
+    condition: Expression = fn.EXISTS(released) == 1
+    return condition
 
 
 def _regrade_items(rows: Sequence[Regrade], *, for_student: bool) -> list[lms.Item]:

@@ -123,6 +123,12 @@ async def test_scores_are_typed_pasted_and_undone_with_the_keyboard(site) -> Non
     await grace.button("Release draft grades").click()
     await grace.press("Release", "Released")
     await shows(grace, "2", "7.5", "")
+    await grace.view_button("Hide grades").click()
+    await grace.shows("Hide 2 grades")
+    await grace.check_screen("grid-hide-grades")
+    await grace.press("Hide", "Hid 2 grades")
+    await shows(grace, "2*", "7.5*", "")
+    await expect(grace.view_button("Hide grades")).to_have_count(0)
 
 
 async def test_an_exam_on_paper_leads_to_its_column_and_then_to_its_resit(site) -> None:
