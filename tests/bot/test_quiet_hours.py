@@ -11,7 +11,18 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Assignment, Extension, LmsClient, Recipient, Thread, ThreadAudience
+from bot.client import (
+    Assignment,
+    Extension,
+    LmsClient,
+    NewAnnouncement,
+    NewPublication,
+    Publication,
+    PublicationState,
+    Recipient,
+    Thread,
+    ThreadAudience,
+)
 from bot.core.chat_state import ChatState, Settings
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
@@ -25,7 +36,9 @@ from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUESTION, question_with
 from tests.bot.test_notifier import ADA, Feed
+from tests.solo.classroom import seated
 from tests.waiting import eventually
+from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
 
@@ -355,3 +368,29 @@ async def test_a_student_hears_of_new_threads_only_in_the_digest_and_once(
     clock.pass_by(hours=19)
     await bot.watches_from("2")
     assert bot.told == told
+
+
+async def test_what_is_unpublished_in_quiet_hours_is_never_told(
+    tmp_path: Path, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with seated() as classroom:
+        client, heard = classroom.client, []
+        grace = client.as_user(await sign_in(client, "grace"))
+        session = replace(ADA, token=await sign_in(client, "ada"))
+        bot = Bot(tmp_path, cast(Feed, client), Place(), clock)
+        monkeypatch.setattr(bot.notifier.engine, "on_event", lambda _chat, event: heard.append(event))
+        bot.store.save("c1", ChatState(session=session, settings=NIGHT))
+        bot.notifier.session_changed("c1", session)
+        try:
+            await eventually(lambda: bot.store.notified("c1", "ada").cursor)
+            for text in ("The answer is 42.", "No lab."):
+                await grace.post(text.encode().hex(), NewAnnouncement(text=text))
+            await eventually(lambda: any(event.item for event in heard))
+            hidden = Publication(item_id="N1", state=PublicationState.UNPUBLISHED)
+            await grace.post("a" * 16, NewPublication(items=[hidden]))
+            await eventually(lambda: heard[-1].kind == lms_pb2.EVENT_KIND_TAKEN_BACK)
+            clock.pass_by(hours=9)
+            await eventually(lambda: bot.told)
+            assert bot.told == ["Announcement by Grace\nNo lab."]
+        finally:
+            await bot.stop()

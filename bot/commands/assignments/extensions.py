@@ -62,6 +62,7 @@ from bot.core.phrases import names_together
 from bot.core.richtext import bold
 from bot.replies import card, saved_card
 from bot.replies.early_reading import published_solutions
+from bot.replies.publication import unless_unpublished
 
 
 def _section_or_students(words: str) -> str:
@@ -223,12 +224,12 @@ async def extension_effects(chat: Chat, extension: Extension) -> tuple[list[str]
     # The extension is granted anyway.
     assignment = await unless_failed(chat.lms.get(Assignment, extension.assignment_id))
     partners = await _partners_with(chat, assignment, extension) if assignment else []
-    details = [
+    notified = (
         _("So do the others in the team: {names}. The team is notified.", names=names_together(partners))
         if partners
         else _("{student} is notified.", student=extension.student_name)
-    ]
-    return details, [open_button(assignment)] if assignment else []
+    )
+    return [unless_unpublished(assignment, notified)], [open_button(assignment)] if assignment else []
 
 
 class AllowAttemptArgs(TypedDict):
@@ -342,7 +343,10 @@ async def allow_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
             student=names_together(names),
             assignment=assignment.label,
         ),
-        _("The team is notified.") if len(names) > 1 else _("{student} is notified.", student=student),
+        unless_unpublished(
+            assignment,
+            _("The team is notified.") if len(names) > 1 else _("{student} is notified.", student=student),
+        ),
         buttons=[open_button(assignment)],
     )
 

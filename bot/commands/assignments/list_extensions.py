@@ -61,6 +61,8 @@ async def extend_for_list(chat: Chat, assignment_id: str, students: Sequence[str
             when=chat.calendar.deadline(due),
             assignment=phrases.item_label(assignment_id),
         ),
-        ngettext("{count} student is notified.", "{count} students are notified.", count),
+        ngettext("{count} student is notified.", "{count} students are notified.", count)
+        if receipt.report.notifies
+        else _("Nobody is notified."),
         buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
     )

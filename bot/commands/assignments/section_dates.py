@@ -81,6 +81,6 @@ async def extend_for(chat: Chat, assignment_id: str, section: Section, due: date
             when=chat.calendar.deadline(due),
             assignment=phrases.item_label(assignment_id),
         ),
-        *([notified] if effects.notified else []),
+        *([notified] if effects.notified and receipt.report.notifies else []),
         buttons=[button(phrases.open_item(assignment_id), "assignments", assignment_id)],
     )

@@ -64,6 +64,7 @@ from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
+from bot.replies.publication import unless_unpublished
 from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEXT_CHARACTERS_MAX
 from protos.shared.name_order import by_family_name, name_list
 from protos.shared.name_search import fit
@@ -291,7 +292,15 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     else:
         headline = _("Let every student hand in {assignment} alone?", assignment=title)
         details = [_("Existing teams end. What they have handed in stays.")]
-    return Card(card(headline, *details, _("The students are notified."), buttons=buttons), prepared)
+    return Card(
+        card(
+            headline,
+            *details,
+            unless_unpublished(assignment, _("The students are notified.")),
+            buttons=buttons,
+        ),
+        prepared,
+    )
 
 
 def _pair_warning(assignment: Assignment, sizes: Sequence[int]) -> list[str]:

@@ -13,7 +13,7 @@ from lms_cluster.classroom.search.passages import PassageMatches, first_passage,
 from protos import lms_pb2 as lms
 from protos.shared.name_search import Fit
 from storage.state.models.materials import Material, Passage, PassageIndex, UnspacedIndex
-from storage.state.models.schedule import Scheduled, returning_materials
+from storage.state.models.schedule import times_of_return
 from storage.state.search import SEARCH_TERMS_MAX, question_terms
 from storage.state.sets import grouped, tuples
 from storage.state.word_query import WordQuery
@@ -67,5 +67,5 @@ class Materials:
 
 def _hit(material: int, title: str, withdrawn: int, passages: range, number: int) -> WholeHit:
     hit = lms.SearchHit(item_id=ids.MATERIAL.id(material), title=title, withdrawn=bool(withdrawn))
-    hit.unpublished = hit.withdrawn and returning_materials().where(Scheduled.material == material).exists()
+    hit.unpublished = hit.withdrawn and material in times_of_return()
     return with_passage(hit, Passage, passages, number)

@@ -90,8 +90,9 @@ def returning_materials() -> ModelSelect[Scheduled]:
 
 
 def times_of_return() -> dict[int, int]:
-    """When the unpublished and scheduled materials return, by their numbers."""
-    return dict(tuples(returning_materials().select_extend(Scheduled.at_ms)))
+    """The times of the scheduled materials, and WITH_WEEK_MS for unpublished ones, by their numbers."""
+    rows = Scheduled.select(Scheduled.material, Scheduled.at_ms)
+    return dict(tuples(rows.where(is_waiting(), Scheduled.material.is_null(False))))
 
 
 def publication_times(item_ids: Collection[str]) -> dict[str, int]:
