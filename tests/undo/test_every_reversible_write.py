@@ -37,7 +37,10 @@ def test_every_reversible_write_has_a_case() -> None:
 
 
 def differences(case: Case, before: Views, after: Views) -> list[str]:
-    old, new = without(case.history, before), without(case.history, after)
+    old, new = (
+        without(case.history, {name: view for name, view in one.items() if view != other.get(name)})
+        for one, other in ((before, after), (after, before))
+    )
     return [
         "\n".join(unified_diff(old.get(name, "").split("\n"), new.get(name, "").split("\n"), name, n=2))
         for name in sorted(old.keys() | new.keys())

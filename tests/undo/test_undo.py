@@ -63,8 +63,9 @@ def refusal(course: Course, *writes: lms.PostResponse, author: str = "grace") ->
 
 
 def kinds(course: Course, student: str, after: lms.PostResponse) -> list[int]:
-    """The events from this write on."""
-    return [each.kind for each in course.events(student, f"{after.index}.0")]
+    """The notifications from this write on."""
+    events = course.events(student, f"{after.index}.0")
+    return [each.kind for each in events if each.kind != lms.EVENT_KIND_TAKEN_BACK]
 
 
 def warnings(course: Course, write: lms.PostResponse) -> list[str]:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from tests.undo.scenes import Scene, Write, case
 
-RECALCULATED = ("Grade.version", "Grade.released_at", "Grade.graded_at")
+RECALCULATED = ("Grade.version", "Grade.released_at", "Grade.graded_at", "Grade.regrade_until")
+"""A recalculated score is released anew."""
 
 
 @case("grant_extension")
