@@ -14,6 +14,7 @@ import aiohttp
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
 from tests.bot.web.client import Page, Refused, buttons_of, text_of
+from tests.bot.web.sheets import Sheet, words_in
 from tests.waiting import eventually
 
 RETRY_SECONDS = 0.5
@@ -48,6 +49,10 @@ class ChatUser(ABC):
 
     @abstractmethod
     async def press(self, message: Shown, label: str) -> None: ...
+
+    async def hand_in_on_sheet(self, assignment: str, text: str) -> bool:
+        """Hands in the text, and a file with the same content. Returns False without a sheet."""
+        return False
 
     async def ask(self, text: str, words: str, seconds: float) -> bool:
         """Returns whether a new message with the words has come in time."""
@@ -129,3 +134,20 @@ class BrowserUser(ChatUser):
     async def press(self, message: Shown, label: str) -> None:
         with suppress(Refused):
             await self._page.post(press=dict(message.buttons)[label], pressedOn=message.id)
+
+    async def hand_in_on_sheet(self, assignment: str, text: str) -> bool:
+        sheet = Sheet(self._page, assignment, {"work.txt": text.encode()}, text)
+        with suppress(Refused):
+            await sheet.open()
+            if not sheet.card:
+                return False
+            await sheet.press()
+            result = {"lacksFiles": True}
+            while result.get("lacksFiles") or result.get("card"):
+                if result.get("lacksFiles"):
+                    await sheet.upload()
+                result = (await sheet.send()).get("result", {})
+            if receipt := words_in(result.get("receipt")):
+                key = -len(self._shown)  # no message has it
+                self._shown[key] = Shown(key, receipt)
+        return True

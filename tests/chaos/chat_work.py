@@ -7,6 +7,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from hashlib import sha256
 from random import Random
 
 from bot.client import Submission
@@ -21,7 +22,7 @@ NOT_STORED = "could not store all of your drafts"
 NEWS = re.compile(r"News \d+\.")
 _OFFERED = re.compile(r"Hand in .*, attempt (\d+)\?")
 _REPLACED = re.compile(r"This replaces your attempt (\d+)")
-_RECEIPT = re.compile(r"Handed in [^\n]*, attempt (\d+).*Receipt: (S\d+)-", re.DOTALL)
+_RECEIPT = re.compile(r"Handed in [^\n]*?, attempt (\d+).*Receipt:? (S\d+)-", re.DOTALL)
 
 
 class ChatWork:
@@ -48,7 +49,7 @@ class ChatWork:
             await asyncio.sleep(random.uniform(*THINK_SECONDS))
 
     async def take_next_step(self) -> None:
-        """Answers the newest unread card or question, or else sends a new text."""
+        """Answers the newest unread card or question, or else hands in a new text, mostly on the sheet."""
         for reply in reversed(self.read_replies()):
             for label, _data in reply.buttons:
                 if label in NEXT_STEPS:
@@ -56,7 +57,9 @@ class ChatWork:
                     return
         text = f"text {self.user.name}-{len(self._attempts_before)}"
         self._attempts_before[text] = max(self.receipts.values(), default=0)
-        await self.user.say(f"/submit {self.assignment} {text}")
+        uses_sheet = len(self._attempts_before) % 3 > 0
+        if not (uses_sheet and await self.user.hand_in_on_sheet(self.assignment, text)):
+            await self.user.say(f"/submit {self.assignment} {text}")
 
     def read_replies(self) -> list[Shown]:
         """Returns those that are new or changed."""
@@ -82,6 +85,9 @@ class ChatWork:
                 yield f"applied twice: {text}"
             if text not in self._attempts_before:
                 yield f"never handed in: {text}"
+        for each in submissions:
+            if any(file.sha256 != sha256(each.text.encode()).hexdigest() for file in each.files):
+                yield f"has the file of other work: {each.id}"
         stored = {*handed_in, *in_drafts}
         for reply in self.replies:
             if offered := _OFFERED.search(reply.text):

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import re
 from collections.abc import Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -66,6 +67,10 @@ async def take(tab: Tab, step: str) -> None:
     if await tab.page.locator(".desk").count():
         await tab.button("Back to the chat").click()
     kind, _space, rest = step.partition(" ")
+    if kind == ":file" and await tab.page.locator(".work-sheet").count():
+        await tab.add_file(rest, (FILES / rest).read_bytes())
+        await asyncio.sleep(SETTLE_SECONDS)
+        return
     if kind == ":file" and await tab.task.count():
         async with tab.page.expect_response("**/api/messages"):
             await tab.task.locator("input[type=file]").set_input_files(FILES / rest)
@@ -73,7 +78,7 @@ async def take(tab: Tab, step: str) -> None:
         return
     if kind == ":file":
         await tab.attach(rest, (FILES / rest).read_bytes())
-    async with tab.page.expect_response("**/api/messages"):
+    async with tab.page.expect_response(re.compile("/api/(messages|actions/(work_sheet|hand_in))$")):
         await (tab.button(rest).click() if kind == ":press" else tab.send("" if kind == ":file" else step))
     await asyncio.sleep(SETTLE_SECONDS)
     if step.startswith("/gradenext"):

@@ -151,6 +151,8 @@ class WebAdapter:
         self._quick_until: dict[str, float] = {}
         self._syncing: set[str] = set()
         """The chats whose message is handled, and waits for the disk."""
+        self._sheet_requests = RecentValues[str](self.clock)
+        """By chat and message: the requests with files from a sheet, which the conversation does not show."""
         self._draft_tasks = RecentValues[Json | None](self.clock)
         """By chat, the task of a draft's card that is being replaced, as after a change on another device."""
 
@@ -245,12 +247,16 @@ class WebAdapter:
         later = (
             each for each in own_messages(source_messages(draft)) if int(each) > int(press.pressed_on or 0)
         )
-        own = {each for each in later if (sent := self._find(press.chat, each)) and sent.request in requests}
+        own = {each for each in later if self._request_of(press.chat, each) in requests}
         command = self.registry.commands[draft.command]
         if own and press.delay.typed_at:
             last_part = max(draft.timing.sent.get(each, press.sent_at) for each in own)
             press = replace(press, sent_at=max(last_part, press.delay.typed_at, press.sent_at - WAIT_SECONDS))
         return replace(press, press=draft_versions.including(press.press, command, draft, own))
+
+    def _request_of(self, chat: str, message: str) -> str:
+        sent = self._find(chat, message)
+        return sent.request if sent else self._sheet_requests.get(f"{chat} {message}", "")
 
     def added_to(self, chat: str, state: ChatState, request_id: str) -> str:
         """The tag of the open dialog, if that has text or files from this request."""
@@ -283,6 +289,8 @@ class WebAdapter:
             incoming = replace(incoming, form=SentForm(forms.zone_of(source), forms.present_in(source)))
             turn.form = incoming.pressed_on
         turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
+        if turn.is_from_fields and incoming.files:
+            self._sheet_requests[f"{chat} {incoming.message}"] = incoming.request_id
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
             # In memory only, until the core has seen that it is neither a password nor a sign of distress.

@@ -27,11 +27,12 @@ from bot.core.blocks import Blocks
 from bot.core.context import MADE_AT, using
 from bot.core.declarations.actions import ActionRefused
 from bot.core.declarations.roles import STUDENTS
+from bot.core.dispatch.distress import PERSONAL
 from bot.core.i18n import _
 from bot.core.messages import Button, FileRef, FileUnavailable
 from bot.core.parsing.parser import safe_file
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
-from bot.core.richtext import lines
+from bot.core.richtext import Content, lines
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.review_lines import hand_in_notes
@@ -168,7 +169,21 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
     _close_question(chat, work.assignment)
     shown = receipt_card(chat, receipt, request.title)
     own = button(_("Open your submission"), "submissions", receipt.item.id)
-    return HandedIn(Blocks(shown.text), [own, *(each for row in shown.buttons for each in row)])
+    buttons = [own, *(each for row in shown.buttons for each in row)]
+    if offer := await _offer_of_help(chat, text):
+        personal = button(_("Write to an instructor, under my name"), PERSONAL)
+        return HandedIn(Blocks(lines(shown.text, offer)), [personal, *buttons])
+    return HandedIn(Blocks(shown.text), buttons)
+
+
+async def _offer_of_help(chat: Chat, text: str) -> Content:
+    """As in the chat, a text with signs of distress is handed in, and gets the reply to these."""
+    understanding, texts = chat.registry.understanding, chat.registry.distress_texts
+    if not (text and understanding and texts):
+        return ""
+    if (signs := await understanding.distress_in(text, after_distress=False)) is None:
+        return ""
+    return await texts.line(chat) if signs.are_weak else (await texts.reply(chat, is_held=False)).text
 
 
 def _files(chat: Chat, request: UploadedWork) -> list[FileRef]:

@@ -14,9 +14,12 @@ from typing import Annotated, NamedTuple
 from bot.chat import Chat
 from bot.commands.submissions import router
 from bot.commands.submissions.sheet import SheetAnswer
+from bot.core.bad_values import BadValue
 from bot.core.declarations.roles import STUDENTS
 from bot.core.files.file_content import SMALL_BYTES_MAX, digest_of
+from bot.core.i18n import _
 from bot.core.messages import FileRef
+from bot.core.turn.passwords import without_passwords
 
 _STAMP = re.compile(r"([0-9]{1,15})\.([0-9]{1,15})\.[0-9a-f]{64}")
 
@@ -53,6 +56,8 @@ class Press(NamedTuple):
 @router.action("press_hand_in", STUDENTS, is_field=True)
 async def press_hand_in(chat: Chat, request: ChosenWork) -> Stamped:
     """It needs neither the nodes nor the disk, so it works during an election."""
+    if without_passwords(chat, request.text) != request.text:
+        raise BadValue(_("Your text contains your password. Remove it, and press again."))
     incoming = chat.incoming
     return Stamped(_stamp(chat, request, int(1000 * incoming.sent_at), int(1000 * incoming.first_sent_at)))
 

@@ -16,7 +16,7 @@ from tests.bot.web.serving import serving
 from tests.bot.web.sheets import Sheet, words_in
 from tests.bot.web.test_peaks import record_calls
 from tests.solo.classroom import seated
-from tests.world import sign_in
+from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
 
@@ -235,6 +235,15 @@ async def test_the_sheet_refuses_empty_work_and_leaves_a_draft_to_its_card(deadl
     assert "empty.txt is empty" in (await sheet.send())["refusal"]
     await (await deadline.room.open("ada")).say("/submit A1 From the phone.")
     assert (await sheet.open())["result"]["card"] is None
+
+
+async def test_a_text_gets_the_care_of_the_chat_for_a_password_and_for_distress(deadline) -> None:
+    sheet = Sheet(await deadline.room.open("ada"), "A1", text=PEOPLE["ada"].password)
+    assert "your password" in (await sheet.page.act("press_hand_in", sheet.work))["refusal"]
+    sheet = await deadline.pressed(text="I want to kill myself.")
+    result = (await sheet.send())["result"]
+    assert "Receipt" in words_in(result["receipt"])
+    assert result["buttons"][0]["label"].startswith("Write to an instructor")
 
 
 async def test_a_hand_in_ends_the_question_of_the_chat(deadline) -> None:

@@ -82,6 +82,14 @@ export function isScans(address) {
   return /^scans\/A\d{1,9}$/.test(address);
 }
 
+/**
+ * The assignment whose sheet for handing in has this address, if any.
+ * @param {string} address
+ */
+export function sheetAt(address) {
+  return address.match(/^submit\/(A\d{1,9})$/)?.[1];
+}
+
 /** @param {string} address */
 export function isPlace(address) {
   return (
@@ -89,6 +97,7 @@ export function isPlace(address) {
     address === STUDENTS ||
     address === DEVICE ||
     Boolean(placeAt(address)) ||
+    Boolean(sheetAt(address)) ||
     isEditor(address) ||
     isReview(address) ||
     isScans(address) ||

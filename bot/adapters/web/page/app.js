@@ -1,6 +1,6 @@
 // The page's layout, and its start.
 
-import { CHAT, isThreads, PROJECTOR, withoutSpot } from "./addresses.js";
+import { CHAT, isThreads, PROJECTOR, sheetAt, withoutSpot } from "./addresses.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { AccountsCard, AccountsDialog, followDemo, OwnExamples } from "./demo.js";
@@ -13,7 +13,7 @@ import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice } from "./notice.js";
-import { LoadedDesk, LoadedPlace, LoadedPoll } from "./on_demand.js";
+import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedWorks } from "./on_demand.js";
 import { isSignOut, outbox, press } from "./outbox.js";
 import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
@@ -54,7 +54,7 @@ function App() {
   const covered = subject !== null && !isWide;
   // While the bot waits for a password, it would take any message for that.
   const taskHasInput = secret && askingTask()?.id === task;
-  const hasOtherField = task || isThreads(address);
+  const hasOtherField = task || isThreads(address) || sheetAt(address);
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
     <div class="frame" inert=${covered}>
@@ -157,7 +157,7 @@ function Connection() {
   const step = failure
     ? isOwn && html`<a href="?offline">${_("Read offline")}</a>`
     : html`<button type="button" onClick=${() => location.reload()}>${_("Reload")}</button>`;
-  return html`<div role="status">${text && html`<p class="banner">${text}${step}</p>`}<${StorageWarning} /><${FailedActions} /></div>`;
+  return html`<div role="status">${text && html`<p class="banner">${text}${step}</p>`}<${StorageWarning} /><${FailedActions} /><${LoadedWorks} /></div>`;
 }
 
 /** For screen readers. If the list were the live region, they would also read older messages as these load. */

@@ -17,6 +17,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./actions.js").Item[]} [actions]
  * @property {import("./desk/typed.js").Typed[]} [atDesk]
  * @property {import("./quiz_editor/drafts.js").Draft[]} [quizzes]
+ * @property {import("./hand_in/works.js").Work[]} [works]
  * @property {import("./filled.js").Ticked | null} [folder]
  *
  * @typedef {object} Copy
@@ -83,7 +84,7 @@ export async function forgetFailedFiles() {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
- * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk" | "quizzes">} [fields]
+ * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk" | "quizzes" | "works">} [fields]
  */
 export async function setAside(draft, keys, fields) {
   try {
@@ -149,6 +150,6 @@ export async function leftCopies() {
 }
 
 /** @param {Unsent} unsent */
-function filesOf({ draft, items, drafts = [], forms = [] }) {
-  return [draft, ...drafts, ...items, ...forms].flatMap(({ files }) => files);
+function filesOf({ draft, items, drafts = [], forms = [], works = [] }) {
+  return [draft, ...drafts, ...items, ...forms, ...works].flatMap(({ files }) => files);
 }

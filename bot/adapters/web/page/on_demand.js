@@ -1,10 +1,11 @@
 // Loads the places, the desk and rare blocks on demand. Only `app` imports this module, so they can
 // import all others without a circle.
 
-import { DEVICE, GRADEBOOK, isEditor, isReview, isScans, isThreads, STUDENTS } from "./addresses.js";
+import { DEVICE, GRADEBOOK, isEditor, isReview, isScans, isThreads, STUDENTS, sheetAt } from "./addresses.js";
 import { importInTurn } from "./api.js";
 import { MODULES } from "./blocks.js";
 import { focusChat } from "./focus.js";
+import { works } from "./hand_in/begun.js";
 import { current } from "./poll/current.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -49,6 +50,19 @@ export function LoadedPoll() {
   return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
 }
 
+export function LoadedWorks() {
+  const isNeeded = useStore(works).items.length > 0;
+  const [module, setModule] = useState(
+    /** @type {typeof import("./hand_in/banners.js") | "failed" | null} */ (null),
+  );
+  useEffect(() => {
+    if (isNeeded)
+      importInTurn(() => import("./hand_in/banners.js")).then(setModule, () => setModule("failed"));
+  }, [isNeeded]);
+  if (module !== "failed") return module && html`<${module.WorkBanners} />`;
+  return html`<p class="banner">${_("This part cannot be shown. Reload the page.")}</p>`;
+}
+
 /** @param {{load: () => Promise<{Screen: () => unknown}>}} props */
 function LoadedScreen({ load }) {
   const [module, setModule] = useState(/** @type {{Screen: () => unknown} | "failed" | null} */ (null));
@@ -73,6 +87,7 @@ const loadGrid = () => import("./grid/place.js");
 const loadStudents = () => import("./students/place.js");
 const loadThreads = () => import("./threads/place.js");
 const loadReview = () => import("./review/desk.js");
+const loadSheet = () => import("./hand_in/place.js");
 const loadScans = () => import("./scans/screen.js");
 const loadEditor = () => import("./quiz_editor/editor.js");
 
@@ -82,6 +97,7 @@ function loaderOf(address) {
   if (address === GRADEBOOK) return loadGrid;
   if (address === STUDENTS) return loadStudents;
   if (isReview(address)) return loadReview;
+  if (sheetAt(address)) return loadSheet;
   if (isScans(address)) return loadScans;
   if (isThreads(address)) return loadThreads;
   return isEditor(address) ? loadEditor : loadPlace;

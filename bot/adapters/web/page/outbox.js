@@ -38,6 +38,7 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {boolean} [hidden] never shown, stored or given back
  * @property {boolean} [signsIn] it may change the owner at the user's wish
  * @property {number} [uploads] how often its files were uploaded, if more than once
+ * @property {{work: import("./action_types.js").ChosenWork, stamp: string}} [pressed] Hand in was pressed behind it
  * @property {boolean} [posted] the server may have it
  *
  * @typedef {Content & Sending} Item
@@ -54,7 +55,7 @@ uploads.subscribe(advance);
 export const origin = { taskFor: (/** @type {Item} */ _item) => "" };
 
 export const taskField = {
-  /** While a task on the screen asks for files, it gets those that the message box sends without a text. */
+  /** While a task or a sheet on the screen asks for files, it gets those that the message box sends without a text. */
   takeFiles: /** @type {((files: Content["files"]) => void) | null} */ (null),
   /** Sends what is written in the field, before the main button's press. Returns false if it cannot. */
   sendWritten: /** @type {(() => boolean) | null} */ (null),
@@ -414,6 +415,7 @@ function bodyOf(item) {
       values: item.values,
       pressedOn,
       files: ids,
+      pressed: item.pressed,
       waitedMs: ids.length > 0 ? waitedMs : undefined,
       blocks: true,
     };
@@ -421,5 +423,5 @@ function bodyOf(item) {
   const content = press
     ? { press, pressedOn, view }
     : { text, files: ids, replyTo: replyTo?.id, seen, view, secret, adds: item.adds || undefined };
-  return { id, task, ...content, waitedMs, wasOffline, blocks: true };
+  return { id, task, ...content, pressed: item.pressed, waitedMs, wasOffline, blocks: true };
 }

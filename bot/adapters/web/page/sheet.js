@@ -1,30 +1,25 @@
-// The files of a draft with their thumbnails. The student arranges them, and marks the pages of each question.
+// The files on the card of a draft. Each change is an action, because the nodes have the draft.
 
 import { act, actions } from "./actions.js";
 import { refresh } from "./chat.js";
 import { withinLimits } from "./draft.js";
-import { beginDrag, keepStillWhileDragging } from "./dragging.js";
 import { UploadingFile } from "./files.js";
-import { IconButton, icon } from "./icons.js";
-import { commandLine, outbox, takeBack } from "./outbox.js";
+import { stampAdditions } from "./hand_in/additions.js";
+import { Arrangement } from "./hand_in/arrangement.js";
+import { addFiles, beginDigest, workFor } from "./hand_in/works.js";
+import { icon } from "./icons.js";
+import { go } from "./navigation.js";
+import { commandLine, hasUnsent, outbox, takeBack } from "./outbox.js";
 import { closePanel, openFromMessage, side } from "./side.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
+import { html, useEffect, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
-import { RANKS, useKept } from "./viewer/kept.js";
-import { useNear } from "./viewer/position.js";
-import { loadStyles } from "./viewer/styles.js";
 
-/** @import { Actions, SheetFile, SheetFiles } from "./action_types.js" */
+/** @import { SheetFile, SheetFiles } from "./action_types.js" */
 /** @import { Controls } from "./blocks.js" */
 /** @import { MessageDocument } from "./protocol.js" */
-/** @typedef {{draft: string, assignment: string, criteria: string[], work: SheetFiles}} Block */
-
-await loadStyles(new URL("sheet.css", import.meta.url));
-
-const PIXELS = 400;
-const PAGES_MAX = 200;
+/** @typedef {{draft: string, assignment: string, criteria: string[], work: SheetFiles, isEmpty?: boolean}} Block */
 
 /** The draft whose preview opens once its changes have arrived. A new card can replace its sheet meanwhile. */
 const awaited = new Store({ draft: "", isCurrent: true });
@@ -46,10 +41,7 @@ function expected(files, { name, data }) {
 export function Sheet({ block, controls }) {
   const { draft, criteria } = block;
   const { items, done } = useStore(actions);
-  const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const latest = useRef(block.work);
-  const focused = useRef(/** @type {Element | null} */ (null));
-  const [criterion, setCriterion] = useState("");
   const [problem, setProblem] = useState("");
   for (const work of [block.work, done?.item.data.draft === draft && done.outcome.result]) {
     if (work && work.madeAt > latest.current.madeAt) latest.current = work;
@@ -58,6 +50,7 @@ export function Sheet({ block, controls }) {
   const files = waiting.reduce(expected, latest.current.files);
   const item = `draft-${latest.current.version}`;
   useEffect(() => () => side.state.subject?.document?.item === item && closePanel(), [item]);
+  useEffect(() => stampAdditions(controls.id, block.assignment));
   const isAwaited = useStore(awaited).draft === draft;
   const isChanging =
     useStore(outbox).items.some((each) => each.files.length > 0 && each.status !== "refused") ||
@@ -69,135 +62,39 @@ export function Sheet({ block, controls }) {
     awaited.set({ draft: "" });
     openFromMessage({ document: /** @type {MessageDocument} */ ({ item }) });
   }, [isAwaited, isChanging, awaited.state.isCurrent]);
-  // An element that moves loses the focus.
-  useLayoutEffect(() => {
-    const element = /** @type {HTMLElement | null} */ (focused.current);
-    if (element)
-      (element.isConnected ? element : frame.current)?.focus({ preventScroll: !element.isConnected });
-    focused.current = null;
-  });
 
-  /**
-   * @template {"remove_file" | "move_file" | "rotate_file" | "mark_pages"} Name
-   * @param {Name} name
-   * @param {Actions[Name]["data"]} data
-   */
+  /** @type {import("./hand_in/arrangement.js").Props["onChange"]} */
   function change(name, data) {
-    focused.current = document.activeElement;
     // Marks are optional and need the nodes, so they must not make a hand-in late.
-    void act(name, data, { label: _("Your draft"), card: name === "mark_pages" ? undefined : controls.id });
+    const card = name === "mark_pages" ? undefined : controls.id;
+    void act(name, { draft, ...data }, { label: _("Your draft"), card });
   }
 
   /** @type {(chosen: File[], arePhotos: boolean) => void} */
   function add(chosen, arePhotos) {
     const { fitting, problem } = withinLimits(chosen, 0);
     setProblem(problem);
+    const work = workFor(block.assignment);
+    // On the assignment's own sheet, Hand in need not wait for a card.
+    if (block.isEmpty && !(problem || work.press || hasUnsent() || outbox.state.items.length > 0)) {
+      work.problem = addFiles(work, fitting, arePhotos);
+      return go(`submit/${block.assignment}`);
+    }
     const uploads = fitting.map((file) => new Upload(file, arePhotos));
+    for (const upload of uploads) void beginDigest(upload);
     if (uploads.length > 0) controls.send(commandLine(["submit", block.assignment]), uploads);
   }
 
-  /** @type {(each: SheetFile, at: number) => unknown} */
-  function tile(each, at) {
-    const { key: file, turns } = each;
-    const name =
-      each.name ||
-      _("Photo {number}", { number: files.filter((other) => other.isPicture).indexOf(each) + 1 });
-    if (criterion) {
-      /** @param {SheetFile["answers"]} answers */
-      const onMark = (answers) => change("mark_pages", { draft, file, answers });
-      return (
-        hasPages(each) &&
-        html`<${Pages} key=${file} file=${each} name=${name} criterion=${criterion} onMark=${onMark} />`
-      );
-    }
-    /** @param {number} step */
-    const move = (step) => () => change("move_file", { draft, file, place: at + step });
-    /** @param {PointerEvent} event */
-    const drag = (event) => beginDrag(event, (place) => change("move_file", { draft, file, place }));
-    return html`
-      <li key=${file} class=${files.length > 1 ? "movable" : ""} onPointerDown=${drag}>
-        <${Thumbnail} file=${each} page=${1} />
-        <${Caption} name=${name} answers=${each.answers} />
-        <div class="sheet-remove">
-          <${IconButton} name="close" label=${_("Remove {name}", { name })} onClick=${() => change("remove_file", { draft, file })} />
-        </div>
-        <div class="sheet-tools">
-          ${files.length > 1 && html`<${IconButton} name="previous" label=${_("Move {name} up", { name })} isOff=${at === 0} onClick=${move(-1)} />`}
-          ${each.isPicture && html`<${IconButton} name="rotate" label=${_("Rotate {name}", { name })} onClick=${() => change("rotate_file", { draft, file, turns: (turns + 1) % 4 })} />`}
-          ${files.length > 1 && html`<${IconButton} name="next" label=${_("Move {name} down", { name })} isOff=${at === files.length - 1} onClick=${move(1)} />`}
-        </div>
-      </li>`;
-  }
-
-  /** @param {string} name */
-  const question = (name) => html`
-    <button type="button" class="button" aria-pressed=${name === criterion} onClick=${() => setCriterion(name)}>
-      ${files.some(({ answers }) => answers.some((each) => each.criterion === name)) && icon("check")}<bdi>${name}</bdi>
-    </button>`;
-  const canMark = criteria.length > 0 && files.some(hasPages);
+  const preview =
+    files.length > 0 &&
+    html`<button type="button" class="button" aria-busy=${isAwaited} onClick=${() => awaited.set({ draft, isCurrent: !isChanging })}>${icon(isAwaited ? "clock" : "panel")}${_("Preview")}</button>`;
   return html`
-    <div class="hand-in" ref=${frame} tabindex="-1" role="group" aria-label=${_("Your draft")} aria-busy=${waiting.length > 0}>
-      ${files.length > 0 && html`<ol ontouchmove=${keepStillWhileDragging}>${files.map(tile)}</ol>`}
-      ${files.length > 2 && !criterion && html`<p class="field-hint">${_("To move a file, hold it and drag it.")}</p>`}
+    <${Arrangement} label=${_("Your draft")} files=${files} criteria=${criteria} onChange=${change} onPick=${add}
+      isBusy=${waiting.length > 0} button=${preview}>
       <${Arriving} message=${controls.id} />
       ${problem && html`<p class="error" role="alert">${problem}</p>`}
       ${waiting.some((each) => each.isWaiting) && html`<p role="status">${_("Waiting for the connection")}</p>`}
-      <div class="buttons ${criterion ? "sheet-questions" : ""}">
-        ${criterion && html`<p role="status">${_("Tap the pages with your answer to:")}</p>`}
-        ${criterion && criteria.map(question)}
-        ${!criterion && html`<${Picker} arePhotos onPick=${add} /><${Picker} arePhotos=${false} onPick=${add} />`}
-        ${!criterion && files.length > 0 && html`<button type="button" class="button" aria-busy=${isAwaited} onClick=${() => awaited.set({ draft, isCurrent: !isChanging })}>${icon(isAwaited ? "clock" : "panel")}${_("Preview")}</button>`}
-        ${(canMark || criterion) && html`<button type="button" key="mark" class="button" onClick=${() => setCriterion(criterion ? "" : criteria[0])}>${criterion ? _("Back to the files") : [icon("tasks"), _("Select pages")]}</button>`}
-      </div>
-    </div>`;
-}
-
-/** @param {SheetFile} file */
-function hasPages({ isPicture, name }) {
-  return isPicture || /\.pdf$/i.test(name);
-}
-
-/** @type {(file: SheetFile, page: number) => import("./viewer/kept.js").Wanted} */
-const viewOf = ({ key }, page) => ({
-  path: "api/view/content",
-  body: { draftFile: key, page, pixels: PIXELS },
-});
-
-/** @param {{file: SheetFile, page: number}} props */
-function Thumbnail({ file, page }) {
-  const frame = useRef(/** @type {HTMLElement | null} */ (null));
-  const isNear = useNear(frame);
-  const picture = useRef("");
-  const { data } = useKept(isNear && hasPages(file) ? viewOf(file, page) : null, RANKS.page);
-  picture.current ||= data?.view.root.data;
-  return html`
-    <span class="thumbnail ${hasPages(file) ? "" : "is-icon"}" ref=${frame}>
-      ${picture.current ? html`<img src=${picture.current} alt="" style=${{ rotate: `${90 * file.turns}deg` }} />` : icon("file")}
-    </span>`;
-}
-
-/** @param {{name: string, answers: SheetFile["answers"]}} props */
-function Caption({ name, answers }) {
-  const marked = [...new Set(answers.map(({ criterion }) => criterion))].join(", ");
-  return html`<span class="sheet-caption" key=${name + marked}><bdi>${name}</bdi>${" "}<small>${marked}</small></span>`;
-}
-
-/** @param {{file: SheetFile, name: string, criterion: string, onMark: (answers: SheetFile["answers"]) => void}} props */
-function Pages({ file, name, criterion, onMark }) {
-  const { data } = useKept(file.isPicture ? null : viewOf(file, 1), RANKS.file);
-  const pages = Math.min(data?.view.root.pages ?? 1, PAGES_MAX);
-  return Array.from({ length: pages }, (_each, at) => {
-    const page = at + 1;
-    const others = file.answers.filter((each) => each.page !== page || each.criterion !== criterion);
-    const isMarked = others.length < file.answers.length;
-    return html`
-      <li>
-        <button type="button" class="sheet-page" aria-pressed=${isMarked} onClick=${() => onMark(isMarked ? others : [...others, { criterion, page }])}>
-          <${Thumbnail} file=${file} page=${page} />
-          <${Caption} name=${pages > 1 ? _("{name}, page {page}", { name, page }) : name} answers=${file.answers.filter((each) => each.page === page)} />
-        </button>
-      </li>`;
-  });
+    <//>`;
 }
 
 /**
@@ -213,29 +110,4 @@ function Arriving({ message }) {
       ${item.files.map((upload) => html`<${UploadingFile} key=${upload.key} upload=${upload} />`)}
       ${!item.posted && html`<button type="button" class="action" onClick=${() => takeBack(item)}>${_("Edit")}</button>`}`,
   );
-}
-
-/** @param {{arePhotos: boolean, onPick: (files: File[], arePhotos: boolean) => void}} props */
-function Picker({ arePhotos, onPick }) {
-  const input = useRef(/** @type {HTMLInputElement | null} */ (null));
-  function choose() {
-    const field = Object.assign(document.createElement("input"), {
-      type: "file",
-      multiple: true,
-      hidden: true,
-    });
-    field.accept = arePhotos ? "image/*,.heic,.heif" : "";
-    field.addEventListener("change", () => {
-      onPick([...(field.files ?? [])], arePhotos);
-      field.remove();
-    });
-    // Outside of the card, which can be replaced while the student chooses.
-    input.current?.remove();
-    input.current = document.body.appendChild(field);
-    field.click();
-  }
-  return html`
-    <button type="button" class="button" onClick=${choose}>
-      ${icon(arePhotos ? "camera" : "attach")}${arePhotos ? _("Add photos") : _("Add files")}
-    </button>`;
 }

@@ -17,6 +17,7 @@ import { keepTyped, typed, typedAt } from "./desk/typed.js";
 import { discardDraft, draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { decryptJson } from "./encryption.js";
 import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
+import { works } from "./hand_in/begun.js";
 import { editedCards, isSignOut, mayHoldCredentials, outbox, unsentChecks } from "./outbox.js";
 import { quizDrafts, resumeDrafts } from "./quiz_editor/drafts.js";
 import { isUnderWay, resumeSaves, saves, takeOrphans } from "./saves.js";
@@ -74,6 +75,7 @@ function hasUnsentWork() {
     !contents.every(isEmpty) ||
     typed.state.entries.length > 0 ||
     quizDrafts.state.drafts.length > 0 ||
+    works.state.items.length > 0 ||
     saves.state.items.some(isUnderWay) ||
     lastingActions().length > 0 ||
     copies().some(({ name, owner }) => name !== TAB && owner === chat.state.owner)
@@ -92,6 +94,9 @@ export function keepUnsent() {
       const unsaved = packed(saves.state.items.filter(isUnderWay));
       const lasting = lastingActions();
       const { drafts } = parked.state;
+      const onSheets = works.state.items;
+      for (const file of onSheets.flatMap(({ files }) => files)) file.cancel();
+      works.replace([], { receipts: [] });
       const left = changeOwner(before.user);
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
@@ -103,14 +108,13 @@ export function keepUnsent() {
       if (user === before.user || !wasSignedOut(before)) {
         keepInterrupted(before, left);
         if (
-          drafts.length + forms.length + unsaved.length + lasting.length + atDesk.length + quizzes.length >
-            0 &&
+          [drafts, forms, unsaved, lasting, atDesk, quizzes, onSheets].some((each) => each.length > 0) &&
           before.storageKey
         )
           void setAside(
             EMPTY,
             { storageKey: before.storageKey },
-            { drafts, forms, saves: unsaved, actions: lasting, atDesk, quizzes },
+            { drafts, forms, saves: unsaved, actions: lasting, atDesk, quizzes, works: onSheets },
           );
       } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
@@ -141,6 +145,7 @@ export function keepUnsent() {
   filled.subscribe(save);
   typed.subscribe(save);
   quizDrafts.subscribe(save);
+  works.subscribe(save);
   ticked.subscribe(save);
   chat.subscribe((before) => ticked.state.folder && chat.state.messages !== before.messages && save());
   uploads.subscribe(save);
@@ -155,7 +160,7 @@ export function keepUnsent() {
     });
   }
   addEventListener("beforeunload", (event) => {
-    const files = [draft.state, ...parked.state.drafts, ...outbox.state.items].flatMap(
+    const files = [draft.state, ...parked.state.drafts, ...outbox.state.items, ...works.state.items].flatMap(
       (content) => content.files,
     );
     const isWaiting = outbox.state.items.some((item) => !item.hidden && !isSignOut(item));
@@ -163,6 +168,7 @@ export function keepUnsent() {
     const isAtRisk =
       isWaiting ||
       isSaving ||
+      works.state.items.some(({ press }) => press || !isSaved) ||
       (!isSaved &&
         (!isEmpty(draft.state) ||
           parked.state.drafts.length +
@@ -343,12 +349,15 @@ function save() {
   const lasting = lastingActions();
   const { drafts } = parked.state;
   const quizzes = quizDrafts.state.drafts;
+  const onSheets = works.state.items;
   const folder = offersTree() ? ticked.state.folder : null;
   const hasUnsent =
     user &&
     (text ||
       folder ||
-      [files, drafts, items, forms, unsaved, lasting, atDesk, quizzes].some((each) => each.length > 0));
+      [files, drafts, items, forms, unsaved, lasting, atDesk, quizzes, onSheets].some(
+        (each) => each.length > 0,
+      ));
   const unsent = hasUnsent
     ? {
         owner,
@@ -360,6 +369,7 @@ function save() {
         actions: lasting,
         atDesk,
         quizzes,
+        works: onSheets,
         folder,
       }
     : null;
@@ -409,6 +419,7 @@ async function settleCopies() {
     const atDesk = unsent.atDesk ?? [];
     keepTyped(...atDesk.filter(({ key }) => !typedAt(key)));
     resumeDrafts(unsent.quizzes ?? []);
+    if (unsent.works?.length) works.replace([...works.state.items, ...unsent.works.map(withUploads)]);
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
     for (const each of unsent.drafts ?? []) park(withUploads(each));
     unsent.saves = unpacked(unsent.saves ?? []);

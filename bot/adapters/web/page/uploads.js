@@ -21,10 +21,11 @@ const PART_BYTES = 8 * 2 ** 20;
  * @property {string} [key]
  * @property {boolean} [photo]
  * @property {number} [modified] when the file was last changed
+ * @property {string} [sha256]
  * @property {string} [begun] the server's id for the file, while it has only a part
  */
 
-/** Changes when an upload has begun or ended. */
+/** Changes when an upload has begun or ended, or has got its digest. */
 export const uploads = new Store({});
 
 /** @type {Promise<unknown>} */
@@ -60,6 +61,8 @@ export class Upload extends Store {
     this.file = source instanceof File ? source : null;
     this.modified = saved?.modified ?? this.file?.lastModified;
     this.begun = saved?.begun ?? "";
+    /** Only a hand-in needs it. Empty if the content cannot be read. */
+    this.sha256 = saved?.sha256;
     if (saved?.id) this.set({ id: saved.id });
     else this.start();
   }
@@ -76,6 +79,10 @@ export class Upload extends Store {
       uploads.set({});
     });
     queue = this.settled;
+  }
+
+  get isCancelled() {
+    return this.#cancelled.signal.aborted;
   }
 
   /**
@@ -98,8 +105,8 @@ export class Upload extends Store {
 
   /** @returns {SavedUpload} */
   toJSON() {
-    const { name, size, key, photo, modified, begun } = this;
-    return { name, size, id: this.state.id, key, photo, modified, begun };
+    const { name, size, key, photo, modified, begun, sha256 } = this;
+    return { name, size, id: this.state.id, key, photo, modified, begun, sha256 };
   }
 
   /** @param {File} file */

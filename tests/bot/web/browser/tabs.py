@@ -22,10 +22,10 @@ PHONE = {"viewport": {"width": 375, "height": 700}, "is_mobile": True, "has_touc
 SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
 
 _BACKGROUND_QUERIES = (
-    "assignments|materials|grades|pending|gradebook_rows|current_poll|offline_summary|push_state"
+    "assignments|materials|grades|pending|gradebook_rows|current_poll|work_sheet|offline_summary|push_state"
 )
 _BACKGROUND = re.compile(rf"api/(overview|actions/({_BACKGROUND_QUERIES})$)")
-_DRAFT = re.compile(r'"draftFile":|"item":"draft-')
+_DRAFT = re.compile(r'"(draftFile|upload)":|"item":"draft-')
 _MESSAGES = "#task, .panes:not(.with-task) #history"
 _REPORT_VIOLATIONS = """addEventListener("securitypolicyviolation",
     (event) => console.error(`CSP: ${event.violatedDirective} ${event.blockedURI}`))"""
@@ -95,6 +95,7 @@ class Tab:
         self.notice = page.locator(".arrived")
         self.overview = page.locator("#overview")
         self.view = page.locator("#place, #grid-place")
+        self.receipt = page.locator(".work-receipt")
         self.reader = self.view.locator(".panel")
         self.panel = page.locator(".side")
         self._devtools = None
@@ -193,6 +194,24 @@ class Tab:
     async def press(self, label: str, reply: str) -> Locator:
         await self.button(label).click()
         return await self._shows_unasked(reply)
+
+    async def hand_in(self) -> Locator:
+        """Presses the button of the open sheet, and returns the receipt."""
+        await self.view.locator(".work-decision").get_by_role("button", name="Hand in").click()
+        await expect(self.receipt).to_contain_text("Receipt")
+        return self.receipt
+
+    async def add_file(self, name: str, content: bytes) -> None:
+        """On a sheet, or on the card of a draft."""
+        async with self.page.expect_file_chooser() as chooser:
+            await self.button("Add files").click()
+        await (await chooser.value).set_files({"name": name, "mimeType": "text/plain", "buffer": content})
+
+    async def begin_draft(self, text: str) -> None:
+        """From the page of an assignment. A task shows the draft."""
+        await self.view_button("Hand in").click()
+        await self.view.get_by_label("Or write your answer").fill(text)
+        await self.press("Save as draft", text)
 
     async def attach(self, name: str, content: bytes, media_type: str = "text/plain") -> None:
         picker = self.page.locator(".composer input[type=file][multiple]")

@@ -75,12 +75,8 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
 
     # A file: three taps.
     await ada.overview.get_by_role("button", name=f"Hand in {TITLES[0]}").tap()
-    await ada.shows("Send your work")
-    async with page.expect_file_chooser() as dialog:
-        await ada.button("Add files").tap()
-    await (await dialog.value).set_files({"name": "clocks.txt", "mimeType": "text/plain", "buffer": b"Tick."})
-    await ada.task.get_by_role("button", name="Hand in", exact=True).tap()
-    await ada.shows(f"Handed in {TITLES[0]}")
+    await ada.add_file("clocks.txt", b"Tick.")
+    await expect(await ada.hand_in()).to_contain_text(f"Handed in {TITLES[0]}")
     await ada.place("Overview").tap()
     await expect(rows.first).to_contain_text(TITLES[1])
 
@@ -118,7 +114,7 @@ async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
     await page.go_forward()
     await expect(ada.place("Materials")).to_have_attribute("aria-current", "page")
 
-    for address in ("logout", "quiz/A2", "submit/A2", "assignments/A2:x", "constructor"):
+    for address in ("logout", "quiz/A2", "assignments/A2:x", "constructor"):
         await page.goto(f"{ada.url}#{address}")
         await is_at(ada, "")
     await page.goto(f"{ada.url}#grades/A2")
@@ -168,8 +164,7 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     await grace.press("Confirm")
     ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
     card = ada.view
-    await ada.press("Hand in", "Send your work")
-    await ada.answer("My essay.", "My essay.")
+    await ada.begin_draft("My essay.")
     await ada.press("Hand in", "Handed in Essay")
     await ada.check_screen("task-phone")
     await ada.button("Close").tap()

@@ -23,17 +23,18 @@ NOTE = "How am I doing?"
 """In the chat, this would be a request."""
 
 
-async def at_sheet(site: Site) -> Tab:
+async def at_draft(site: Site) -> Tab:
     await Course(site.client).assign()
     tab = await site.open("ada", fragment="#assignments/A1", **PHONE)
     await tab.view_button("Hand in").tap()
     await add_photos(tab, 1)
+    await tab.press("Save as draft", "attempt 1?")
     await expect(tab.button("Remove Photo 1")).to_be_visible()
     return tab
 
 
 async def test_hand_in_takes_the_note_as_typed_or_waits_if_that_is_refused(site: Site) -> None:
-    tab = await at_sheet(site)
+    tab = await at_draft(site)
     note = tab.page.get_by_label("Text to add")
     await note.fill(PEOPLE["ada"].password)
     await tab.button("Hand in").tap()
@@ -50,7 +51,7 @@ async def test_hand_in_takes_the_note_as_typed_or_waits_if_that_is_refused(site:
 
 
 async def test_hand_in_takes_the_note_also_after_a_long_pause(site: Site) -> None:
-    tab = await at_sheet(site)
+    tab = await at_draft(site)
     await tab.page.get_by_label("Text to add").fill(NOTE)
     await expire_dialog(site, tab)
     await announce(await site.other("grace"), "No lecture today.")

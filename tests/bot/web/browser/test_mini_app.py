@@ -75,14 +75,13 @@ async def test_a_student_hands_in_inside_the_app(site: Site, tmp_path: Path) -> 
         await tab.page.goto(tab.url + pressed(url, ada))
         await expect(tab.button("Continue as ada")).to_be_visible()
         await tab.check_screen("mini-app-question")
-        await tab.press("Continue as ada", "Send your work")
+        await tab.button("Continue as ada").click()
         await add_photos(tab, *range(1, 10))
-        await tab.shows("9 photos")
+        await expect(tab.page.locator(".hand-in li")).to_have_count(9)
         await drag_last_photo_to_front(tab)
         tiles = tab.page.locator(".hand-in li")
         await tiles.nth(2).drag_to(tiles.nth(1))
-        await expect(tab.page.locator(".hand-in")).to_have_attribute("aria-busy", "false")
-        await tab.press("Hand in", "Receipt")
+        await tab.hand_in()
         ((_text, (pdf,)),) = await handed_in(site.client)
         assert [number for number, _turn in pages_of(pdf)] == [9, 2, 1, 3, 4, 5, 6, 7, 8]
 

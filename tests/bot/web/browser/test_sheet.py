@@ -32,7 +32,7 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
     sheet = tab.page.get_by_role("group", name="Your draft")
     await tab.say("/submit Proofs", "Send your work")
     await add_photos(tab, 1, 2, 3)
-    await tab.shows("3 photos")
+    await tab.press("Save as draft", "3 photos")
     held = await tab.hold("api/messages")
     await add_photos(tab, 4, 5)
     sending = await held.get()
@@ -77,7 +77,7 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
 async def test_hand_in_does_not_pass_a_removal_that_a_busy_server_has_put_off(site: Site) -> None:
     await set_assignment(await site.other("grace"))
     tab = await site.open("ada")
-    await tab.say("/submit Essay", "Send your work")
+    await tab.say("/submit Essay Mine.", "attempt 1?")
     thumbnails = await tab.hold("api/view/content")
     await add_photos(tab, 1, 2, 3)
     await tab.shows("3 photos")

@@ -42,11 +42,9 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     ada = await site.open("ada", fragment="#assignments/A1", **phone)
     page, field = ada.page, ada.task.get_by_role("textbox")
     await ada.view_button("Hand in").tap()
+    await ada.add_file("proof.txt", b"QED")
+    await ada.press("Save as draft", "Hand in Essay")
     await expect(ada.task.get_by_role("heading")).to_have_text("Your work for Essay")
-    async with page.expect_file_chooser() as dialog:
-        await ada.button("Add files").tap()
-    await (await dialog.value).set_files({"name": "proof.txt", "mimeType": "text/plain", "buffer": b"QED"})
-    await ada.shows("Hand in Essay")
 
     # The field outlasts its dialog.
     await field.fill("My essay.")
@@ -166,7 +164,10 @@ async def test_work_is_not_lost_in_a_slow_or_interrupted_hand_in(site: Site) -> 
     grace = await site.other("grace")
     await set_assignment(grace)
     ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
-    await ada.press("Hand in", "Send your work")
+    await ada.view_button("Hand in").tap()
+    await ada.add_file("wrong.txt", b"Oops")
+    await ada.press("Save as draft", "Hand in Essay")
+    await ada.press("Remove wrong.txt", "Send your work")
     await expire_dialog(site, ada)
     await announce(grace, "No lecture today.")
     await expect(ada.notice).to_contain_text("No lecture today.")
@@ -200,7 +201,7 @@ async def test_the_reply_to_distress_in_a_closed_task_is_shown_whole_and_stays(s
     grace = await site.other("grace")
     await set_assignment(grace)
     ada = await site.open("ada", fragment="#assignments/A1", **PHONE)
-    await ada.press("Hand in", "Send your work")
+    await ada.begin_draft("My essay.")
     await ada.task.get_by_role("textbox").fill(DISTRESS)
     ada.failures_allowed = "ERR_"
     await ada.page.context.set_offline(True)

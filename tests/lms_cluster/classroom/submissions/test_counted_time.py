@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from hashlib import sha256
 from typing import Any
 
 import pytest
@@ -12,6 +13,7 @@ from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Outcome
 from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS
+from tests.lms_cluster.classroom.autograding.lab import Lab, passing
 from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, new, publish, seen
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
@@ -62,6 +64,48 @@ def test_the_time_is_neither_in_the_future_nor_before_the_last_attempt(course: C
         assert pressed(course, "ann", made_ms, submit=work).accepted.item.submission.submitted_at == at(
             DUE + 5
         )
+
+
+def confirmed(course: Course, arrived_ms: int, shown_ms: int) -> lms.Submission:
+    """Ann confirms now."""
+    command = course.command("ann", submit=lms.NewSubmission(assignment_id="A1", text="Because."))
+    command.made_ms, command.work_arrived_ms, command.work_shown_ms = course.now_ms, arrived_ms, shown_ms
+    return course.apply(command)[0].accepted.item.submission
+
+
+@pytest.mark.parametrize(
+    ("shown", "pressed_after", "is_late"),
+    [(20_000, MINUTE_MS, False), (20_000, MINUTE_MS + 1, True), (SUBMISSION_DELAY_MAX_MS, 1, True)],
+    ids=["within a minute", "after it", "a card after the limit"],
+)
+def test_work_counts_from_its_arrival_if_it_is_confirmed_promptly(
+    course: Course, shown: int, pressed_after: int, is_late: bool
+) -> None:
+    assign(course)
+    course.now_ms = DUE + shown + pressed_after
+    work = confirmed(course, DUE - 1, DUE + shown)
+    assert (work.late, work.submitted_at == at(DUE - 1)) == (is_late, not is_late)
+
+
+@pytest.mark.parametrize("has_result", [False, True])
+def test_that_minute_does_not_serve_to_see_a_test_result_first(course: Course, has_result: bool) -> None:
+    lab = Lab(course, due=at(DUE))
+    lab.set_tests()
+    run = lab.hand_in("ann")
+    course.now_ms = DUE + 10_000
+    if has_result:
+        lab.finish(run.submission_id, passing(3))
+    assert confirmed(course, DUE - 1, DUE).late == has_result
+
+
+def test_a_submission_brings_a_small_file_and_a_refused_one_stores_none(course: Course) -> None:
+    assign(course)
+    file = lms.File(sha256=sha256(b"Mine").hexdigest(), name="a.txt", size=4)
+    work = {"assignment_id": "A1", "files": [file]}
+    for refused in ({"new_file": b"Other"}, {"new_file": b"Mine", "members": ["ann", "bob"]}, {}):
+        assert pressed(course, "ann", 0, submit=work | refused).HasField("refused")
+    stored = course.accepted("ann", submit=work | {"new_file": b"Mine"}).item.submission
+    assert [each.sha256 for each in stored.files] == [file.sha256]
 
 
 def test_a_quiz_waits_for_answers_that_are_on_their_way_and_reveals_nothing_meanwhile(course: Course) -> None:

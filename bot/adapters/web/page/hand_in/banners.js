@@ -1,0 +1,28 @@
+// Says what has become of the work on a sheet that the student has left.
+
+import { sheetAt } from "../addresses.js";
+import { go, navigation } from "../navigation.js";
+import { useStore } from "../store.js";
+import { _ } from "../texts.js";
+import { html } from "../ui.js";
+import { works } from "./begun.js";
+import { isBegun } from "./works.js";
+
+export function WorkBanners() {
+  const { items, receipts } = useStore(works);
+  const shown = sheetAt(useStore(navigation).address);
+  /** @type {(assignment: string, text: string) => unknown} */
+  const banner = (assignment, text) =>
+    assignment !== shown &&
+    html`<p class="banner" key=${text}>${text}<button type="button" onClick=${() => go(`submit/${assignment}`)}>${_("Open")}</button></p>`;
+  return [
+    ...receipts.map(({ assignment, title }) => banner(assignment, _("{title} is handed in.", { title }))),
+    ...items.filter(isBegun).map(({ assignment, sheet, press }) => {
+      const title = sheet?.title ?? assignment;
+      const text = press
+        ? _("Handing in {title}. Keep this page open.", { title })
+        : _("{title} is not handed in yet.", { title });
+      return banner(assignment, text);
+    }),
+  ];
+}

@@ -1,0 +1,251 @@
+// The sheet of an assignment: what a hand-in would be, the chosen files, their upload, and then the receipt.
+
+import { query } from "../actions.js";
+import { sheetAt } from "../addresses.js";
+import { Blocks, ReplyButton } from "../blocks.js";
+import { chat } from "../chat.js";
+import { isWriting } from "../focus.js";
+import { icon } from "../icons.js";
+import { go, navigation, redirect, shownTask } from "../navigation.js";
+import { press, sendCommand, taskField } from "../outbox.js";
+import { CONTROLS } from "../overview.js";
+import { useStore } from "../store.js";
+import { messagesOf } from "../tasks/steps.js";
+import { _ } from "../texts.js";
+import { html, useEffect, useLayoutEffect, useRef, useState } from "../ui.js";
+import { loadStyles } from "../viewer/styles.js";
+import { Arrangement } from "./arrangement.js";
+import { works } from "./begun.js";
+import {
+  addFiles,
+  change,
+  dismissReceipt,
+  isBegun,
+  isStamped,
+  pressHandIn,
+  warningsOf,
+  workFor,
+} from "./works.js";
+
+/** @import { WorkSheet } from "../action_types.js" */
+/** @import { Work } from "./works.js" */
+
+await loadStyles(new URL("../places/places.css", import.meta.url));
+
+const PICTURE = /\.(jpe?g|png|webp|hei[cf])$/i;
+
+/** @param {{address: string, isShown: boolean}} props */
+export function Place({ address, isShown }) {
+  const assignment = sheetAt(address) ?? "";
+  const receipt = useStore(works).receipts.findLast((each) => each.assignment === assignment);
+  const { sheet, failure } = useSheet(assignment, !receipt);
+  const work = workFor(assignment);
+  const title = sheet?.title ?? receipt?.title ?? "";
+  const content = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => navigation.set({ title }), [title]);
+  useLayoutEffect(() => {
+    if (receipt || !isWriting()) content.current?.focus();
+  }, [receipt]);
+  useEffect(() => () => receipt && dismissReceipt(receipt), [receipt]);
+  useEffect(() => {
+    // Anybody can write a link, so only a button goes on to the draft by itself.
+    if (sheet && !sheet.card && navigation.state.link && !isBegun(work)) toDraft(work);
+    else if (sheet && isBegun(work) && !work.press) change(work, { sheet });
+  }, [sheet, isBegun(work)]);
+  const shown = work.press ? work.sheet : (sheet ?? (failure ? work.sheet : undefined));
+  return html`
+    <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${_("Your work")} aria-busy=${!(shown || receipt || failure)}>
+      <div class="place-content" ref=${content} tabindex="-1">
+        <div class="summary work-sheet">
+          <button type="button" class="way-back" onClick=${() => go(`assignments/${assignment}`)}>
+            ${icon("previous")}<span key=${title}>${title || _("Back")}</span>
+          </button>
+          ${receipt && html`<${Receipt} receipt=${receipt} />`}
+          ${!receipt && failure && !work.press && html`<p class="problem" role="alert">${failure}</p>`}
+          ${!receipt && !shown && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
+          ${!receipt && shown && html`<${Form} work=${work} sheet=${shown} />`}
+          ${!receipt && !shown && failure && isBegun(work) && html`<div class="buttons"><${Discard} work=${work} /></div>`}
+        </div>
+      </div>
+    </section>`;
+}
+
+/**
+ * A sheet that could not be read is read again when the connection is back.
+ * @param {string} assignment
+ * @param {boolean} isNeeded
+ */
+function useSheet(assignment, isNeeded) {
+  const [state, setState] = useState({
+    sheet: /** @type {WorkSheet | undefined} */ (undefined),
+    failure: "",
+  });
+  const isConnected = !useStore(chat).failure;
+  const { link } = useStore(navigation);
+  useEffect(() => {
+    if (!isNeeded || (state.sheet && !isConnected)) return;
+    const reading = new AbortController();
+    query("work_sheet", { assignment }, { signal: reading.signal }).then(
+      (sheet) => setState({ sheet, failure: "" }),
+      ({ message }) => reading.signal.aborted || setState({ sheet: undefined, failure: message }),
+    );
+    return () => reading.abort();
+  }, [isNeeded, isConnected, link]);
+  return state;
+}
+
+/** @param {{receipt: import("./works.js").Receipt}} props */
+function Receipt({ receipt }) {
+  return html`
+    <div class="work-receipt" role="status">
+      ${icon("check")}
+      <div><${Blocks} blocks=${[...(receipt.receipt ?? []), ...receipt.warnings]} controls=${CONTROLS} /></div>
+    </div>
+    <div class="buttons">
+      ${receipt.buttons.map((each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`)}
+    </div>`;
+}
+
+/** @param {{work: Work, sheet: WorkSheet}} props */
+function Form({ work, sheet }) {
+  const [problem, setProblem] = useState("");
+  const card = work.press?.card ?? (sheet.card && (work.card ?? sheet.card));
+  const warnings = warningsOf(work);
+  const heading = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => heading.current?.scrollIntoView({ block: "nearest" }), [work.card]);
+  useLayoutEffect(() => {
+    if (work.press || shownTask() || navigation.state.address !== navigation.state.place) return;
+    taskField.takeFiles = (files) => change(work, { files: [...work.files, ...files] });
+    return () => {
+      taskField.takeFiles = null;
+    };
+  });
+  /** @type {(chosen: File[], arePhotos: boolean) => void} */
+  const add = (chosen, arePhotos) => setProblem(addFiles(workFor(work.assignment), chosen, arePhotos));
+
+  /** @param {{target: HTMLInputElement}} event */
+  function onDrop({ target }) {
+    if (!work.press) add([...(target.files ?? [])], false);
+    target.value = "";
+  }
+
+  function handIn() {
+    const count = [...work.text].length;
+    const limit = chat.state.limits.textCharacters;
+    const tooLong = _("The message has {count} characters; the limit is {limit}. Send it as a file.", {
+      count,
+      limit,
+    });
+    setProblem(isBegun(work) ? (count > limit ? tooLong : "") : _("Add a file or write a text first."));
+    if (card && isBegun(work) && count <= limit) pressHandIn(Object.assign(work, { sheet }), card);
+  }
+
+  return html`
+    <h2 ref=${heading} key=${card?.headline}>${card?.headline ?? _("You have a draft for {title}", { title: sheet.title })}</h2>
+    ${card && html`<${Blocks} blocks=${card.details} controls=${CONTROLS} />`}
+    <div class="work-warnings" role="status"><${Blocks} blocks=${warnings} controls=${CONTROLS} /></div>
+    ${
+      (card || isBegun(work)) &&
+      html`<${Arrangement} label=${_("Files")} files=${tilesOf(work)} criteria=${sheet.criteria} isFixed=${Boolean(work.press)}
+          onChange=${(/** @type {string} */ name, /** @type {import("./arrangement.js").Change} */ data) => arrange(work, name, data)} onPick=${add} />
+        <input type="file" class="takes-drops" hidden multiple onChange=${onDrop} />
+        <div class="field" hidden=${Boolean(work.press && !work.text)}>
+          <label class="field-label" for="work-text">${work.files.length > 0 ? _("Text to add") : _("Or write your answer")}</label>
+          <textarea id="work-text" class="input" rows="2" dir="auto" value=${work.text} readonly=${Boolean(work.press)}
+            onInput=${(/** @type {{target: HTMLTextAreaElement}} */ { target }) => change(work, { text: target.value })} />
+        </div>`
+    }
+    <div class="work-decision">
+      ${(problem || work.problem) && html`<p class="problem" role="alert">${problem || work.problem}</p>`}
+      ${
+        work.press
+          ? html`<${UnderWay} work=${work} />`
+          : html`<div class="buttons">
+            ${card && html`<button type="button" class="button primary" onClick=${handIn}>${_("Hand in")}</button>`}
+            ${!card && html`<button type="button" class="button primary" onClick=${() => toDraft(work)}>${isBegun(work) ? _("Add to the draft") : _("Continue your draft")}</button>`}
+            ${card && isBegun(work) && html`<button type="button" class="button" onClick=${() => toDraft(work)}>${_("Save as draft")}</button>`}
+            ${card && sheet.hasAttempt && html`<button type="button" class="button" onClick=${() => toDraft(work) && addLastAttempt()}>${isBegun(work) ? _("Add my last attempt") : _("Start from my last attempt")}</button>`}
+          </div>`
+      }
+    </div>`;
+}
+
+/** @param {{work: Work}} props */
+function UnderWay({ work }) {
+  const { press, files } = work;
+  const noted = files.every(({ state }) => state.id)
+    ? _("Handing in…")
+    : _("Your work counts from your press, if the upload ends within five minutes.");
+  const step = isStamped(work) ? noted : _("Noting the time…");
+  const failed =
+    files.some(({ state }) => state.error) && _("Not handed in yet: a file could not be uploaded.");
+  const text = failed || (press?.isWaiting ? _("Waiting for the connection") : step);
+  return html`
+    <p role="status" key=${text}><b>${_("Keep this page open until you see the receipt.")}</b><br />${text}</p>
+    ${
+      (!press?.postedMs || failed) &&
+      html`<div class="buttons"><button type="button" class="button" onClick=${() => change(work, { press: undefined })}>${_("Edit")}</button></div>`
+    }`;
+}
+
+/** @param {{work: Work}} props */
+function Discard({ work }) {
+  function discard() {
+    for (const file of work.files) file.cancel();
+    change(work, { text: "", files: [] });
+  }
+  return html`<button type="button" class="button" onClick=${discard}>${_("Discard")}</button>`;
+}
+
+/** @param {Work} work */
+function tilesOf({ files, arranged }) {
+  return files.map((upload) => {
+    const { key, name, photo } = upload;
+    const isPicture = photo || PICTURE.test(name);
+    return { key, name: photo ? "" : name, isPicture, turns: 0, answers: [], ...arranged[key], upload };
+  });
+}
+
+/**
+ * @param {Work} work
+ * @param {string} name
+ * @param {import("./arrangement.js").Change} data
+ */
+function arrange(work, name, { file: key, place, ...rest }) {
+  const file = work.files.find((each) => each.key === key);
+  if (!file) return;
+  const files = work.files.filter((each) => each !== file);
+  if (name === "remove_file") file.cancel();
+  else files.splice(place ?? work.files.indexOf(file), 0, file);
+  change(work, { files, arranged: { ...work.arranged, [key]: { ...work.arranged[key], ...rest } } });
+}
+
+/**
+ * Goes on with a draft on the nodes, which gets what the sheet has. Returns false if the student declines.
+ * @param {Work} work
+ */
+function toDraft(work) {
+  const { assignment, text, files } = work;
+  const isArranged = tilesOf(work).some(({ turns, answers }) => turns > 0 || answers.length > 0);
+  const question = _(
+    "In the draft, you will have to rotate the photos and select the pages again. Continue?",
+  );
+  if (isArranged && !confirm(question)) return false;
+  const hasContent = isBegun(work);
+  change(work, { text: "", files: [] });
+  redirect(`assignments/${assignment}`);
+  if (hasContent) sendCommand(`/submit ${assignment}\n${text}`.trimEnd(), files);
+  else press(`submit:${assignment}`);
+  return true;
+}
+
+/** Presses that button of the draft's card, when the task shows it. */
+function addLastAttempt() {
+  const { task } = navigation.state;
+  const stop = chat.subscribe(() => {
+    const card = messagesOf(task).findLast(({ own }) => !own);
+    if (card || navigation.state.task !== task) stop();
+    const button = card?.buttons.flat().find(({ data }) => /^amend:[^:]*:again$/.test(data));
+    if (button) press(button.data, card?.id);
+  });
+}
