@@ -253,9 +253,16 @@ async def _check_submissions(
     counts = Counter(each.student for each in stored)
     result.check("stored once, so neither lost nor doubled", list(counts.values()).count(1), len(handing_in))
     result.check("downloaded as sent", whole, len(handing_in))
-    receipts = [each.count(f"Handed in {assignment.title}, attempt") for each in handing_in]
-    result.check("got one receipt", receipts.count(1), len(handing_in))
+    receipt = f"Handed in {assignment.title}, attempt"
+    result.check("got one receipt", sum(each.count(receipt) == 1 for each in handing_in), len(handing_in))
     result.check("pressed in time and not late", in_time, pressed)
+    ended = due.timestamp() - time.time() + time.monotonic()
+    waited = sum(
+        own.pressed_at <= due.timestamp()
+        and any(each.at > ended for each in student.shown if receipt in each.text)
+        for student, own in handing_in.items()
+    )
+    result.notes.append(f"of these, got their receipt after the deadline: {waited}")
     late = {each.student for each in stored if each.late}
     result.notes.append(
         f"could press only after the deadline: {len(handing_in) - pressed}; late: {len(late)}"
