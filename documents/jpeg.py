@@ -44,7 +44,7 @@ def bare_jpeg(data: bytes) -> BareJpeg | None:
     if len(frames) != 1 or _SCAN not in markers or _ADOBE in markers:
         return None
     bits, height, width, colours = struct.unpack_from(">BHHB", frames[0], 4)
-    notes = (each[10:] for marker, each in found if marker == _EXIF and each[4:10] == b"Exif\0\0")
+    notes = (each[10:] for marker, each in found if marker == _EXIF and bytes(each[4:10]) == b"Exif\0\0")
     orientation = _orientation(next(notes, memoryview(b"")))
     if bits != 8 or colours not in {1, 3} or not (width and height) or orientation in _MIRRORED:
         return None
@@ -81,15 +81,15 @@ def _segments(data: bytes) -> Iterator[tuple[int, memoryview]]:
 
 def _is_of_picture(marker: int, segment: memoryview) -> bool:
     if marker == _JFIF:
-        return len(segment) == _JFIF_BYTES and segment[4:9] == b"JFIF\0"
+        return len(segment) == _JFIF_BYTES and bytes(segment[4:9]) == b"JFIF\0"
     if marker == _COLOUR_PROFILE:
-        return segment[4:16] == b"ICC_PROFILE\0"
+        return bytes(segment[4:16]) == b"ICC_PROFILE\0"
     return marker < _JFIF
 
 
 def _orientation(tiff: memoryview) -> int:
     """A damaged note must not hide the picture, so it means upright."""
-    order = "<" if tiff[:2] == b"II" else ">"
+    order = "<" if bytes(tiff[:2]) == b"II" else ">"
     try:
         (first,) = struct.unpack_from(f"{order}I", tiff, 4)
         (count,) = struct.unpack_from(f"{order}H", tiff, first)

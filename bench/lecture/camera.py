@@ -21,7 +21,7 @@ _RESTART = re.compile(rb"\xff[\xd0-\xd7]")
 
 
 def photo(random: Random) -> bytes:
-    """Each has the lines of one page in another order, because encoding it would take longer than its hand-in."""
+    """Each has the lines of one page in another order, because encoding a new one is slow."""
     header, lines = _page()
     shuffled = random.sample(lines, len(lines))
     scan = b"".join(line + bytes([0xFF, 0xD0 + at % 8]) for at, line in enumerate(shuffled))

@@ -17,7 +17,7 @@ from bot.client.uploads import described
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.files.file_content import Spool, digest_of, spooled
 from bot.core.i18n import _, ngettext
-from bot.core.messages import ATTACHMENT_BYTES_MAX, FileRef, FileUnavailable, Role
+from bot.core.messages import FileRef, FileUnavailable, Role
 from bot.core.phrases import file_line, format_size
 from bot.core.previews.rehearsal import REHEARSING
 from bot.replies import ReadyFile, ready_file, upload_files, upload_ready
@@ -299,10 +299,11 @@ async def _page(file: FileRef, content: Content) -> Page | None:
 
 
 async def _fitting(chat: Chat, pages: dict[int, tuple[Page, int]]) -> dict[int, tuple[Page, int]]:
-    """Converts the largest photos until the student may upload the PDF, and Telegram can send it."""
+    """Converts the largest photos until the student may upload the PDF, and it is no large file. That would
+    be stored more slowly, and not come with a grader's card."""
     fitting = dict(pages)
     large = sorted((at for at in pages if pages[at][0].shares_chunks), key=lambda at: -len(pages[at][0].jpeg))
-    limit = min(ATTACHMENT_BYTES_MAX, await chat.lms.file_bytes_max(Role.STUDENT)) if large else 0
+    limit = min(FILE_BYTES_MAX, await chat.lms.file_bytes_max(Role.STUDENT)) if large else 0
     for at in large:
         if sum(len(page.jpeg) + CHUNK_BYTES for page, _turns in fitting.values()) + CHUNK_BYTES <= limit:
             break

@@ -16,13 +16,13 @@ from pptx import Presentation
 
 from bot.adapters.web.arrivals import Arrivals
 from bot.client import AssignmentRules, LmsError, Material, Submission, connection
-from bot.client.uploads import CHUNK_BYTES
 from bot.commands.submissions import work_upload
 from bot.core.files.file_content import content_at
 from bot.core.messages import MB
 from bot.state import attempts
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.errors import lms_error
+from protos.limits import CHUNK_BYTES
 from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room, announce, handed_in
