@@ -230,6 +230,7 @@ async def test_photos_are_reduced_until_the_pdf_is_within_the_limit(
     assert {rotation for _number, rotation in pages_of(pdf)} == {0, 90}  # a converted page is upright
 
 
+@pytest.mark.filterwarnings("ignore:.*malformed MPO")
 async def test_a_draft_of_the_last_release_becomes_the_same_pdf(room: Room, ada: Page, monkeypatch) -> None:
     """That release has stored small photos as they came."""
 
