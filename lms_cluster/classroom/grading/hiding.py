@@ -47,6 +47,7 @@ def hide_grades(data: lms.NewGradeHiding, context: ApplyContext) -> lms.PostResp
     hidden_for = HiddenFor.STUDENT if data.students or data.sections else HiddenFor.CLASS
     take_back(released, hidden_for, seen_by, context)
     drop_events(_ids_of(released), _GRADE_EVENTS)
+    context.takes_back = True
     context.object, context.detail = ids.ASSIGNMENT.id(assignment.number), f"{len(students)} hidden"
     return context.accepted(hidden_grades=lms.HiddenGrades(students=len(students), seen=len(seen_by)))
 
