@@ -16,6 +16,7 @@ from bot.client import (
     Extension,
     LmsClient,
     NewAnnouncement,
+    NewGradeHiding,
     NewPublication,
     Publication,
     PublicationState,
@@ -36,6 +37,7 @@ from protos import lms_pb2
 from tests.bot.place import Place
 from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUESTION, question_with
 from tests.bot.test_notifier import ADA, Feed
+from tests.bot.web.documents import Course
 from tests.solo.classroom import seated
 from tests.waiting import eventually
 from tests.world import sign_in
@@ -388,6 +390,32 @@ async def test_what_is_unpublished_in_quiet_hours_is_never_told(
             await eventually(lambda: any(event.item for event in heard))
             hidden = Publication(item_id="N1", state=PublicationState.UNPUBLISHED)
             await grace.post("a" * 16, NewPublication(items=[hidden]))
+            await eventually(lambda: heard[-1].kind == lms_pb2.EVENT_KIND_TAKEN_BACK)
+            clock.pass_by(hours=9)
+            await eventually(lambda: bot.told)
+            assert bot.told == ["Announcement by Grace\nNo lab."]
+        finally:
+            await bot.stop()
+
+
+async def test_a_grade_that_is_hidden_in_quiet_hours_is_never_told(
+    tmp_path: Path, clock: Clock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with seated() as classroom:
+        client, course, heard = classroom.client, Course(classroom.client), []
+        grace, assignment = await course.of("grace"), await course.assign()
+        await grace.put_grade("a" * 16, await course.hand_in("ada", assignment, {}, "Sorted."), 2, "", 0)
+        session = replace(ADA, token=await sign_in(client, "ada"))
+        bot = Bot(tmp_path, cast(Feed, client), Place(), clock)
+        monkeypatch.setattr(bot.notifier.engine, "on_event", lambda _chat, event: heard.append(event))
+        bot.store.save("c1", ChatState(session=session, settings=NIGHT))
+        bot.notifier.session_changed("c1", session)
+        try:
+            await eventually(lambda: bot.store.notified("c1", "ada").cursor)
+            await grace.release("b" * 16, assignment)
+            await grace.post("c" * 16, NewAnnouncement(text="No lab."))
+            await eventually(lambda: any(event.item for event in heard))
+            await grace.post("d" * 16, NewGradeHiding(assignment_id=assignment))
             await eventually(lambda: heard[-1].kind == lms_pb2.EVENT_KIND_TAKEN_BACK)
             clock.pass_by(hours=9)
             await eventually(lambda: bot.told)
