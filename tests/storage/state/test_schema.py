@@ -40,6 +40,22 @@ def test_the_schema_has_the_digest_of_the_tables_that_its_migrations_make(databa
     assert SCHEMA.digest == digest, f'Write digest="{digest}" in storage/state/schema.py.'
 
 
+def test_an_assignment_that_waited_for_its_week_stays_unpublished_after_the_upgrade() -> None:
+    database = SqliteDatabase(":memory:")
+    SCHEMA.create(database)
+    *released, upgrade = SCHEMA.migrations[: 14 - SCHEMA.first_version]
+    for migrate in released:
+        migrate(database)
+    for week in ("", "W1"):
+        columns = "title, instructions, points, due_ms, author, created_ms, awaited_week_id"
+        database.execute_sql(
+            f"INSERT INTO assignment ({columns}) VALUES ('Lab', '', 1, 9, 'grace', 7, ?)", [week]
+        )
+    upgrade(database)
+    assert database.execute_sql("SELECT unpublished_ms FROM assignment").fetchall() == [(None,), (7,)]
+    database.close()
+
+
 class Shelf(BaseModel):
     number = AutoField()
     order = TextField(default="it's", unique=True)

@@ -8,12 +8,14 @@ from typing import Any
 
 import pytest
 
+from lms_cluster.api.solution_consent import early_solution
+from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
 from tests.lms_cluster.classroom.course.test_weeks import DUE, NOW, QUIZ, TASK, build, events, wait
 from tests.lms_cluster.classroom.materials.test_material_changes import answered
-from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
+from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at, token
 
 pytestmark = pytest.mark.slow
 
@@ -195,6 +197,34 @@ def test_unpublished_items_stay_so_in_a_new_term_also_for_the_last_class(course:
     for id_ in (slides, "A2"):
         change(course, id_, PUBLISHED)
         assert is_listed(course, id_, "cem")
+
+
+@pytest.mark.parametrize("hidden_as", [UNPUBLISHED, WITHDRAWN])
+def test_a_solution_that_returns_while_work_is_open_needs_a_yes(course: Course, hidden_as: int) -> None:
+    def effects(state: int, hours: int = 1) -> list[str]:
+        post = lms.PostRequest(publication=request(course, solution, state, hours))
+        with course.classroom.reading():
+            found = early_solution(post, token("grace"), course.now_ms)
+        return [each.text.reason for each in found.preview.effects] if found else []
+
+    task(course, cutoff=DUE)
+    solution = course.material("Zeppelin lab solutions", "42")
+    assert effects(PUBLISHED) == []
+    change(course, solution, hidden_as)
+    assert effects(PUBLISHED) == effects(SCHEDULED) == ["SHOWS_SOLUTION"]
+    assert effects(SCHEDULED, hours=80) == effects(UNPUBLISHED) == []
+
+
+def test_a_week_that_returns_holds_its_solution_back(course: Course) -> None:
+    items = [task(course), course.material("Zeppelin lab solutions", "42")]
+    course.accepted("grace", change_week={"week_id": "W1", "item_ids": items})
+    change(course, "W1", UNPUBLISHED)
+    with course.classroom.reading():
+        data = with_solutions_of_weeks(lms.NewPublication(**request(course, "W1", PUBLISHED)), course.now_ms)
+    published = course.accepted("grace", set_publication=data)
+    assert [is_listed(course, id_) for id_ in items] == [True, False]
+    undo(course, published)
+    assert course.one("grace", lms.KIND_SCHEDULED, "P1").scheduled.awaits_week
 
 
 def test_a_cancelled_item_cannot_be_restored(course: Course) -> None:
