@@ -141,7 +141,7 @@ def test_no_way_of_reading_shows_an_unpublished_item(tmp_path: Path, way: str) -
         items.are_shown = False
 
         reads.read_everything(story, items.bob)
-        assert not course.events("bob")
+        assert [each.kind for each in course.events("bob")] == [lms.EVENT_KIND_TAKEN_BACK]
         indexes.check(story)
         story.check(items.bob, "what the tutor gets", list(items.for_tutor()))
 

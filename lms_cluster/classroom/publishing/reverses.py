@@ -127,9 +127,10 @@ def _new_assignment(data: lms.NewAssignment, context: ApplyContext) -> Iterator[
 def _new_scheduled(
     data: ScheduleMaterial | lms.NewScheduledAnnouncement, context: ApplyContext
 ) -> Iterator[Keys]:
-    """Content that replaces other content is no state, so it has no undo."""
-    has_other_id = isinstance(data, ScheduleMaterial) and (data.material_id or data.awaited_week_id)
-    if _is_later(data.at, context) and not (data.scheduled_id or has_other_id):
+    """Only for a new item with a time. Content that replaces other content is no state."""
+    if isinstance(data, ScheduleMaterial) and (data.material_id or data.awaited_week_id or data.unpublished):
+        return
+    if _is_later(data.at, context) and not data.scheduled_id:
         yield PUBLICATIONS.at([ids.SCHEDULED.id(next_number(Scheduled))])
 
 

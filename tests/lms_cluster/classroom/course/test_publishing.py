@@ -13,7 +13,7 @@ from lms_cluster.classroom.publishing.publications import with_solutions_of_week
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
-from tests.lms_cluster.classroom.course.test_weeks import DUE, NOW, QUIZ, TASK, build, events, wait
+from tests.lms_cluster.classroom.course.test_weeks import DUE, NOW, QUIZ, TASK, build, wait
 from tests.lms_cluster.classroom.materials.test_material_changes import answered
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at, token
 
@@ -53,6 +53,19 @@ def quiz(course: Course, **fields: Any) -> str:
     return task(course, **{"quiz": TWO_QUESTIONS, "points": 2, "cutoff": DUE} | fields)
 
 
+def notifications(course: Course, username: str) -> list[lms.WatchResponse]:
+    """Leaves out the event without an item, which only makes clients read again."""
+    return [each for each in course.events(username) if each.kind != lms.EVENT_KIND_TAKEN_BACK]
+
+
+def kinds_sent(course: Course, username: str) -> list[int]:
+    return [each.kind for each in notifications(course, username)]
+
+
+def shown_to(course: Course, username: str) -> list[object]:
+    return [notifications(course, username), *known_to(course, username)[1:]]
+
+
 def is_listed(course: Course, item_id: str, student: str = "ann") -> bool:
     return item_id in course.ids(student, KINDS[item_id[0]])
 
@@ -67,21 +80,21 @@ NEW_ITEMS: dict[str, Callable[[Course], str]] = {
 
 @pytest.mark.parametrize("kind", NEW_ITEMS)
 def test_an_unpublished_item_leaves_no_trace_and_returns_with_its_id(course: Course, kind: str) -> None:
-    before = known_to(course, "ann")
+    before = shown_to(course, "ann")
     id_ = NEW_ITEMS[kind](course)
     result = change(course, id_, UNPUBLISHED).publication
     assert [(each.item_id, each.before, each.after) for each in result.changes] == [
         (id_, PUBLISHED, UNPUBLISHED)
     ]
     assert not result.notified
-    assert known_to(course, "ann") == before
+    assert shown_to(course, "ann") == before
     assert course.refusal("ann", KINDS[id_[0]], id=id_).reason == "NO_SUCH_ITEM"
     assert id_ in course.ids("alan", KINDS[id_[0]])
     again = change(course, id_, UNPUBLISHED)
     assert again.report.unchanged
     assert not again.publication.changes
     assert change(course, id_, PUBLISHED).publication.notified
-    assert [event.item.id for event in course.events("ann")] == [id_]
+    assert [event.item.id for event in notifications(course, "ann")] == [id_]
     assert course.get("ann", lms.KIND_SEARCH_HIT, filter={"words": "zeppelin"}).items
     assert not course.ids("grace", lms.KIND_SCHEDULED)
 
@@ -98,7 +111,7 @@ def test_a_scheduled_item_returns_at_its_time_unless_it_is_unpublished(course: C
     change(course, id_, SCHEDULED)
     assert course.ids("grace", lms.KIND_SCHEDULED) == [waiting.id]
     wait(course, 1)
-    assert [event.item.id for event in course.events("ann")] == [id_]
+    assert [event.item.id for event in notifications(course, "ann")] == [id_]
 
 
 @pytest.mark.parametrize("kind", NEW_ITEMS)
@@ -118,20 +131,20 @@ def test_undo_leads_back_from_every_state_to_every_other(course: Course, kind: s
 
 
 def test_a_week_is_unpublished_with_its_items_and_published_again(course: Course) -> None:
-    before = known_to(course, "ann")
+    before = shown_to(course, "ann")
     build(course)
     course.accepted("grace", publish_week=NOW)
     result = change(course, "W1", UNPUBLISHED).publication
     assert {each.item_id for each in result.changes} == {"M1", "A1", "A2"}
-    assert known_to(course, "ann") == before
+    assert shown_to(course, "ann") == before
     assert change(course, "W1", UNPUBLISHED).report.unchanged
     assert course.refused("grace", change_week={"week_id": "W1", "delete": True}).reason == "WEEK_NOT_EMPTY"
     published = change(course, "W1", PUBLISHED)
-    (event,) = course.events("ann")
+    (event,) = notifications(course, "ann")
     assert [each.item_id for each in event.item.week.published] == ["M1", "A1", "A2"]
     assert change(course, "W1", PUBLISHED).report.unchanged
     undo(course, published)
-    assert known_to(course, "ann") == before
+    assert shown_to(course, "ann") == before
     assert course.ids("grace", lms.KIND_SCHEDULED) == ["P1"]
 
 
@@ -142,7 +155,7 @@ def test_a_week_has_the_items_that_the_folder_has_put_there(course: Course) -> N
     change(course, "W1", UNPUBLISHED)
     assert not any(is_listed(course, id_) for id_ in items)
     course.accepted("grace", publish_week=NOW)
-    (event,) = course.events("ann")
+    (event,) = notifications(course, "ann")
     assert {each.item_id for each in event.item.week.published} == set(items)
 
 
@@ -248,14 +261,14 @@ def test_the_result_counts_those_who_are_known_to_have_opened_it(course: Course)
 
 
 def test_staff_prepare_an_unpublished_assignment_and_students_learn_nothing(course: Course) -> None:
-    before = known_to(course, "ann")
+    before = shown_to(course, "ann")
     lab = task(course, unpublished=True)
     later = at(START_MS + 73 * HOUR_MS)
     course.accepted("grace", set_teams={"assignment_id": lab, "teams": [{"members": ["ann", "bob"]}]})
     course.accepted("grace", grant_extension={"assignment_id": lab, "student": "ann", "due": later})
     course.accepted("grace", change_assignment={"assignment_id": lab, "assignment": TASK | {"points": 2}})
     assert course.one("grace", lms.KIND_ASSIGNMENT, lab).assignment.unpublished
-    assert known_to(course, "ann") == before
+    assert shown_to(course, "ann") == before
     change(course, lab, PUBLISHED)
     assignment = course.one("bob", lms.KIND_ASSIGNMENT, lab).assignment
     assert (assignment.extended_due, list(assignment.changes)) == (later, [])
@@ -270,7 +283,7 @@ def test_a_first_publication_after_the_due_date_is_refused_or_stopped(course: Co
     assert course.one("grace", lms.KIND_ASSIGNMENT, lab).assignment.HasField("publish_at")
     wait(course, 80)
     assert not is_listed(course, lab)
-    assert events(course, "grace") == [lms.EVENT_KIND_SCHEDULED_STOPPED]
+    assert kinds_sent(course, "grace") == [lms.EVENT_KIND_SCHEDULED_STOPPED]
 
 
 def test_changes_of_unpublished_items_notify_nobody(course: Course) -> None:
@@ -282,7 +295,7 @@ def test_changes_of_unpublished_items_notify_nobody(course: Course) -> None:
     course.accepted("grace", change_assignment={"assignment_id": lab, "assignment": TASK | {"points": 2}})
     for id_ in (slides, note, lab):
         assert not change(course, id_, PUBLISHED, silent=True).publication.notified
-    assert events(course, "ann") == []
+    assert kinds_sent(course, "ann") == []
     assert course.one("ann", lms.KIND_MATERIAL, slides).material.title == "Zeppelin"
 
 
@@ -352,7 +365,7 @@ def test_hidden_time_sends_no_reminder_and_staff_are_warned_of_the_due_date(
     assert warnings(course, lab, UNPUBLISHED) == ["HIDES_BEFORE_DUE"]
     wait(course, hours)
     assert warnings(course, lab, PUBLISHED) == expected
-    assert events(course, "ann") == [lms.EVENT_KIND_ASSIGNMENT_PUBLISHED]
+    assert kinds_sent(course, "ann") == [lms.EVENT_KIND_ASSIGNMENT_PUBLISHED]
 
 
 def test_an_assistant_needs_the_permission_for_each_kind(course: Course) -> None:
