@@ -22,6 +22,8 @@ from bot.replies.scheduled import waits_for_week
 
 IN_WEEK = ButtonOption("week", parse_week_id)
 """Adds the new assignment or quiz to this week, unpublished."""
+_PUBLISHED, _UNPUBLISHED = "published", "unpublished"
+"""The amendments of the card. A typed "yes" or "no" answers it instead."""
 
 
 class _Published(SubmitOption):
@@ -29,7 +31,7 @@ class _Published(SubmitOption):
         if IN_WEEK.name in words:
             return []
         unpublished = _("Save unpublished"), "no"
-        if self.parse(words.get(AMENDMENTS) or words.get(self.name, "yes")):
+        if not _is_unpublished(self.parse(words.get(self.name, "yes")), words.get(AMENDMENTS)):
             return [("", "yes"), unpublished]
         return [unpublished, (_("Publish"), "yes")]
 
@@ -49,8 +51,11 @@ def first_rules(values: FirstState) -> AssignmentRules:
     """The rules that say only when students get it."""
     if values["week"]:
         return AssignmentRules(awaited_week_id=values["week"])
-    chosen = values.get(AMENDMENTS)
-    return AssignmentRules(unpublished=values["published"] is False if chosen is None else chosen == "no")
+    return AssignmentRules(unpublished=_is_unpublished(values["published"], values.get(AMENDMENTS)))
+
+
+def _is_unpublished(option: bool | None, amendment: str | None) -> bool:
+    return option is False if amendment is None else amendment == _UNPUBLISHED
 
 
 def label_in_week(given: Collection[str]) -> LazyText | None:
@@ -71,12 +76,12 @@ def state_buttons(chat: Chat, rules: AssignmentRules) -> list[Button]:
     if rules.awaited_week_id:
         return []
     if rules.unpublished:
-        return [amendment_button(_("Publish it instead"), "yes")]
-    return [amendment_button(_("Keep it unpublished"), "no")]
+        return [amendment_button(_("Publish it instead"), _PUBLISHED)]
+    return [amendment_button(_("Keep it unpublished"), _UNPUBLISHED)]
 
 
 def choose_state(values: object, line: str) -> str | None:
-    return line if line in {"yes", "no"} else None
+    return line if line in {_PUBLISHED, _UNPUBLISHED} else None
 
 
 def created_lines(assignment: Assignment) -> list[str]:
