@@ -49,8 +49,8 @@ SCENES = {
     "scheduled": Scene("grace: /scheduled P1 now", "alan: /scheduled P1 2026-12-24 09:00", "24 Dec"),
     "week": Scene("grace: doubtful.txt /week 1"),
     "publishweek": Scene("grace: final.txt /week 1 | /publishweek 1 now", "alan: newer.md /week 1", "newer"),
-    "unpublish": Scene("grace: /unpublish A2", "dora: final.txt /submit A2", "draft"),
-    "publish, material": Scene("grace: /unpublish M1 | [Unpublish] | /publish M1", NEW_FILE, "newer"),
+    "unpublish": Scene("grace: /unpublish A3", "linus: final.txt /submit A3", "drafts"),
+    "publish, material": Scene("grace: /unpublish M1 | [Unpublish] | /publish M1", NEW_FILE, "Raft"),
     "copyassignment": Scene('grace: /copyassignment A2 Again "2026-11-20 12:00"'),
     "changeassignment": Scene(
         "grace: /changeassignment A2 rubric clarity:10,proof:20", THIRD_GRADE, "Edsger"
