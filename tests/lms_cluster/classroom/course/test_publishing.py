@@ -215,7 +215,7 @@ def test_unpublished_items_stay_so_in_a_new_term_also_for_the_last_class(course:
 @pytest.mark.parametrize("hidden_as", [UNPUBLISHED, WITHDRAWN])
 def test_a_solution_that_returns_while_work_is_open_needs_a_yes(course: Course, hidden_as: int) -> None:
     def effects(state: int, hours: int = 1) -> list[str]:
-        post = lms.PostRequest(publication=request(course, solution, state, hours))
+        post = lms.PostRequest(publication=lms.NewPublication(**request(course, solution, state, hours)))
         with course.classroom.reading():
             found = early_solution(post, token("grace"), course.now_ms)
         return [each.text.reason for each in found.preview.effects] if found else []
