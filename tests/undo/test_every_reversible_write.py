@@ -53,7 +53,7 @@ def _of_students(views: Views, others: Views) -> Views:
     return {name: view for name, view in views.items() if name.startswith(STUDENTS) and name in others}
 
 
-def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] = lambda: None) -> None:
+def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] | None = None) -> None:
     """`interrupt` runs before the undo, or between it and its retry."""
     course = scene.course
     author, data = case.prepare(scene)
@@ -61,15 +61,17 @@ def do_and_undo(case: Case, scene: Scene, interrupt: Callable[[], None] = lambda
     before = views_of(course)
     written = course.accepted(author, None, **data)
     assert written.report.can_undo, case.name
-    assert differences(case, before, views_of(course)), f"{case.name} changes nothing that anybody reads"
+    if interrupt is None:
+        assert differences(case, before, views_of(course)), f"{case.name} changes nothing that anybody reads"
     with course.classroom.reading():
         assert restored_by([written.report.undo_id]).restores, case.name
     undo = course.command(author, undo={"undo_ids": [written.report.undo_id]})
-    if is_early := scene.pick(True, False):
+    is_early = scene.pick(True, False)
+    if interrupt and is_early:
         interrupt()
     [undone] = course.apply(undo)
     assert undone.HasField("accepted"), f"{case.name}: {undone}"
-    if not is_early:
+    if interrupt and not is_early:
         interrupt()
     assert course.apply(undo) == [undone]
     after = views_of(course)
