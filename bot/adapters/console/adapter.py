@@ -72,6 +72,7 @@ class ConsoleAdapter(local.LocalAdapter):
     at_terminal: bool = False
     look_ups: frozenset[str] = frozenset()
     """The commands after which an open question can still be answered."""
+    clock: Callable[[], float] = time.time
 
     def __post_init__(self) -> None:
         super().__init__()
@@ -206,7 +207,7 @@ class ConsoleAdapter(local.LocalAdapter):
                 )
                 return None
         # Not stripped: the core does that.
-        return replace(self._incoming(), text=line)
+        return self._with_content(self._incoming(), Line(line))
 
     def _parse_answer(self, line: str, question: Reply) -> Incoming | None:
         """Parses the answer to a question for a password, which may start with a colon.
@@ -226,7 +227,7 @@ class ConsoleAdapter(local.LocalAdapter):
         messages = self._messages[self.chat]
         match parsed:
             case Line():
-                return replace(incoming, text=parsed.text)
+                return replace(incoming, text=parsed.text, message=incoming.request_id)
             case Press():
                 button = messages.button(parsed)
                 if button is not None:
@@ -254,7 +255,7 @@ class ConsoleAdapter(local.LocalAdapter):
         except FileUnavailable as unavailable:
             self._refuse(str(unavailable))
             return None
-        return replace(incoming, text=parsed.caption, files=files)
+        return replace(incoming, text=parsed.caption, files=files, message=incoming.request_id)
 
     def _incoming(self) -> Incoming:
         frontend = Frontend.TERMINAL if self.at_terminal else Frontend.OTHER
@@ -264,7 +265,7 @@ class ConsoleAdapter(local.LocalAdapter):
             self._new_id(),
             language=self.language,
             frontend=frontend,
-            sent_at=time.time(),
+            sent_at=self.clock(),
         )
 
     async def _suggestions(self, line: str) -> Sequence[Suggestion]:

@@ -22,6 +22,7 @@ from bot.core.dates import Calendar
 from bot.core.dispatch import plain_messages
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
+from bot.state.attempts import NodeAttempts
 from bot.state.store import BotStore
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.telegram.chatting import Chatting
@@ -71,10 +72,12 @@ class User:
 
 
 @asynccontextmanager
-async def console(client, clock, folder, *, at_terminal=True):
+async def console(client, clock, folder, *, at_terminal=True, stores_drafts=False):
     printed = io.StringIO()
     printer = TextPrinter(Output(printed), styled=False)
-    adapter = ConsoleAdapter("me", PipedLines(io.BytesIO()), printer, folder, at_terminal=at_terminal)
+    adapter = ConsoleAdapter(
+        "me", PipedLines(io.BytesIO()), printer, folder, at_terminal=at_terminal, clock=clock.seconds
+    )
     registry = build_registry(client, Calendar(clock, ZoneInfo("UTC")), ShownAnswers())
 
     async def send(text: str, label: str) -> str:
@@ -86,6 +89,8 @@ async def console(client, clock, folder, *, at_terminal=True):
     folder.mkdir(exist_ok=True)
     with closing(BotStore(folder / "bot.db", adapter.name)) as store:
         engine = Engine(adapter, registry, store, clock.seconds)
+        if stores_drafts:
+            NodeAttempts(client, store, registry, adapter, clock.seconds).attach(engine)
         yield User(clock, send)
 
 
