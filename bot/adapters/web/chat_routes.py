@@ -38,7 +38,7 @@ from bot.adapters.web.visitors import (
 )
 from bot.adapters.web.zones import BrowserZones
 from bot.client import LmsError
-from bot.commands.submissions.presses import ChosenWork, Press, press_of
+from bot.content.files.stamps import ChosenWork, Press, press_of
 from bot.core.chat_state import ChatState
 from bot.core.declarations.confirmation import AMEND
 from bot.core.declarations.roles import INSTRUCTORS

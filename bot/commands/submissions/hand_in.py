@@ -11,7 +11,6 @@ from bot.client import Assignment, LmsError, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import router
-from bot.commands.submissions.presses import ChosenWork, press_of
 from bot.commands.submissions.sheet import criteria_of
 from bot.commands.submissions.submit import (
     content_warnings,
@@ -22,6 +21,7 @@ from bot.commands.submissions.submit import (
 )
 from bot.commands.submissions.work_upload import hand_in_work
 from bot.content.files.photos import is_picture
+from bot.content.files.stamps import ChosenWork, press_of, stamp_for
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Blocks
 from bot.core.context import MADE_AT, using
@@ -33,6 +33,7 @@ from bot.core.messages import Button, FileRef, FileUnavailable
 from bot.core.parsing.parser import safe_file
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged
 from bot.core.richtext import Content, lines
+from bot.core.turn.passwords import without_passwords
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.review_lines import hand_in_notes
@@ -96,6 +97,11 @@ class WorkWarnings:
 
 
 @dataclass(frozen=True, slots=True)
+class Stamped:
+    stamp: str
+
+
+@dataclass(frozen=True, slots=True)
 class HandedIn:
     """A refusal has a card, or lacks files, or has no result."""
 
@@ -143,6 +149,15 @@ async def check_work(chat: Chat, request: UploadedWork) -> WorkWarnings:
     files, work = _files(chat, request), request.work
     assignment, earlier = await find_assignment(chat, work.assignment), await chat.lms.get_all(Submission)
     return WorkWarnings(Blocks(lines(*await content_warnings(chat, assignment, earlier, files, work.text))))
+
+
+@router.action("press_hand_in", STUDENTS, is_field=True)
+async def press_hand_in(chat: Chat, request: ChosenWork) -> Stamped:
+    """It needs neither the nodes nor the disk, so it works during an election."""
+    if without_passwords(chat, request.text) != request.text:
+        raise BadValue(_("Your text contains your password. Remove it, and press again."))
+    incoming = chat.incoming
+    return Stamped(stamp_for(chat, request, int(1000 * incoming.sent_at), int(1000 * incoming.first_sent_at)))
 
 
 @router.action("hand_in", STUDENTS)

@@ -12,6 +12,7 @@ from bot.client import Assignment
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.submissions import router
 from bot.content.files.photos import is_picture, joined_photos
+from bot.content.files.stamps import SheetAnswer
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.declarations.roles import STUDENTS
@@ -23,12 +24,6 @@ from bot.core.richtext import Block, Text
 from bot.core.turn.dialog_steps import refused_request, tag
 from bot.replies.drafts import assignment_of
 from protos.limits import ANSWER_PLACES_MAX
-
-
-@dataclass(frozen=True, slots=True)
-class SheetAnswer:
-    criterion: str
-    page: Annotated[int, range(1, 10_000)]
 
 
 @dataclass(frozen=True, slots=True)

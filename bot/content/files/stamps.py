@@ -12,16 +12,16 @@ from dataclasses import astuple, dataclass
 from typing import Annotated, NamedTuple
 
 from bot.chat import Chat
-from bot.commands.submissions import router
-from bot.commands.submissions.sheet import SheetAnswer
-from bot.core.bad_values import BadValue
-from bot.core.declarations.roles import STUDENTS
 from bot.core.files.file_content import SMALL_BYTES_MAX, digest_of
-from bot.core.i18n import _
 from bot.core.messages import FileRef
-from bot.core.turn.passwords import without_passwords
 
 _STAMP = re.compile(r"([0-9]{1,15})\.([0-9]{1,15})\.[0-9a-f]{64}")
+
+
+@dataclass(frozen=True, slots=True)
+class SheetAnswer:
+    criterion: str
+    page: Annotated[int, range(1, 10_000)]
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,11 +41,6 @@ class ChosenWork:
     files: tuple[ChosenFile, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Stamped:
-    stamp: str
-
-
 class Press(NamedTuple):
     at: float
     """When the web chat got it, in seconds since the epoch."""
@@ -53,16 +48,7 @@ class Press(NamedTuple):
     """When the page says that it was made. That counts only if an instructor accepts it."""
 
 
-@router.action("press_hand_in", STUDENTS, is_field=True)
-async def press_hand_in(chat: Chat, request: ChosenWork) -> Stamped:
-    """It needs neither the nodes nor the disk, so it works during an election."""
-    if without_passwords(chat, request.text) != request.text:
-        raise BadValue(_("Your text contains your password. Remove it, and press again."))
-    incoming = chat.incoming
-    return Stamped(_stamp(chat, request, int(1000 * incoming.sent_at), int(1000 * incoming.first_sent_at)))
-
-
-def _stamp(chat: Chat, work: ChosenWork, at_ms: int, claimed_ms: int) -> str:
+def stamp_for(chat: Chat, work: ChosenWork, at_ms: int, claimed_ms: int) -> str:
     """The key is the session's token. Every process of the web chat can get it, and no page."""
     signed = json.dumps(["press", at_ms, claimed_ms, astuple(work)]).encode()
     return f"{at_ms}.{claimed_ms}.{hmac.digest(chat.token.encode(), signed, 'sha256').hex()}"
@@ -74,7 +60,7 @@ async def press_of(chat: Chat, work: ChosenWork, stamp: str, files: Sequence[Fil
     if not (parts := _STAMP.fullmatch(stamp)) or len(files) != len(work.files):
         return None
     at_ms, claimed_ms = int(parts[1]), int(parts[2])
-    if not hmac.compare_digest(_stamp(chat, work, at_ms, claimed_ms), stamp):
+    if not hmac.compare_digest(stamp_for(chat, work, at_ms, claimed_ms), stamp):
         return None
     for file, named in zip(files, work.files, strict=True):
         content = await chat.content_of(file)
