@@ -49,7 +49,9 @@ SCENES = {
     "scheduled": Scene("grace: /scheduled P1 now", "alan: /scheduled P1 2026-12-24 09:00", "24 Dec"),
     "week": Scene("grace: doubtful.txt /week 1"),
     "publishweek": Scene("grace: final.txt /week 1 | /publishweek 1 now", "alan: newer.md /week 1", "newer"),
-    "unpublish": Scene("grace: /unpublish A3", "linus: final.txt /submit A3", "drafts"),
+    "unpublish": Scene(
+        "grace: /unpublish A3", "alan: /changeassignment A3 due 2026-12-24 | [Confirm]", "24 Dec"
+    ),
     "publish, material": Scene("grace: /unpublish M1 | [Unpublish] | /publish M1", NEW_FILE, "Raft"),
     "copyassignment": Scene('grace: /copyassignment A2 Again "2026-11-20 12:00"'),
     "changeassignment": Scene(
