@@ -90,7 +90,8 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(ada.view).to_contain_text("There are no materials yet.")
 
     await week.get_by_role("button", name="Publish now").click()
-    await grace.press("Publish", "Published “Week 1: Birds”")
+    await grace.task.get_by_role("button", name="Publish", exact=True).click()
+    await grace.shows("Published “Week 1: Birds”")
     await expect(page).to_have_url(f"{grace.url}#materials")
     await expect(ada.view.locator(".row-target")).to_have_text(["Owls", "Census", "herons", "Check"])
     await ada.open_chat()
