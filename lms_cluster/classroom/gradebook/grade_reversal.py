@@ -19,17 +19,23 @@ from lms_cluster.classroom.submissions.submissions import with_same_work
 from protos import lms_pb2 as lms
 from protos.command_pb2 import StoredSheets
 from protos.limits import GRADES_MAX
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.submissions import Submission
 from storage.state.models.working_copies import GradedPart
-from storage.state.sets import among, delete_rows, grouped, insert_rows, tuples
+from storage.state.sets import delete_rows, grouped, insert_rows
 
 Parts = tuple[tuple[object, ...], ...]
 """The rows of GradedPart for one submission."""
 
+_parts_of = CompiledSelect(
+    GradedPart.select()
+    .where(GradedPart.submission.in_(LIST_PARAMETER))
+    .order_by(GradedPart.submission, GradedPart.part)
+)
+
 
 def _read_parts(submissions: Sequence[int]) -> dict[int, Parts]:
-    rows = GradedPart.select().where(among(GradedPart.submission, submissions))
-    ordered = tuples(rows.order_by(GradedPart.submission, GradedPart.part))
+    ordered = _parts_of.tuples(list(submissions))
     return {number: tuple(own) for number, own in grouped((row[0], row) for row in ordered).items()}
 
 

@@ -14,13 +14,25 @@ from lms_cluster.classroom.standing.stored_grades import (
     parts_by_version,
     stored_marks,
 )
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile, MissingWorkZero, RubricScore
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, grouped, rows_by_key, tuples, values
+from storage.state.sets import grouped, rows_by_key
 
 Place = tuple[int, str, int]
 """The number of an assignment, a username, and the attempt. Attempt 0 need not exist yet."""
+
+_attempts_of = CompiledSelect(
+    Submission.select(Submission.assignment, Submission.student, Submission.attempt, Submission.number).where(
+        Submission.assignment.in_(LIST_PARAMETER),
+        Submission.student.in_(LIST_PARAMETER),
+        without_index(Submission.attempt) >= 0,
+    )
+)
+_zeros_among = CompiledSelect(
+    MissingWorkZero.select(MissingWorkZero.submission).where(MissingWorkZero.submission.in_(LIST_PARAMETER))
+)
 
 
 class Decision(NamedTuple):
@@ -64,9 +76,8 @@ def places_of(work: Iterable[tuple[int, str]]) -> set[Place]:
 
 
 def _attempts(assignments: Collection[int], students: Collection[str]) -> dict[Place, int]:
-    rows = Submission.select(Submission.assignment, Submission.student, Submission.attempt, Submission.number)
-    rows = rows.where(among(Submission.assignment, assignments), among(Submission.student, students))
-    return {row[:3]: row[3] for row in tuples(rows.where(without_index(Submission.attempt) >= 0))}
+    names = [student for student in students if "\0" not in student]  # SQLite would end a text there
+    return {row[:3]: row[3] for row in _attempts_of.tuples(list(assignments), names)}
 
 
 class Histories:
@@ -106,8 +117,7 @@ class Histories:
 def grade_values(places: Sequence[Place]) -> dict[Place, GradeValue]:
     histories = Histories(places)
     assignments = rows_by_key(Assignment, {place[0] for place in places})
-    zeros = MissingWorkZero.select(MissingWorkZero.submission)
-    missing = set(values(zeros.where(among(MissingWorkZero.submission, histories.submissions.values()))))
+    missing = {number for (number,) in _zeros_among.tuples(list(histories.submissions.values()))}
     found = {}
     for place, number in histories.submissions.items():
         if versions := histories.versions(place):

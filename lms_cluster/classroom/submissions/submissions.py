@@ -364,11 +364,17 @@ def attempt_from_held(held: Submission, team_submission: Submission | None) -> S
     return Submission.get_by_id(number)
 
 
+_same_work = CompiledSelect(
+    Submission.select()
+    .where((Submission.number == PARAMETER) | (Submission.team_submission == PARAMETER))
+    .order_by(Submission.number)
+)
+
+
 def with_same_work(submission: Submission) -> list[Submission]:
     """The submissions of all who got this work, first that of the one who handed it in."""
     original = piece_of(submission)
-    same = (Submission.number == original) | (Submission.team_submission == original)
-    return list(Submission.select().where(same).order_by(Submission.number))
+    return list(_same_work.rows(original, original))
 
 
 def members_of(submissions: Sequence[Submission]) -> Mapping[int, list[lms.TeamMember]]:
