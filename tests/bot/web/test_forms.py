@@ -155,12 +155,7 @@ async def test_only_a_form_that_changes_settings_has_the_button_save(room) -> No
         if command.has_form and not (command.present or command.always_confirms or asks_secret(command)):
             assert command.submit_label, command.name
     grace = await room.open("grace")
-    for line, label in {
-        "/upload": "Publish",
-        "/latedays": "Save",
-        "/extend": "Continue",
-        "/tutor": "Save",
-    }.items():
+    for line, label in {"/upload": "Publish", "/latedays": "Save", "/tutor": "Save"}.items():
         await grace.say(line)
         assert form_of(grace.last)["submit"] == label
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.async_api import expect
 
+from bot.client import Grade
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import DESKTOP, PHONE
 from tests.bot.web.browser.test_desk import at_desk, keys, pile
@@ -47,5 +48,4 @@ async def test_the_desk_takes_a_save_back_and_opens_that_work_again(site: Site) 
     await tab.desk_shows("S1")
     await expect(tab.page.locator(".desk-note")).to_have_text("Undone")
     await keys(tab, "", 18)
-    grace = await site.other("grace")
-    assert "Ada" in str(await grace.say("/pending A1"))
+    assert not await site.client.as_user(site.classroom.open_session("alan")).get_all(Grade)
