@@ -94,9 +94,10 @@ CHAT = Topic(
     N_("Sign-in and settings"),
     (
         *("settings", "course", "login", "logout", "password", "whoami", "start", "help", "cancel"),
-        *("undo", "term", "status", "cluster", "backup"),
+        *("undo", "term", "status"),
     ),
 )
+SERVERS = Topic("servers", N_("Course servers"), ("cluster", "backup"))
 TOPICS = (
     MATERIALS,
     ASSIGNMENTS,
@@ -113,4 +114,5 @@ TOPICS = (
     SECTIONS,
     INVITATION,
     CHAT,
+    SERVERS,
 )
