@@ -433,13 +433,13 @@ async def test_no_press_is_dated_before_its_button_was_sent(
 async def test_only_a_delay_of_the_student_makes_work_late(
     world: World, client: LmsClient, ada: Person, grace: Person, delayed: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The student sends a file ten seconds before the due date's minute ends, and something takes thirty."""
+    """The student sends a file ten seconds before the due date's minute ends, and something takes ninety."""
     await publish(world, client, ada, grace, "late=10%/day")
     staff = client.as_user(await sign_in(client, "grace"))
     world.ahead += (await staff.get(Assignment, "A1")).due.timestamp() + 50 - world.now()
 
     def delay(name: str) -> None:
-        world.ahead += 30 * (name == delayed)
+        world.ahead += 90 * (name == delayed)
 
     async def get_file(server: BotApiServer, parameters: Json) -> Json:
         delay("the file")
