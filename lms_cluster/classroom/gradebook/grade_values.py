@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 
@@ -108,8 +109,7 @@ class Histories:
             self._files[key],
             [*zip(marks)],
         ]
-        # Not `repr`, which depends on Python's tables of printable characters.
-        details = hashlib.sha256(ascii(parts).encode()).hexdigest()[:16] if any(parts) else ""
+        details = hashlib.sha256(json.dumps(parts).encode()).hexdigest()[:16] if any(parts) else ""
         flags = bool(grade.excused), bool(grade.for_student), bool(grade.by_tests)
         return Decision(grade.earned, *flags, grade.grader, details)
 

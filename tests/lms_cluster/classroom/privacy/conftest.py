@@ -112,6 +112,8 @@ def _work(course: Course) -> None:
     course.accepted(
         "grace", grade={**grade, "version": 2, "feedback": "zqxfeedback", "files": [marks], "release": True}
     )
+    course.accepted("grace", hide_grades={"assignment_id": "A1"})
+    course.accepted("grace", release={"submission_id": "S1"})
     course.accepted(HER, request_regrade={"assignment_id": "A1", "reason": "zqxregrade", "mark_id": "N1"})
     course.accepted("grace", "reply-to-her", reply_regrade={"regrade_id": "R1", "text": "zqxreply"})
     course.accepted("grace", grade={**grade, "version": 3, "feedback": "zqxdraft"})

@@ -107,7 +107,9 @@ def test_nothing_of_her_is_left_and_every_node_agrees(marked: Course, tmp_path: 
     assert other.state_hash() == marked.classroom.state_hash()
     other.close()
     for username in PEOPLE:
-        assert all(event.HasField("item") for event in marked.events(username))
+        assert {each.kind for each in marked.events(username) if not each.HasField("item")} <= {
+            lms.EVENT_KIND_TAKEN_BACK
+        }
         for kind in COLLECTIONS:
             with suppress(LmsError):
                 for id_ in marked.ids(username, kind):
