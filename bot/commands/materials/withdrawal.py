@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any, TypedDict
+from typing import Any
 
 from bot import arguments
 from bot.chat import Chat
@@ -23,13 +23,14 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
 from bot.replies import button, card, saved_card
 from bot.settings.materials import content_of
 
+_UNPUBLISHED = "unpublished"
 _CONSEQUENCE = N_(
     "Students can no longer find, open or download it. The tutor no longer uses it. Answers that quote it "
     "are marked as outdated."
@@ -40,12 +41,12 @@ async def _material_choices(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(reversed(await published_materials(chat)), _("There are no materials yet."))
 
 
-class WithdrawMaterialArgs(TypedDict):
+class WithdrawMaterialArgs(Prepared):
     material: str
     captions: bool | None
 
 
-async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
+async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Card | Reply:
     material = await chat.lms.get(Material, values["material"])
     label = phrases.item_label(material.id, material.title)
     if material.state is PublicationState.WITHDRAWN:
@@ -53,10 +54,8 @@ async def preview_withdrawal(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
     if values["captions"]:
         return card(_("Withdraw the captions of {material}?", material=label), _("The recording stays."))
     if material.unpublished:
-        return card(
-            _("Withdraw {material}?", material=label),
-            _("It is then no longer published with its week, or at a time."),
-        )
+        note = _("It is then no longer published with its week, or at a time.")
+        return Card(card(_("Withdraw {material}?", material=label), note), _UNPUBLISHED)
     copies = [
         _("{material} has the same file, and stays.", material=phrases.item_label(each.id, each.title))
         for each in await published_materials(chat)
@@ -86,7 +85,7 @@ async def withdraw_material(chat: Chat, values: WithdrawMaterialArgs) -> Reply:
         return await _withdraw_captions(chat, values["material"])
     material = await chat.lms.get(Material, values["material"])
     receipt: Receipt[Any]
-    if material.unpublished:
+    if values.get(PREPARED) == _UNPUBLISHED:
         withdrawn = Publication(item_id=material.id, state=PublicationState.WITHDRAWN)
         receipt = await chat.lms.post(chat.request_id, NewPublication(items=[withdrawn]))
     else:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
-from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.titles import AnyItemArg
@@ -33,6 +33,7 @@ from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews, report, with_digest
+from bot.core.previews.write_reports import outside_undo
 from bot.replies import button, card, saved_card
 
 _ID = arguments.item_id(*"AMNPQ")
@@ -56,8 +57,7 @@ _ITEM = AnyItemArg(
 )
 
 
-def _unpublishing(target: Target) -> NewPublication:
-    guessed = [each.id for each in target.guessed.items if each.is_published] if target.guessed else []
+def _unpublishing(target: Target, guessed: Sequence[str]) -> NewPublication:
     hidden = Publication(item_id=target.id, state=PublicationState.UNPUBLISHED, restores=True)
     return NewPublication(items=[hidden, *(replace(hidden, item_id=each) for each in guessed)])
 
@@ -67,17 +67,18 @@ def _publishing(target: Target, *, silent: bool) -> NewPublication:
     return NewPublication(items=[item], silent=silent)
 
 
-class UnpublishArgs(TypedDict):
+class UnpublishArgs(Prepared):
     item: str | None
     week: str | None
 
 
-async def preview_unpublishing(chat: Chat, values: UnpublishArgs) -> Reply:
+async def preview_unpublishing(chat: Chat, values: UnpublishArgs) -> Card:
     target = await target_of(chat, values["item"] or values["week"] or "")
-    result = (await chat.lms.previewing.post(chat.request_id, _unpublishing(target))).item
+    guessed = [each.id for each in target.guessed.items if each.is_published] if target.guessed else []
+    result = (await chat.lms.previewing.post(chat.request_id, _unpublishing(target, guessed))).item
     if not result.changes:
         raise BadValue(_("Students do not see {item} anyway.", item=target.label))
-    return card(
+    shown = card(
         _("Restore {item} as unpublished?", item=target.label)
         if _was_withdrawn(result)
         else _("Unpublish {item}?", item=target.label),
@@ -85,6 +86,7 @@ async def preview_unpublishing(chat: Chat, values: UnpublishArgs) -> Reply:
         what_students_lose(target, result),
         *opened_line(target, result),
     )
+    return Card(shown, " ".join(guessed))
 
 
 @router.command(
@@ -100,9 +102,10 @@ async def preview_unpublishing(chat: Chat, values: UnpublishArgs) -> Reply:
 )
 async def unpublish(chat: Chat, values: UnpublishArgs) -> Reply:
     target = await target_of(chat, values["item"] or values["week"] or "")
-    receipt = await chat.lms.post(chat.request_id, _unpublishing(target))
+    receipt = await chat.lms.post(chat.request_id, _unpublishing(target, values.get(PREPARED, "").split()))
     if target.guessed:  # so that they return with the week
-        await store_guessed_weeks(chat, [target.guessed])
+        with outside_undo():
+            await store_guessed_weeks(chat, [target.guessed])
     if not receipt.item.changes:
         return card(_("Students do not see {item} anyway.", item=target.label), buttons=[target.button])
     return saved_card(

@@ -4,7 +4,7 @@ get them."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 
@@ -34,6 +34,11 @@ def collecting_writes() -> Iterator[list[WriteReport]]:
     found: list[WriteReport] = []
     with using(_lists, (*_lists.get(), found)):
         yield found
+
+
+def outside_undo() -> AbstractContextManager[None]:
+    """For a side write that may stay when the command's main write is undone."""
+    return using(_lists, ())
 
 
 def collect_write(report: WriteReport) -> None:

@@ -194,7 +194,7 @@ async def test_a_week_that_only_titles_name_goes_and_returns(room: Room) -> None
     assert kept["kind"] != "saved"
     assert "Students still get 2 items" in text_of(kept)
     await grace.press("Unpublish")
-    await grace.press("Unpublish")
+    assert "Undo" in labels(await grace.press("Unpublish"))
     assert await titles() == ["Week 3 notes"]
     await carry_out(grace, "/publishweek 2 now")
     assert len(await titles()) == 3
