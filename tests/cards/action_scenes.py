@@ -9,6 +9,8 @@ from bot.commands.grading_queue import requests
 from bot.commands.places.gradebook import CellEdit, ColumnEdit, GridEdit, GridRequest
 from bot.commands.quizzes.editor import QuizEdits, WhichQuiz
 from bot.commands.routing import actions
+from bot.commands.submissions.hand_in import HandIn, OpenSheet
+from bot.content.files.stamps import ChosenWork
 from bot.core.dispatch.action_runner import ActionCall
 from tests.cards.scenes import SCENES, Scene
 
@@ -22,6 +24,7 @@ CONFIRM_NOTHING = {
     *("start_quiz", "save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),
     "set_push",
+    "press_hand_in",  # It stores nothing.
     "undo",  # The nodes refuse it if its values have changed since.
     "tick_attendance",  # Each tick names the status that the page has shown.
     # They name the file and the student that the page has shown. The tests of scans have their rivals.
@@ -36,6 +39,7 @@ _SAVED = f"{_MARKED} | [Save]"
 _UNGRADED, _GRADED = PieceKey("S4"), PieceKey("S4", version=1)
 _MILDER = requests.Wording("Hard.", -100, "clarity")
 _OTHER_MARKS = SCENES["gradenext, button"].rival
+_OTHER_DEVICE = "ada.2: /submit A7 From the phone. | [Hand in]"
 _OTHER_TEAM = "alan: /setteams A2 edsger dora | [Confirm]"
 _OTHER_PRICE = "alan: /deductions A2 comment=Hard points=-3 | [Confirm]"
 
@@ -87,6 +91,12 @@ async def _type_score(course):
     return _call("enter_scores", GridEdit((ColumnEdit("A2", view.columns[0].maximum, (edit,)),)))
 
 
+async def _hand_in(course):
+    card = (await course.act("ada", _call("work_sheet", OpenSheet("A7")))).reply.result.card
+    request = HandIn(ChosenWork("A7", "Mine.", ()), uploads=(), stamp="")
+    return replace(_call("hand_in", request), effects=int(card.effects, 16))
+
+
 def _after_question(name, request):
     async def confirmed(course):
         before, call = course.rows(), _call(name, request)
@@ -108,6 +118,7 @@ ACTION_SCENES = {
     "answer_regrade": Scene("grace: /regrades", "alan: /grade S5 1 replaces=v2", "changed", action=_answer),
     "enter_scores": Scene("grace: /gradebook", "alan: /grade S4 1", "changed", action=_type_score),
     "save_quiz": Scene("grace: /quiz A4", SCENES["changequiz"].rival, "1 score", action=_correct_quiz),
+    "hand_in": Scene("ada: /assignments A7", _OTHER_DEVICE, "press again", action=_hand_in),
     "write_comment": Scene(_SAVED, _OTHER_PRICE, action=_reprice),
     "reword_comment": Scene(_SAVED, _OTHER_PRICE, action=_reword),
     "delete_comment": Scene(_SAVED, _OTHER_PRICE, action=_delete),
