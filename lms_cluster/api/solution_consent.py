@@ -6,6 +6,7 @@ the command's digest again.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
@@ -16,6 +17,7 @@ from lms_cluster.classroom.course.schedule import content_of, publication_ms
 from lms_cluster.classroom.effect import Effect, preview_message
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.publishing.publications import materials_to_publish
+from lms_cluster.classroom.publishing.reverses import publication_by_undo
 from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods
 from lms_cluster.classroom.times import instant_ms
@@ -32,6 +34,7 @@ PUBLISHING_POSTS: Final = (
     "scheduled_material",
     "schedule_change",
     "publication",
+    "undo",
 )
 STUDENTS_NAMED: Final = 10
 
@@ -67,12 +70,9 @@ def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -
     author = principal_of(token_sha256)
     if not author.is_staff:
         return None
-    is_list = request.HasField("publication")
     found = [
         (material, at_ms, work)
-        for material, at_ms in (
-            materials_to_publish(request.publication) if is_list else [_publication(request)]
-        )
+        for material, at_ms in _publications(request, author)
         if material is not None and at_ms is not None
         for work in open_work(material, max(now_ms, at_ms and publication_ms(at_ms, arrival_periods())))
     ]
@@ -84,6 +84,16 @@ def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -
         is_at_once=all(at_ms <= now_ms for _, at_ms, _ in found),
         is_retry=has_stored_outcome(author.username, request.request_id),
     )
+
+
+def _publications(
+    request: lms.PostRequest, author: Principal
+) -> Iterable[tuple[lms.NewMaterial | None, int | None]]:
+    if request.HasField("undo"):
+        return materials_to_publish(publication_by_undo(request.undo, author.username))
+    if request.HasField("publication"):
+        return materials_to_publish(request.publication)
+    return [_publication(request)]
 
 
 def _publication(request: lms.PostRequest) -> tuple[lms.NewMaterial | None, int | None]:

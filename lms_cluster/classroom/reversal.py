@@ -22,6 +22,7 @@ from protos import lms_pb2 as lms
 from protos.limits import UNDO_DAYS
 from storage.state.connection import PARAMETER, CompiledStatement, insert_of
 from storage.state.models.undo import Reversal
+from storage.state.sets import among, records
 
 ENTRIES_MAX = 100_000
 """A write can be undone for this many log entries, as long as a retry of it gets its outcome."""
@@ -155,6 +156,11 @@ def store_reversal(command: str, request_id: str, changes: Sequence[Change], con
     encoded = json.dumps(rows, separators=(",", ":"))
     _insert.run(context.index, undo_id, context.author.username, command, encoded, context.now_ms, False)
     return undo_id
+
+
+def reversals_with(undo_ids: Sequence[str]) -> list[Reversal]:
+    """The newest first."""
+    return records(Reversal.select().where(among(Reversal.undo_id, undo_ids)).order_by(-Reversal.log_index))
 
 
 def stored_changes(reversal: Reversal) -> list[Change]:

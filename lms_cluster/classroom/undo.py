@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 from peewee import fn
 
@@ -13,13 +13,13 @@ from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
-from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, stored_changes
+from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, reversals_with, stored_changes
 from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import drop_events_of_entry, entry_has_events
 from storage.state.models.undo import Reversal
-from storage.state.sets import among, records
+from storage.state.sets import records
 
 
 @command(
@@ -54,11 +54,6 @@ def _undo_effects(data: lms.NewUndo, context: ApplyContext) -> Iterator[Effect]:
         COMMANDS[reversal.command].require_role(context.author)
         for kind, earlier, _ in stored_changes(reversal):
             yield from kind.warn(earlier, context) if kind.warn else ()
-
-
-def reversals_with(undo_ids: Sequence[str]) -> list[Reversal]:
-    """The newest first."""
-    return records(Reversal.select().where(among(Reversal.undo_id, undo_ids)).order_by(-Reversal.log_index))
 
 
 def _own_reversals(data: lms.NewUndo, context: ApplyContext) -> list[Reversal]:

@@ -18,12 +18,12 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
 from lms_cluster.classroom.reversal import (
     REVERSES,
     changes_since,
+    reversals_with,
     store_reversal,
     stored_changes,
     values_before,
 )
 from lms_cluster.classroom.rules_versions import UNDO_VERSION
-from lms_cluster.classroom.undo import reversals_with
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command

@@ -24,6 +24,7 @@ LISTED = {
     "REVIEWS_ENDED_WHILE_HIDDEN": "Peer reviews of “{title}” are due {when}, before students get it back.",
     "RATINGS_ENDED_WHILE_HIDDEN": "Team ratings for “{title}” are due {when}, before students get it back.",
     "STAYS_SCHEDULED": "“{text}” stays scheduled for {when}.",
+    "SCHEDULED_TIME_PASSED": "“{text}” was scheduled for {when}, so students get it now.",
     "RETURNS_WITH_WEEK": "Students get “{text}” with its week, which is scheduled for {when}.",
 }
 DESCRIBED = {"UNPUBLISHES_ITEM": "Students no longer get “{text}”."}

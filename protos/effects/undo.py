@@ -14,7 +14,10 @@ FINAL = {
     "FINAL_CHANGE": "This cannot be undone.",
 }
 
-LISTED = {"UNDO_MAKES_LATE": "The work that {student} has handed in becomes late."}
+LISTED = {
+    "UNDO_MAKES_LATE": "The work that {student} has handed in becomes late.",
+    "UNDO_KEEPS_WORK": "These students keep the work that they have handed in, also with a team: {students}.",
+}
 RESTORED = {
     "RESTORES_EXTENSION": "{student} has until {when} for {assignment} again.",
     "REMOVES_EXTENSION": "{student} no longer has an extension for {assignment}.",

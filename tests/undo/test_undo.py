@@ -271,6 +271,21 @@ def test_teams_that_share_handed_in_work_have_no_undo(course: Course) -> None:
     assert (report.can_undo, report.unchanged) == (False, False)
 
 
+def test_a_student_who_returns_to_a_team_gets_the_work_that_it_has_handed_in(course: Course) -> None:
+    course.add("cid", lms.ROLE_STUDENT)
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    moved = course.accepted(
+        "grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "cid"]}]}
+    )
+    assert warnings(course, moved) == []
+    course.submission("bob", "A1")
+    assert warnings(course, moved) == [
+        "These students keep the work that they have handed in, also with a team: Bob."
+    ]
+    undo(course, moved)
+    assert [len(course.ids(each, lms.KIND_SUBMISSION)) for each in ("ann", "bob", "cid")] == [1, 1, 0]
+
+
 def test_a_student_is_never_restored_into_a_second_team(course: Course) -> None:
     course.add("cid", lms.ROLE_STUDENT)
     course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})

@@ -173,7 +173,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         else _("To move it, reply with the new date."),
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
-            button(_("Publish now"), "scheduled", item.id, NOW),
+            button(_("Publish now"), "publish", item.id),
             *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
             menu_button("week" if _waits_for_week(item) else "scheduled"),
             *([] if item.awaits_week else unpublish_buttons(chat, item.id)),

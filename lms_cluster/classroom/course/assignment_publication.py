@@ -27,7 +27,7 @@ from lms_cluster.classroom.week_members import week_of
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import first_ms, has_passed_ms, last_ms
 from storage.state.events import Audience
-from storage.state.models.assignments import Assignment, is_published
+from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 from storage.state.models.attempts import Attempt
 from storage.state.models.grading import GradeVersion
 from storage.state.models.schedule import clear_publication_time
@@ -73,6 +73,15 @@ def _hidden_since_ms(assignment: Assignment) -> int | None:
     return assignment.unpublished_ms or assignment.withdrawn_ms
 
 
+def is_known_as_it_is(assignment: Assignment) -> bool:
+    """For a hidden one: whether students were told of it, and it has not changed since it was hidden."""
+    changes = AssignmentVersion.select().where(
+        AssignmentVersion.assignment == assignment.number,
+        AssignmentVersion.replaced_ms >= (_hidden_since_ms(assignment) or 0),
+    )
+    return assignment.announced_ms is not None and not changes.exists()
+
+
 def is_due_before(assignment: Assignment, time_ms: int) -> bool:
     """Whether students would first get it when it is due already, or in that minute."""
     is_first = assignment.announced_ms is None and not is_published(assignment)
@@ -116,8 +125,10 @@ def hiding_effects(assignment: Assignment, context: ApplyContext) -> Iterator[Ef
 
 def showing_effects(assignment: Assignment, at_ms: int, context: ApplyContext) -> Iterator[Effect]:
     """The warnings before students get an assignment back at this time. A published one is hidden now."""
-    if assignment.announced_ms is None:
-        return
+    if assignment.announced_ms is None and (
+        assignment.on_paper or not has_passed_ms(assignment.due_ms, at_ms)
+    ):
+        return  # students get it for the first time, and are not late
     since_ms = _hidden_since_ms(assignment) or context.now_ms
     number, title = assignment.number, assignment.title
     if _attempts(assignment).where(Attempt.ended_ms == 0, Attempt.deadline_ms > since_ms).exists():

@@ -9,6 +9,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.course.assignment_publication import is_known_as_it_is
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import Showing
 from lms_cluster.classroom.publishing.publications import concerned_ids
@@ -27,8 +28,8 @@ from lms_cluster.classroom.publishing.states import (
     students_who_opened,
 )
 from lms_cluster.classroom.publishing.transitions import set_state, warnings
-from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
-from lms_cluster.classroom.times import instant_ms, utc
+from lms_cluster.classroom.reversal import Keys, Restorable, reversals_with, reverse_of, stored_changes
+from lms_cluster.classroom.times import instant_ms, timestamp, utc
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ScheduleMaterial
 from storage.state.models.assignments import Assignment
@@ -60,9 +61,14 @@ def _targets(earlier: _States) -> Iterator[tuple[Item, State]]:
 
 def _restore(earlier: _States, context: ApplyContext) -> None:
     for item, state in _targets(earlier):
-        # Students were told of a withdrawal, but not that something was unpublished.
-        how = Showing(state_of(item).kind == WITHDRAWN, is_new=False, author=context.author.username)
+        how = Showing(_is_news(item), is_new=False, author=context.author.username)
         set_state(item, state, how, context)
+
+
+def _is_news(item: Item) -> bool:
+    """Whether students are notified if it returns. They were told of a withdrawal, but of nothing that has
+    happened while it was unpublished."""
+    return state_of(item).kind == WITHDRAWN or (isinstance(item, Assignment) and not is_known_as_it_is(item))
 
 
 def _describe(earlier: _States) -> Iterator[Effect]:
@@ -81,10 +87,31 @@ def _describe(earlier: _States) -> Iterator[Effect]:
 
 def _warn(earlier: _States, context: ApplyContext) -> Iterator[Effect]:
     for item, state in _targets(earlier):
+        if state.kind == SCHEDULED and not state.stopped and state.at_ms <= context.now_ms:
+            yield Effect("SCHEDULED_TIME_PASSED", text=name_of(item) or id_of(item), when=utc(state.at_ms))
         yield from warnings(item, state, context)
 
 
 PUBLICATIONS = Restorable("publication", _read, _restore, _describe, _warn)
+
+
+def publication_by_undo(undo: lms.NewUndo, author: str) -> lms.NewPublication:
+    """The states that the undo restores, as the request that would set them."""
+    earlier = {
+        item_id: state
+        for reversal in reversals_with(undo.undo_ids)
+        if reversal.author == author and not reversal.is_undone
+        for change in stored_changes(reversal)
+        if change.kind is PUBLICATIONS
+        for item_id, state in change.earlier.items()
+    }
+    return lms.NewPublication(
+        items=[
+            lms.Publication(item_id=id_of(item), state=state.kind, at=timestamp(state.at_ms))
+            for item, state in _targets(earlier)
+            if not state.stopped
+        ]
+    )
 
 
 @reverse_of("set_publication")

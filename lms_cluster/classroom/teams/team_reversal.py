@@ -12,6 +12,7 @@ from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
+from lms_cluster.classroom.teams.team_submissions import share_earlier_work
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -40,8 +41,17 @@ def _assignment_of(earlier: Mapping[int, Members]) -> int:
     return int(Team.get_by_id(min(earlier)).assignment_id)
 
 
+def _joined(teams: Mapping[int, Members]) -> list[list[str]]:
+    """The students of each team that has any, without those who are only invited."""
+    joined = (
+        [student for student, has_joined, _ in members or () if has_joined] for members in teams.values()
+    )
+    return list(filter(None, joined))
+
+
 def _restore(earlier: Mapping[int, Members], context: ApplyContext) -> None:
-    """Raises LmsError UNDO_CHANGED if a student would be in two teams."""
+    """A member without work gets what the team has handed in meanwhile. Raises LmsError UNDO_CHANGED if a
+    student would be in two teams."""
     assignment = _assignment_of(earlier)
     moved = {member[0] for members in _read(list(earlier)).values() for member in members or ()}
     TeamMember.delete().where(among(TeamMember.team, earlier)).execute()
@@ -51,6 +61,7 @@ def _restore(earlier: Mapping[int, Members], context: ApplyContext) -> None:
     teams_joined = Counter(values(joined.where(Team.assignment == assignment, TeamMember.joined)))
     if max(teams_joined.values(), default=0) > 1:
         raise lms_error("UNDO_CHANGED", changed=TEAMS.name)
+    share_earlier_work(Assignment.get_by_id(assignment), _joined(earlier), context)
     events = [(ids.TEAM.id(team), student) for team, student, has_joined, _ in rows if has_joined]
     context.notify_each(lms.EVENT_KIND_TEAM_CHANGED, events)
     alone = [(ids.ASSIGNMENT.id(assignment), student) for student in sorted(moved - teams_joined.keys())]
@@ -59,11 +70,21 @@ def _restore(earlier: Mapping[int, Members], context: ApplyContext) -> None:
 
 def _describe(earlier: Mapping[int, Members]) -> Iterator[Effect]:
     id_ = ids.ASSIGNMENT.id(_assignment_of(earlier))
-    for members in filter(None, earlier.values()):
-        if students := [student for student, joined, _ in members if joined]:
-            yield Effect("RESTORES_TEAM", assignment=id_, students=students)
+    for students in _joined(earlier):
+        yield Effect("RESTORES_TEAM", assignment=id_, students=students)
     if not all(earlier.values()):
         yield Effect("REMOVES_TEAMS", assignment=id_)
+
+
+def _warn(earlier: Mapping[int, Members], context: ApplyContext) -> Iterator[Effect]:
+    concerned = {student for team in (*_joined(earlier), *_joined(_read(list(earlier)))) for student in team}
+    if students := sorted(concerned & _with_work(_assignment_of(earlier))):
+        yield Effect("UNDO_KEEPS_WORK", students=students)
+
+
+def _with_work(assignment: int) -> set[str]:
+    work = Submission.select(Submission.student).where(Submission.attempt > 0)
+    return set(values(work.where(Submission.assignment == assignment)))
 
 
 def _read_sizes(assignments: Sequence[int]) -> Mapping[int, int]:
@@ -85,7 +106,7 @@ def _describe_sizes(earlier: Mapping[int, int]) -> Iterator[Effect]:
             yield Effect("REMOVES_TEAM_SIZE", assignment=ids.ASSIGNMENT.id(number))
 
 
-TEAMS = Restorable("team", _read, _restore, _describe)
+TEAMS = Restorable("team", _read, _restore, _describe, _warn)
 TEAM_SIZES = Restorable("team_size", _read_sizes, _restore_sizes, _describe_sizes)
 
 
@@ -93,10 +114,7 @@ TEAM_SIZES = Restorable("team_size", _read_sizes, _restore_sizes, _describe_size
 def _set_teams_values(data: lms.NewTeams, context: ApplyContext) -> Iterator[Keys]:
     """A member without work gets that of the team, and a submission cannot be taken back."""
     number = existing_assignment(data.assignment_id).number
-    work = Submission.select(Submission.student).where(
-        Submission.assignment == number, Submission.attempt > 0
-    )
-    with_work = set(values(work))
+    with_work = _with_work(number)
     if any(0 < len(with_work.intersection(team.members)) < len(team.members) for team in data.teams):
         return
     first, old = next_number(Team), values(Team.select(Team.number).where(Team.assignment == number))

@@ -13,8 +13,10 @@ from bot.client import (
     NewExtension,
     NewMaterial,
     NewMaterialVersion,
+    NewMaterialWithdrawal,
     NewScheduleChange,
     NewScheduledMaterial,
+    NewUndo,
     Scheduled,
 )
 from bot.content.course_folder.plan import carry_out
@@ -89,6 +91,21 @@ async def test_every_write_names_those_who_can_hand_in_and_needs_a_yes(
     classroom.run_scheduled()
     await agree(write, Preview(), id_)  # a retry gets the stored outcome
     assert (await titles(grace)).count(TITLE) == 1
+
+
+async def test_an_undo_that_brings_a_solution_back_needs_a_yes(grace: Chat, clock: Clock) -> None:
+    clock.time += timedelta(3)
+    await grace.lms.post(request_id(), await material(grace))
+    withdrawn = await grace.lms.post(request_id(), NewMaterialWithdrawal(material_id="M1"))
+    await grace.lms.post(
+        request_id(), NewExtension(assignment_id="A1", student="ada", due=clock() + timedelta(1))
+    )
+    write = partial(grace.lms.post, request=NewUndo(undo_ids=(withdrawn.report.undo_id,)))
+    shown = await asked(write, digest=0)
+    assert "Ada" in str(shown.effects[-1].text)
+    await agree(write, shown, id_ := request_id())
+    await agree(write, shown, id_)  # a retry gets the stored outcome
+    assert not (await grace.lms.get(Material, "M1")).withdrawn
 
 
 async def test_a_yes_does_not_cover_a_later_extension(

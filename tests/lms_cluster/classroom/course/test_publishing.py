@@ -22,6 +22,7 @@ pytestmark = pytest.mark.slow
 PUBLISHED, SCHEDULED = lms.PUBLICATION_STATE_PUBLISHED, lms.PUBLICATION_STATE_SCHEDULED
 UNPUBLISHED, WITHDRAWN = lms.PUBLICATION_STATE_UNPUBLISHED, lms.PUBLICATION_STATE_WITHDRAWN
 KINDS = {"M": lms.KIND_MATERIAL, "A": lms.KIND_ASSIGNMENT, "N": lms.KIND_ANNOUNCEMENT}
+LATER = at(START_MS + 100 * HOUR_MS)
 TWO_QUESTIONS = {"questions": 2 * QUIZ["questions"], "settings": {"limit_minutes": 30}}
 
 
@@ -39,6 +40,12 @@ def warnings(course: Course, item_id: str, state: int, hours: int = 1) -> list[s
     data = request(course, item_id, state, hours)
     response = course.accepted("grace", set_publication=data, preview_effects=True)
     return [each.text.reason for each in response.preview.effects if each.listed]
+
+
+def undo_warnings(course: Course, response: lms.PostResponse) -> list[str]:
+    """The same for an undo."""
+    undone = course.accepted("grace", undo={"undo_ids": [response.report.undo_id]}, preview_effects=True)
+    return [each.text.reason for each in undone.preview.effects if each.listed]
 
 
 def undo(course: Course, response: lms.PostResponse) -> lms.PostResponse:
@@ -366,6 +373,48 @@ def test_hidden_time_sends_no_reminder_and_staff_are_warned_of_the_due_date(
     wait(course, hours)
     assert warnings(course, lab, PUBLISHED) == expected
     assert kinds_sent(course, "ann") == [lms.EVENT_KIND_ASSIGNMENT_PUBLISHED]
+
+
+@pytest.mark.parametrize("hidden_as", [UNPUBLISHED, WITHDRAWN])
+def test_an_undo_warns_if_work_that_had_not_opened_is_due_by_now(course: Course, hidden_as: int) -> None:
+    hidden = change(course, task(course, opens=at(START_MS + HOUR_MS)), hidden_as)
+    wait(course, 80)
+    assert undo_warnings(course, hidden) == ["DUE_WHILE_HIDDEN"]
+
+
+def test_an_undo_warns_if_the_scheduled_time_has_passed(course: Course) -> None:
+    note = course.announcement()
+    change(course, note, SCHEDULED)
+    hidden = change(course, note, UNPUBLISHED)
+    wait(course, 2)
+    assert undo_warnings(course, hidden) == ["SCHEDULED_TIME_PASSED"]
+    wait(course, 0)
+    assert is_listed(course, note)
+
+
+def test_an_undo_notifies_of_work_that_has_changed_or_opened_while_it_was_hidden(course: Course) -> None:
+    same, moved, opened = task(course), task(course), task(course, opens=at(START_MS + HOUR_MS))
+    hidden = [change(course, id_, UNPUBLISHED) for id_ in (same, moved, opened)]
+    earlier = TASK | {"due": at(START_MS + 48 * HOUR_MS)}
+    course.accepted("grace", change_assignment={"assignment_id": moved, "assignment": earlier})
+    wait(course, 2)
+    for each in hidden:
+        undo(course, each)
+    assert [event.item.id for event in notifications(course, "ann")] == [moved, opened]
+
+
+@pytest.mark.parametrize(
+    ("settings", "reason"),
+    [({"reviews": 1, "reviews_until": LATER}, "REVIEWS"), ({"ratings_due": LATER}, "RATINGS")],
+)
+def test_staff_are_warned_of_hidden_time_for_reviews_and_ratings(
+    course: Course, settings: dict[str, Any], reason: str
+) -> None:
+    lab = task(course, **settings)
+    wait(course, 80)
+    assert warnings(course, lab, UNPUBLISHED) == [f"HIDES_{reason}"]
+    assert warnings(course, lab, SCHEDULED) == []
+    assert warnings(course, lab, SCHEDULED, hours=40) == [f"{reason}_ENDED_WHILE_HIDDEN"]
 
 
 def test_an_assistant_needs_the_permission_for_each_kind(course: Course) -> None:
