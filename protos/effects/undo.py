@@ -5,7 +5,6 @@ FINAL = {
     "FINAL_MESSAGE": "A message that was sent cannot be taken back.",
     "FINAL_MAIL": "E-mail that was sent cannot be taken back.",
     "FINAL_TERM": "A term that has ended cannot be reopened.",
-    "FINAL_REVEAL": "This cannot be undone, and the audit log records it.",
     "FINAL_PASSWORD": "The old password cannot be restored.",
     "FINAL_ANSWER": "An answer that students have seen cannot be hidden again.",
     "FINAL_WORK": "Work that is handed in cannot be taken back.",

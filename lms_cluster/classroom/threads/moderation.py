@@ -232,7 +232,7 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
     roles=ADMINISTRATOR,
     action="learn who asked a question",
     label="an administrator looks up who asked a question",
-    final="FINAL_REVEAL",
+    final="FINAL_CHANGE",
     has_effects=False,
     new_fields={"NewReveal.post": 13},
 )
