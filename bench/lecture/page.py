@@ -79,10 +79,11 @@ class _Unsent:
 class _Sheet:
     assignment: str
     title: str
-    effects: str
+    card: Json
     files: Sequence[_Upload]
     uploading: asyncio.Task[list[object]]
     is_pressed: bool = False
+    stamp: str = ""
 
 
 class Page:
@@ -127,7 +128,7 @@ class Page:
             body = {"owner": self._snapshot["owner"], "data": {"assignment": assignment}}
             sheet = (await self._request("POST", "api/actions/work_sheet", json=body))["result"]
             uploading = asyncio.create_task(self._upload_all(chosen))
-            self._sheet = _Sheet(assignment, sheet["title"], sheet["card"]["effects"], chosen, uploading)
+            self._sheet = _Sheet(assignment, sheet["title"], sheet["card"], chosen, uploading)
             self.on_shown(PageMessage(0, f"Hand in {sheet['title']}", {"Hand in": ""}))
 
         self._begin(show())
@@ -160,16 +161,21 @@ class Page:
             for each in sheet.files
         ]
         work = {"assignment": sheet.assignment, "text": "", "files": files}
-        stamp = (await self._act("press_hand_in", work))["stamp"]
-        data = {"work": work, "uploads": await sheet.uploading, "stamp": stamp, "title": sheet.title}
-        result = await self._act("hand_in", data, effects=sheet.effects)
-        self.on_shown(PageMessage(0, _texts_in(result["receipt"])))
+        sheet.stamp = sheet.stamp or (await self._act("press_hand_in", work))["stamp"]
+        data = {"work": work, "uploads": await sheet.uploading, "stamp": sheet.stamp, "title": sheet.title}
+        data["refused"] = sheet.card["refused"]
+        result = await self._act("hand_in", data, effects=sheet.card["effects"])
+        if result["card"]:  # such as for work that has become late
+            sheet.card, sheet.is_pressed = result["card"], False
+            self.on_shown(PageMessage(0, _texts_in(sheet.card["details"]), {"Hand in": ""}))
+        else:
+            self.on_shown(PageMessage(0, _texts_in(result["receipt"])))
 
     async def _act(self, name: str, data: Json, **fields: object) -> Any:
-        """Returns the result. Raises Refused, also if the server asks about changed effects."""
+        """Returns the result. Raises Refused, unless the refusal has a new card."""
         body = {"id": str(uuid.uuid4()), "owner": self._snapshot["owner"], "data": data, **fields}
         outcome = await self._request("POST", f"api/actions/{name}", json=body)
-        if outcome.keys() & {"refusal", "question"}:
+        if outcome.keys() & {"refusal", "question"} and not outcome.get("result", {}).get("card"):
             raise Refused(f"{name} was refused: {outcome}")
         return outcome.get("result")
 
