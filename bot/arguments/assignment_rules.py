@@ -164,7 +164,7 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
             )
         case Access.ATTEMPTS_USED | Access.CLOSED if assignment.closed_by_grade:
             reason = _(
-                "You have your grade for {assignment}, so you cannot hand it in again. "
+                "Your work for {assignment} has been graded, so you cannot hand it in again. "
                 "An instructor can allow another attempt.",
                 assignment=title,
             )

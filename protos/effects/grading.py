@@ -26,7 +26,6 @@ LISTED = {
     ),
     "RELEASES_HELD_SCORE": "{student} gets a score that is held back until the quiz closes.",
     "HIDES_TEAMMATES_GRADES": "The grades of the teammates are hidden too: {students}.",
-    "HIDING_ALLOWS_ATTEMPTS": "Students who can hand in again while their grade is hidden: {count}.",
     "HIDES_NEW_SCORES": "The quiz is still open. New scores stay hidden too, until you release the grades.",
     "HIDES_OWN_NEW_SCORES": (
         "The quiz is still open. New scores of the same students stay hidden too, until you release them."

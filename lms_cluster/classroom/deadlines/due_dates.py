@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
-from peewee import IntegerField
+from peewee import IntegerField, fn
 
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, dues_by_student
 from lms_cluster.classroom.deadlines.time_limits import TimeLimits
@@ -23,7 +23,7 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms, late_period_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, Extension, ExtraAttempt
-from storage.state.models.grading import GradeVersion
+from storage.state.models.grading import IS_HIDING, FormerRelease, GradeVersion, HiddenFor
 from storage.state.models.peer_review import ReviewerLimit
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
@@ -131,12 +131,18 @@ class Extensions:
 
     @cached_property
     def _graded_attempts(self) -> dict[tuple[int, str], int]:
-        """The last attempt that has a released grade, by assignment and student."""
+        """The last attempt that has a released grade, by assignment and student. The student may have read
+        the feedback of a hidden one. After an undone release, it counts only if they are known to have."""
         numbers, student = self._whose
         rows = Submission.select(Submission.assignment, Submission.student, Submission.attempt).join(
             GradeVersion
         )
-        rows = rows.where(among(Submission.assignment, numbers), GradeVersion.released_ms.is_null(False))
+        is_seen = FormerRelease.was_seen & (FormerRelease.hidden_for == HiddenFor.NOBODY)
+        former = FormerRelease.select().where(
+            FormerRelease.submission == Submission.number, IS_HIDING | is_seen
+        )
+        is_released = GradeVersion.released_ms.is_null(False)
+        rows = rows.where(among(Submission.assignment, numbers), is_released | fn.EXISTS(former))
         if student is not None:
             rows = rows.where(Submission.student == student)
         return {(number, name): attempt for number, name, attempt in sorted(tuples(rows)) if attempt > 0}

@@ -28,7 +28,7 @@ from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, 
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.rules_versions import DRAFTS_DIGEST_VERSION, EFFECTS_VERSION, STANDING_VERSION
 from lms_cluster.classroom.section_members import SectionNames, members
-from lms_cluster.classroom.standing.former_releases import regrade_starts
+from lms_cluster.classroom.standing.former_releases import hidden_replaced_grades, regrade_starts
 from lms_cluster.classroom.standing.grade_versions import IS_MARK_OF_GRADE, is_newest, is_superseded
 from lms_cluster.classroom.standing.mark_lines import own_part
 from lms_cluster.classroom.standing.markings import markings
@@ -271,9 +271,9 @@ def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> N
         early = sorted({student for number, _, student in drafts if number in waiting})
         context.released_despite_held_work += tuple(("RELEASES_HELD_SCORE", each) for each in early)
     keys = GradeVersion.submission, GradeVersion.version
-    update_rows(
-        [GradeVersion.released_ms], keys, [(context.now_ms, number, version) for number, version, _ in drafts]
-    )
+    # A replaced attempt has no release of its own, so its hidden grade comes back with the one that counts.
+    versions = [*(each[:2] for each in drafts), *hidden_replaced_grades([number for number, *_ in drafts])]
+    update_rows([GradeVersion.released_ms], keys, [(context.now_ms, *each) for each in versions])
     events = [(ids.SUBMISSION.id(number), student) for number, _, student in drafts]
     context.notify_each(lms.EVENT_KIND_GRADE_RELEASED, events)
 

@@ -63,9 +63,6 @@ def _hide_grades_effects(data: lms.NewGradeHiding, context: ApplyContext) -> Ite
     if data.students and (teammates := sorted(set(students) - set(data.students))):
         yield Effect("HIDES_TEAMMATES_GRADES", students=teammates)
     extensions = Extensions([assignment.number])
-    dates = [extensions.dates(assignment, student) for student in students]
-    if count := sum(each.has_final_grade and not each.is_closed(context.now_ms) for each in dates):
-        yield Effect("HIDING_ALLOWS_ATTEMPTS", count=count)
     is_open = not all(each.is_closed(context.now_ms) for each in extensions.of_class(assignment))
     if is_open and quizzes_of([assignment.number]):
         yield Effect("HIDES_OWN_NEW_SCORES" if data.students or data.sections else "HIDES_NEW_SCORES")

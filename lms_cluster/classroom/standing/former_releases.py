@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterable, Sequence
 from peewee import Function, fn
 
 from lms_cluster.classroom.context import ApplyContext, without_index
-from lms_cluster.classroom.standing.grade_versions import has_not_ended
+from lms_cluster.classroom.standing.grade_versions import has_not_ended, is_newest, is_superseded
 from lms_cluster.classroom.standing.stored_grades import StoredGrade
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
-from storage.state.models.grading import FormerRelease, GradeVersion, HiddenFor
+from storage.state.models.grading import IS_HIDING, FormerRelease, GradeVersion, HiddenFor
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, insert_rows, records, update_rows
@@ -43,8 +43,8 @@ _hidden = CompiledSelect(
     )
     .join(Submission)
     .join(User)
-    .where(FormerRelease.assignment.in_(LIST_PARAMETER), FormerRelease.hidden_for != HiddenFor.NOBODY)
-    .where(FormerRelease.restored_ms.is_null(), has_not_ended(), ~has_released_grade())
+    .where(FormerRelease.assignment.in_(LIST_PARAMETER), IS_HIDING)
+    .where(has_not_ended(), ~has_released_grade())
     .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
     .order_by(FormerRelease.number)
 )
@@ -52,6 +52,22 @@ _with_released_grade = CompiledSelect(
     Submission.select(Submission.assignment, Submission.student)
     .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER))
     .where(has_released_grade())
+)
+_hidden_replaced = CompiledSelect(
+    GradeVersion.select(GradeVersion.submission, GradeVersion.version)
+    .distinct()
+    .join(Submission)
+    .join(_own, on=(_own.assignment == Submission.assignment) & (_own.student == Submission.student))
+    .where(_own.number.in_(LIST_PARAMETER), without_index(Submission.number) < _own.number)
+    .where(
+        fn.EXISTS(FormerRelease.select().where(FormerRelease.submission == Submission.number, IS_HIDING)),
+        ~fn.EXISTS(
+            _version.select().where(
+                _version.submission == Submission.number, _version.released_ms.is_null(False)
+            )
+        ),
+    )
+    .where(is_newest(), is_superseded())
 )
 _pauses = CompiledSelect(
     FormerRelease.select(
@@ -77,6 +93,11 @@ def hidden_among(work: Collection[Work]) -> set[Work]:
 
 def hidden_students(assignment: int, students: Iterable[str]) -> set[str]:
     return {student for _, student in hidden_among({(assignment, each) for each in students})}
+
+
+def hidden_replaced_grades(submissions: Sequence[int]) -> list[tuple[int, int]]:
+    """The submission and newest version of each hidden grade that the grades of these attempts replace."""
+    return sorted(_hidden_replaced.tuples(list(submissions)))
 
 
 def take_back(
@@ -105,11 +126,7 @@ def take_back(
 
 def restore_releases(submissions: Collection[int], now_ms: int) -> set[int]:
     """Undoes the last hiding of these grades. Returns the submissions whose students had not seen them."""
-    rows = FormerRelease.select().where(
-        among(FormerRelease.submission, submissions),
-        FormerRelease.hidden_for != HiddenFor.NOBODY,
-        FormerRelease.restored_ms.is_null(),
-    )
+    rows = FormerRelease.select().where(among(FormerRelease.submission, submissions), IS_HIDING)
     hidden = records(rows.order_by(FormerRelease.number))
     last = {row.submission_id: row.log_index for row in hidden}
     hidden = [row for row in hidden if row.log_index == last[row.submission_id]]

@@ -97,6 +97,10 @@ class FormerRelease(BaseModel):
         personal = Owned("submission", Fate.KEPT, exported=False)
 
 
+IS_HIDING = (FormerRelease.hidden_for != HiddenFor.NOBODY) & FormerRelease.restored_ms.is_null()
+"""Staff have hidden the grade, and have not undone that."""
+
+
 class KeptPenalty(BaseModel):
     """An earlier release stored this grade with another late penalty than the rules give. The row has what
     they gave at the upgrade."""

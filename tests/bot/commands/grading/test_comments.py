@@ -389,7 +389,7 @@ async def test_a_second_attempt_needs_permission_and_gets_the_comments_without_i
     course: Course,
 ) -> None:
     assert "Graded work" not in await course.say("/changeassignment A1 final=yes", "[Confirm]")
-    assert "You have your grade" in await course.say("/submit A1", by="ada")
+    assert "has been graded, so you cannot" in await course.say("/submit A1", by="ada")
     assert "17 / 20" in await course.say("/cancel", "/submissions", by="ada")
     await course.say("/submissions S1", "[Allow another attempt]", "yes")
     paper = await course.lms("ada").upload("ada.pdf", "application/pdf", pdf(["Ada"]))

@@ -85,7 +85,8 @@ def test_nothing_that_a_student_reads_depends_on_a_hidden_grade(course: Course, 
 
     course.release("A1")
     assert [(each.grade.points, each.grade.version) for each in course.get("ann", lms.KIND_GRADE).items] == [
-        (1, 3)
+        (18, 1),
+        (1, 3),
     ]
 
 
@@ -191,14 +192,35 @@ def test_work_does_not_count_from_before_a_release_that_was_hidden(course: Cours
     assert course.accepted("ann", submit=work, made_ms=DUE_MS - 1).item.submission.late
 
 
-def test_the_card_says_who_can_hand_in_again(course: Course) -> None:
+@pytest.mark.parametrize(
+    ("is_undone", "access"), [(False, lms.ACCESS_ATTEMPTS_USED), (True, lms.ACCESS_OPEN)]
+)
+def test_who_may_have_read_final_feedback_cannot_hand_in_again(
+    course: Course, is_undone: bool, access: lms.Access.ValueType
+) -> None:
     course.accepted("grace", create_assignment=task(final_grade=True))
-    course.grade(course.submission("ann", "A1"))
+    for student in ("ann", "bob"):
+        course.grade(course.submission(student, "A1"))
+    release = course.release("A1")
+    read_notifications(course, "ann")
+    undo(course, release) if is_undone else hide(course)
+    assert course.refused("ann", submit={"assignment_id": "A1", "text": "Better."}).reason == "ATTEMPTS_USED"
+    assert course.one("bob", lms.KIND_ASSIGNMENT, "A1").assignment.access == access
+
+
+def test_a_release_brings_back_the_hidden_grades_of_replaced_attempts(released: Course) -> None:
+    course = released
+    course.grade(course.submission("ann", "A1"), 16)  # never released
+    course.grade(course.submission("ann", "A1"), 17)
     course.release("A1")
-    effects = course.accepted(
-        "grace", hide_grades={"assignment_id": "A1"}, preview_effects=True
-    ).preview.effects
-    assert [each.text.reason for each in effects] == ["HIDES_GRADES", "HIDING_ALLOWS_ATTEMPTS"]
+    assert points(course) == [15, 17]
+    hiding = hide(course)
+    release = course.release("A1")
+    assert (points(course), release.released, notifications(course, "ann")) == ([15, 17], 2, 1)
+    undo(course, release)
+    assert not points(course)
+    undo(course, hiding)
+    assert points(course) == [15, 17]
 
 
 @pytest.mark.parametrize("essay", [True, False])
@@ -227,7 +249,7 @@ def test_nothing_that_a_student_reads_depends_on_a_hidden_score(
         assert not points(each)
     assert read[0] == read[1]
     course.release("A1")
-    assert points(course) == [4]
+    assert points(course) == [4, 4]
     assert course.one("ann", lms.KIND_QUIZ, "A1").quiz.right_answers
 
 

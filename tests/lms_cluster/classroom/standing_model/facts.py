@@ -72,6 +72,7 @@ class Work:
     """The answers to a quiz."""
     released: Grade | None = None
     draft: Grade | None = None
+    was_hidden: bool = False
     missed_due: int | None = None
     """For a zero for missing work: the student's due date when it was last known to be missing."""
 

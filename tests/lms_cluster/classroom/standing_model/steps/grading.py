@@ -65,6 +65,9 @@ def _release(run: Run, term: Term, work: Work) -> None:
         work.released, work.draft = work.draft, None
         note_reason(term, work)
         run.graded.add(Place(term.tasks[work.title].id, work.student))
+        for earlier in () if term.tasks[work.title].best else term.attempts(work.student, work.title):
+            if earlier.attempt < work.attempt and earlier.was_hidden and not earlier.released:
+                _release(run, term, earlier)
 
 
 def _team(term: Term, work: Work) -> list[Work]:
@@ -351,6 +354,6 @@ class Hide(Step):
         }:
             for work in run.term.attempts(student, self.title):
                 if work.released:
-                    work.released, work.draft = None, work.grade(drafts=True)
+                    work.released, work.draft, work.was_hidden = None, work.grade(drafts=True), True
                     note_reason(run.term, work)
                     run.graded.add(Place(task.id, student))
