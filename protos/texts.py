@@ -249,6 +249,10 @@ ACTIONS: Mapping[str, str] = {
 WORDS: Mapping[str, Mapping[str, str]] = {
     "action": ACTIONS,
     "changed": effects.VALUES,
+    "way_on": {
+        "edit": "edit it if needed",
+        "grades": "use /hidegrades or /release instead, or change or clear draft grades in the gradebook",
+    },
     "role": {
         "student": "a student",
         "instructor": "an instructor",

@@ -17,7 +17,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.operations import COMMANDS, register
 from lms_cluster.classroom.times import DAY_MS
-from lms_cluster.errors import LmsError
+from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import UNDO_DAYS
 from storage.state.connection import PARAMETER, CompiledStatement, insert_of
@@ -56,12 +56,20 @@ class Restorable(Generic[_Key, _Value]):
     The sentences are not stored, so they can change in any release."""
     warn: Callable[[Mapping[_Key, _Value], ApplyContext], Iterable[Effect]] | None = None
     """Returns the effects of `restore`."""
+    way_on: str = "edit"
+    """What to do if an undo is refused: a key of WORDS["way_on"] in protos/texts.py."""
 
     def __post_init__(self) -> None:
         register(RESTORABLES, self.name, self)
 
     def at(self, keys: Iterable[_Key]) -> Keys:
         return Keys(self, sorted(set(keys), key=json.dumps))
+
+    def changed_since(self, author: str = "") -> LmsError:
+        """The refusal of an undo. `author` is the name of who has changed a value, if it is known."""
+        if author:
+            return lms_error("UNDO_CHANGED_BY", author=author, changed=self.name, way_on=self.way_on)
+        return lms_error("UNDO_CHANGED", changed=self.name, way_on=self.way_on)
 
 
 class Keys(NamedTuple):

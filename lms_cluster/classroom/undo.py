@@ -88,7 +88,7 @@ def _require_no_later_write(reversal: Reversal, change: Change, context: ApplyCo
         if kind is change.kind and not earlier.keys().isdisjoint(change.earlier)
     ]
     if others := [each for each in authors if each != context.author.username]:
-        raise lms_error("UNDO_CHANGED_BY", author=shown_names(others)[others[-1]], changed=change.kind.name)
+        raise change.kind.changed_since(shown_names(others)[others[-1]])
     if authors:
         raise lms_error("UNDO_LATER_FIRST", changed=change.kind.name)
 
@@ -97,4 +97,4 @@ def _require_same_values(change: Change) -> None:
     """Finds the changes by students, and by writes that cannot be undone. Raises LmsError."""
     current = change.kind.read(list(change.new))
     if any(current.get(key) != value for key, value in change.new.items()):
-        raise lms_error("UNDO_CHANGED", changed=change.kind.name)
+        raise change.kind.changed_since()

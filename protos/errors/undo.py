@@ -5,11 +5,11 @@ from google.rpc.code_pb2 import Code
 ERRORS = {
     "UNDO_CHANGED": (
         Code.FAILED_PRECONDITION,
-        "Nothing was undone, because somebody has changed {changed} since. Check it, and edit it if needed.",
+        "Nothing was undone, because somebody has changed {changed} since. Check it, and {way_on}.",
     ),
     "UNDO_CHANGED_BY": (
         Code.FAILED_PRECONDITION,
-        "Nothing was undone, because {author} has changed {changed} since. Check it, and edit it if needed.",
+        "Nothing was undone, because {author} has changed {changed} since. Check it, and {way_on}.",
     ),
     "UNDO_LATER_FIRST": (
         Code.FAILED_PRECONDITION,

@@ -99,7 +99,7 @@ def _earlier_versions(
         candidates = histories.released(place) if is_released else versions
         old = next((each for each in reversed(candidates) if histories.decision(each) == decision), None)
         if old is None and (decision.details or is_released):
-            raise lms_error("UNDO_CHANGED", changed=GRADES.name)
+            raise GRADES.changed_since()
         version = newest.version + 1 if newest else 1
         penalty = penalties.of(assignments[place[0]], place[1], submitted[number], decision.earned)
         given = decision.earned, decision.grader, old.graded_ms if old else context.now_ms
@@ -152,4 +152,4 @@ def _who_has_seen(earlier: Earlier) -> set[str]:
     return {student for _, student in {place[:2] for place in drafts}.intersection(rows)}
 
 
-GRADES = Restorable("grade", grade_values, _restore, _describe)
+GRADES = Restorable("grade", grade_values, _restore, _describe, way_on="grades")

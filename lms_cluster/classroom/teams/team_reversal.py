@@ -13,7 +13,6 @@ from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
 from lms_cluster.classroom.teams.team_submissions import share_earlier_work
-from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
 from storage.state.models.submissions import Submission
@@ -60,7 +59,7 @@ def _restore(earlier: Mapping[int, Members], context: ApplyContext) -> None:
     joined = TeamMember.select(TeamMember.student).join(Team)
     teams_joined = Counter(values(joined.where(Team.assignment == assignment, TeamMember.joined)))
     if max(teams_joined.values(), default=0) > 1:
-        raise lms_error("UNDO_CHANGED", changed=TEAMS.name)
+        raise TEAMS.changed_since()
     share_earlier_work(Assignment.get_by_id(assignment), _joined(earlier), context)
     events = [(ids.TEAM.id(team), student) for team, student, has_joined, _ in rows if has_joined]
     context.notify_each(lms.EVENT_KIND_TEAM_CHANGED, events)

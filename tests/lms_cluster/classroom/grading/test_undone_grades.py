@@ -86,6 +86,22 @@ def test_no_undo_overwrites_a_colleagues_grade(handed_in: Course) -> None:
     assert (seen(course).points, points(course)) == (8, [])
 
 
+def test_the_refusal_names_the_way_to_take_back_the_zeros_of_the_others(course: Course) -> None:
+    course.accepted("grace", create_assignment=task())
+    course.now_ms = DUE_MS + 5 * MINUTE_MS
+    ann, bob = ({"assignment_id": "A1", "student": each} for each in ("ann", "bob"))
+    rows = [each | {"recorded": True} for each in (ann, bob)]
+    zeros = course.accepted("grace", import_grades={"grades": rows, "missing_work": True})
+    course.accepted("alan", grade=ann | {"points": 5, "version": 1})
+    course.release("A1")
+    message = course.refused("grace", undo={"undo_ids": [zeros.report.undo_id]}).message
+    assert "use /hidegrades" in message
+    assert "clear draft grades in the gradebook" in message
+    hide(course, "bob")
+    course.accepted("grace", enter_scores={"edits": [bob | {"value": -1, "seen_maximum": 2000}]})
+    assert (points(course, "grace"), points(course, "bob")) == ([5], [])
+
+
 def test_a_grade_does_not_come_back_out_of_another_maximum(handed_in: Course) -> None:
     course = handed_in
     course.grade("S1", 5)
