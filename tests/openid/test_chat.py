@@ -313,10 +313,14 @@ async def test_after_a_sign_out_only_a_new_authentication_signs_in(
         (first, "has not asked who you are"),
         (first - 3600, "has not asked who you are"),
         (None, "the claim “auth_time”"),
-        (int(time.time()) + 1, "Signed in as ada"),
     ]:
         page = await room.open()
         assert words in await come_back(page, await leave(page, provider, person("ada", auth_time=auth_time)))
+    page = await room.open()
+    url = (await page.request("POST", "api/provider", json={"connect": False}))["url"]
+    # The clock is read only now, because a new authentication comes after the page has left.
+    anew = person("ada", auth_time=int(time.time()) + 1)
+    assert "Signed in as ada" in await come_back(page, urlencode(provider.authorize(url, anew)))
     with pytest.raises(Refused, match="delete this browser's cookies"):
         await page.request("POST", "api/provider/sign-out", json={})
 
