@@ -401,7 +401,8 @@ async def sign_in(client: LmsClient, store: BotStore, chat: str, username: str, 
             store.save(chat, replace(state, session=state.session.with_roles_of(user)))
             return
     session = await client.login(username, password, chat)
-    store.save(chat, replace(state, session=Session.of(session.user, session.token, session.cursor)))
+    signed_in = Session.of(session.user, session.token, session.cursor)
+    store.save(chat, replace(state, session=signed_in, changes=()))
 
 
 def menus(registry: Registry) -> Callable[[frozenset[Role]], list[tuple[str, str]]]:

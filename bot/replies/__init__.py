@@ -37,6 +37,7 @@ from bot.core.messages import (
 from bot.core.previews.rehearsal import REHEARSING
 from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
+from bot.core.turn.undoing import without_tick
 from documents import large_files
 from documents.addresses import PHOTOS
 from documents.model import DOUBTFUL
@@ -113,6 +114,12 @@ async def previewed(write: Awaitable[T]) -> T | None:
 
 def as_saved(reply: Reply, receipt: Receipt[Any]) -> Reply:
     return replace(reply, saved=True, entry=receipt.index)
+
+
+def as_current_state(chat: Chat, reply: Reply, receipt: Receipt[Any]) -> Reply:
+    """For a result that says what holds now. It keeps its text if the write has changed nothing."""
+    saved = as_saved(reply, receipt)
+    return without_tick(chat, saved) if receipt.report.unchanged else saved
 
 
 def button(label: AnyText, command: str, *words: str) -> Button:

@@ -332,3 +332,12 @@ async def test_no_number_presses_undo(run):
     assert "  [Undo]" in replies
     assert "Undone" not in replies
     assert "Undone" in await run(f"{extend} | :press Undo")
+
+
+async def test_the_first_button_confirms_that_a_scheduled_item_is_published_now(run):
+    scheduled = "/announce at=+2d Bring a pen. | :press Confirm | /scheduled P1"
+    assert "is published in a few seconds" in await run(f"{scheduled} | :press Publish now | :press 1")
+
+
+async def test_an_invitation_that_is_on_already_still_shows_its_code(run):
+    assert (await run("/invite | /invite on")).count("/join ") == 2

@@ -1,4 +1,4 @@
-"""/upload, /materials and /publish for scripts."""
+"""/upload, /materials, /scheduled and /publish for scripts."""
 
 from __future__ import annotations
 
@@ -7,9 +7,10 @@ from dataclasses import replace
 
 from bot.arguments import number_of
 from bot.chat import Chat
-from bot.client import SearchHit
+from bot.client import Scheduled, SearchHit
 from bot.commands.for_scripts import scripts
 from bot.commands.materials.replacement import REPLACES, UploadArgs, doubts_about_replacement
+from bot.commands.materials.scheduled import NOW, publish_now_button
 from bot.commands.materials.search import Result, is_in_material, result_card
 from bot.commands.questions.questions import WHICH_QUESTION, latest_questions
 from bot.content.reading.display import published_materials
@@ -47,6 +48,12 @@ async def _replace_recording_without_card(chat: Chat, file: FileRef, values: Upl
 @scripts.instead_of(unpublish_buttons)
 def _only_a_material_offers_its_withdrawal(chat: Chat, item_id: str) -> list[Button]:
     return [withdraw_button(item_id)] if item_id.startswith("M") else []
+
+
+@scripts.instead_of(publish_now_button)
+def _first_button_of_its_card_confirms(chat: Chat, item: Scheduled) -> Button:
+    """On the card of /publish, the first one publishes silently."""
+    return replace(publish_now_button.for_people(chat, item), data=f"scheduled:{item.id}:{NOW}")
 
 
 @scripts.argument("publish", "item")

@@ -21,7 +21,7 @@ from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS, STAFF
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
-from bot.replies import as_saved, button, card
+from bot.replies import as_current_state, button, card
 from bot.replies.links import newcomer_buttons, show_links
 from bot.replies.people_lists import account_rows, first_rows, users_in_order
 
@@ -106,7 +106,7 @@ async def invite(chat: Chat, values: InviteArgs) -> Reply:
             new_code=action == "new",
         ),
     )
-    return as_saved(_card(chat, receipt.item, is_replaced=action == "new"), receipt)
+    return as_current_state(chat, _card(chat, receipt.item, is_replaced=action == "new"), receipt)
 
 
 def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> Reply:

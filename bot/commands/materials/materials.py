@@ -483,6 +483,8 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
     if isinstance(receipt.item, Scheduled):
         return await _scheduled(chat, new, receipt, notes)
     material = receipt.item
+    if material.withdrawn:  # Only a read says whether it is unpublished or scheduled.
+        material = await unless_failed(chat.lms.get(Material, material.id)) or material
     removed = await _hidden_part_lines(chat, material)
     return saved_card(
         receipt,

@@ -10,7 +10,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.titles import title_of
 from bot.chat import Chat
-from bot.client import File, Material, NewMaterial
+from bot.client import File, Material, NewMaterial, PublicationState
 from bot.commands.materials.captions import (
     Stored,
     Upload,
@@ -23,7 +23,6 @@ from bot.commands.materials.captions import (
 )
 from bot.content.course_folder.names import is_named_as_solution
 from bot.content.files.caption_names import distance, is_captions
-from bot.content.reading.display import published_materials
 from bot.core import phrases
 from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.replaceable import Replaceable
@@ -141,7 +140,9 @@ async def _matching(chat: Chat, values: UploadArgs) -> list[Material]:
         published = [each.item for each in reversed(recordings) if isinstance(each.item, Material)]
         is_unclear = len(last_meeting(recordings)) < len(recordings) == len(published)
         return published[:OFFERED_MAX] if is_unclear else []
-    return named_alike(await published_materials(chat), file, values["title"])[:OFFERED_MAX]
+    states = {PublicationState.PUBLISHED, PublicationState.UNPUBLISHED}
+    materials = [each for each in await chat.lms.get_all(Material) if each.state in states]
+    return named_alike(materials, file, values["title"])[:OFFERED_MAX]
 
 
 def named_alike(materials: Sequence[Material], file: FileRef, title: str | None = None) -> list[Material]:

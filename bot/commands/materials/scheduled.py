@@ -22,9 +22,10 @@ from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
-from bot.core.messages import Reply
+from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
 from bot.replies.publication import only_for_staff, state_badge, unpublish_buttons
@@ -173,7 +174,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         else _("To move it, reply with the new date."),
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
-            button(_("Publish now"), "publish", item.id),
+            publish_now_button(chat, item),
             *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
             menu_button("week" if _waits_for_week(item) else "scheduled"),
             *([] if item.awaits_week else unpublish_buttons(chat, item.id)),
@@ -182,6 +183,11 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         document=material_document(item),
     )
     return replace(shown, on_reply=f"scheduled:{item.id}")
+
+
+@Replaceable
+def publish_now_button(chat: Chat, item: Scheduled) -> Button:
+    return button(_("Publish now"), "publish", item.id)
 
 
 def scheduled_label(item: Scheduled) -> str:

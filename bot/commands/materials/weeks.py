@@ -31,8 +31,8 @@ from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, Reply
 from bot.core.richtext import lines
-from bot.replies import PAGE, button, card, paginate, saved_card
-from bot.replies.publication import unpublish_button
+from bot.replies import PAGE, as_current_state, button, card, paginate, saved_card
+from bot.replies.publication import unpublish_buttons
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -249,7 +249,8 @@ async def _remove_time(chat: Chat, number: int, group: OutlineGroup) -> Reply:
         week=group.name,
     )
     others = [_("The others wait until you publish them.")] if group.note else []
-    return card(kept, *others, buttons=[unpublish_button(week_id(number)).primary])
+    buttons = [each.primary for each in unpublish_buttons(chat, week_id(number))]
+    return as_current_state(chat, card(kept, *others, buttons=buttons), receipt)
 
 
 @router.notification(Week, lms.EVENT_KIND_WEEK_PUBLISHED, lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED)

@@ -117,9 +117,8 @@ class _QuizAnswers(AnswerListener):
         try:
             quiz = await own_quiz(chat, words["assignment"])
         except BadValue:
-            return (
-                ""  # It may be published again, so the question stays open, and says why it takes no answer.
-            )
+            # It may be published again, so the question stays open, and says why it takes no answer.
+            return ""
         purpose = await purpose_of(
             chat,
             quiz,
@@ -202,7 +201,13 @@ async def take_quiz(chat: Chat, values: QuizArgs) -> Reply:
 async def _for_student(chat: Chat, assignment: Assignment, values: QuizArgs) -> Reply:
     if values["step"] == review.START and values["question"]:
         return await start_attempt(chat, assignment.id, *values["question"][1:])
-    quiz = await own_quiz(chat, assignment.id)
+    try:
+        quiz = await own_quiz(chat, assignment.id)
+    except BadValue as unpublished:
+        if values["answer"] is None:
+            raise
+        advice = _("This message is not saved. Send it again then.")
+        raise BadValue(f"{unpublished} {advice}") from None
     if quiz.needs_start and values["question"] and values["question"][1] == quiz.attempt:
         return replace(await next_reply(chat, assignment, quiz, again=True), refused=bool(values["answer"]))
     if values["question"] is not None:

@@ -40,7 +40,7 @@ def as_result(chat: AnyChat, reply: Reply, writes: Sequence[WriteReport]) -> Rep
     """Completes the reply that reports these writes as saved."""
     if undo := note_change(chat, chat.running.command if chat.running else "", writes):
         return replace(reply, buttons=(*reply.buttons, (undo,)))
-    if not writes or not all(each.unchanged for each in writes) or reply.next_message:
+    if not (writes and reply.is_receipt and all(each.unchanged for each in writes)) or reply.next_message:
         return reply
     # Its sentences would say what has happened. Its blocks show the stored values, or their form.
     blocks = [part for part in reply.text.parts if isinstance(part, Block)]

@@ -48,7 +48,7 @@ def with_record(state: ChatState, found: FoundChat, token: str) -> ChatState:
         if token == state.token:
             state = with_username(state, found.user.username)
         else:
-            state = replace(state, past_term=0, past_term_name="")
+            state = replace(state, changes=(), past_term=0, past_term_name="")
         join_token = "" if token == state.join_token else state.join_token
         state = replace(state, session=Session.of(found.user, token, ""), join_token=join_token)
     # Earlier releases have not dated the settings.

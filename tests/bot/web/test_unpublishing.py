@@ -190,7 +190,8 @@ async def test_a_week_that_only_titles_name_goes_and_returns(room: Room) -> None
     async def titles() -> list[str]:
         return [each.title for each in await (await course.of("ada")).get_all(Material)]
 
-    kept = await grace.say("/publishweek 2 no")
+    assert not buttons_of(await grace.say("/publishweek 2 no")), "for a program"
+    kept = await in_page(grace, "/publishweek 2 no")
     assert kept["kind"] != "saved"
     assert "Students still get 2 items" in text_of(kept)
     await grace.press("Unpublish")
@@ -239,3 +240,24 @@ async def test_an_announcement_is_edited_in_a_field_with_its_text(room: Room) ->
     await grace.press("Confirm")
     await ada.shows("Room 4.")
     assert sum("was corrected" in text for text in ada.texts) == 1
+
+
+async def test_the_editor_saves_a_new_quiz_unpublished(room: Room) -> None:
+    course, grace = Course(room.classroom.client), await room.open("grace")
+    await carry_out(grace, "/newquiz Raft +7d\nWho?\n= me")
+    quiz = (await grace.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]
+    quiz["settings"] |= {"title": "Paxos", "closes": "2037-11-03 18:00"}
+    edits = {"assignment": None, "version": 0, "quiz": quiz, "setsSettings": True}
+    preview = (await grace.act("preview_quiz", edits))["result"]
+    saved = await grace.act("save_quiz", edits | {"unpublished": True}, effects=preview["effects"])
+    assert saved.get("result") == {"assignment": "A2"}, saved
+    assert [each.title for each in await (await course.of("ada")).get_all(Assignment)] == ["Raft"]
+
+
+async def test_publishing_before_its_time_can_be_undone(room: Room) -> None:
+    grace = await room.open("grace")
+    await carry_out(grace, "/announce at=+2d Bring a pen.")
+    await in_page(grace, "/scheduled P1")
+    for label in ("Publish now", "Confirm", "Undo"):
+        result = await press_in_page(grace, label)
+    assert "is scheduled for" in text_of(result)
