@@ -61,6 +61,11 @@ def unpublish_buttons(chat: Chat, item_id: str) -> list[Button]:
     return [unpublish_button(item_id)]
 
 
+@Replaceable
+def restore_buttons(chat: Chat, item_id: str) -> list[Button]:
+    return [button(_("Restore"), "publish", item_id)]
+
+
 def publication_buttons(chat: Chat, item_id: str, state: PublicationState) -> list[Button]:
     """Only an unpublished item offers its withdrawal, so nobody has to choose between two ways to hide."""
     if not may_publish(chat, item_id):
@@ -68,7 +73,7 @@ def publication_buttons(chat: Chat, item_id: str, state: PublicationState) -> li
     if state is PublicationState.PUBLISHED:
         return unpublish_buttons(chat, item_id)
     if state is PublicationState.WITHDRAWN:
-        return [button(_("Restore"), "publish", item_id)]
+        return restore_buttons(chat, item_id)
     if state is PublicationState.SCHEDULED:
         return [button(_("Publish now"), "publish", item_id), *unpublish_buttons(chat, item_id)]
     return [publish_button(item_id), *([withdraw_button(item_id)] if item_id[0] in _WITHDRAWING else [])]

@@ -33,6 +33,7 @@ LATE_PENALTY = "alan: /latedays late=9%/day | [Confirm]"
 MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]"
 REVIEWING = "grace: /changeassignment A2 reviews=1 | [Confirm]\nclock: 14400"
 A_REVIEW = "/review A2 | [Confirm] | [Write] | 5 6 | Fine."
+WRITING = 'grace: quiz.txt /newquiz Timed "2026-11-20 12:00" limit=20 | [Confirm]\nada: /quiz A8 | [Start]'
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {
@@ -98,6 +99,7 @@ SCENES = {
         "alan: /attendance linus present",
     ),
     "newquiz": Scene('grace: quiz.txt /newquiz Terms "2026-11-20 12:00"'),
+    "addtime": Scene(f"{WRITING}\ngrace: /addtime A8 5"),
     "changequiz": Scene("grace: quiz2.txt /changequiz A4", "linus: /quiz A4 | a", "Linus"),
     "submit": Scene("ada: rough.txt /submit A3", TEAM_WORK, "Linus has handed in attempt 1"),
     "submitfor": Scene(
@@ -187,7 +189,6 @@ SCENES = {
 
 WITHOUT_POST = {"start", "logout", "cluster", "backup"}
 """These confirm something about the session or the servers, and change nothing in the course."""
-ONLY_FOR_SCRIPTS = {"teach"}
 
 UNRELATED = (
     "clock: 1",
@@ -215,6 +216,6 @@ def scenes():
     examples = {
         each.name: Scene(f"{next(users[role] for role in users if role in each.roles)}: {each.example}")
         for each in commands
-        if each.confirm and each.name not in WITHOUT_POST | ONLY_FOR_SCRIPTS
+        if each.confirm and each.name not in WITHOUT_POST
     }
     return examples | SCENES

@@ -10,6 +10,7 @@ from bot.core.turn.undoing import CHANGES_MAX
 from bot.tools.generate import full_registry
 from tests.bot.commands.chatting import labels
 from tests.cards.course import answers, mid_term
+from tests.cards.scenes import WRITING
 
 pytestmark = pytest.mark.slow
 
@@ -88,6 +89,40 @@ async def test_a_final_change_says_so_on_its_card_and_shields_the_one_before():
         assert final in refusal.text.plain
         assert not answers(refusal)
         assert await extensions(course) == {"ada": 14}
+
+
+@pytest.mark.parametrize(
+    ("before", "script", "final"),
+    [
+        ("", "root: /teach", "This cannot be undone."),
+        (WRITING, "grace: /addtime A8 5", "Added time cannot be taken back."),
+        (WRITING, "grace: /addtime A8 5 ada", "Added time cannot be taken back."),
+        ("grace: /release S5", "grace: /resolve R1", "cannot be taken back."),
+        ("", "grace: /resolve R1 close=no Which page?", "cannot be taken back."),
+        ("", "grace: /allowattempt A6 ada", "This cannot be undone."),
+        ("", 'grace: /decide Q4 "2026-11-15 12:00"', "cannot be taken back."),
+        ("", "root: /resetpassword ada", "cannot be restored."),
+        ("", "root: /erase linus", "cannot be undone."),
+        ("", "grace: /scheduled P1 cancel", "cannot be restored."),
+    ],
+)
+async def test_a_final_write_says_so_before_it_is_saved(before, script, final):
+    async with mid_term() as course:
+        await course.play(before)
+        rows = course.rows()
+        card = await last(course, script)
+        assert card.text.plain.count(final) == 1
+        assert not course.change_since(rows)
+        await course.press(script.partition(":")[0], answers(card)[0])
+        assert course.change_since(rows)
+
+
+async def test_a_scheduled_item_that_is_published_now_can_be_undone():
+    async with mid_term() as course:
+        await course.play("grace: /scheduled P1 now | [Confirm]")
+        assert "The exam is near" in (await last(course, "ada: /announcements")).text.plain
+        assert (await last(course, "grace: /undo | [Undo]")).saved
+        assert "The exam is near" not in (await last(course, "ada: /announcements")).text.plain
 
 
 async def test_a_change_without_an_undo_offers_its_correction():

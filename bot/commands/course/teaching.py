@@ -10,15 +10,17 @@ from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply
-from bot.replies import saved_card
+from bot.replies import card, saved_card
 
 MAY_REVEAL = N_(
     "As an instructor who is also an administrator, you can look up who asked a question, which is recorded."
 )
 
 
-async def _no_card(chat: Chat, values: object) -> None:
-    """A person is not asked. The help has the sentence about scripts only for a command with `confirm`."""
+async def _preview_teaching(chat: Chat, values: object) -> Reply | None:
+    if (await chat.lms.account()).administers:
+        return None
+    return card(_("Teach this course, too?"), MAY_REVEAL)
 
 
 @router.command(
@@ -26,7 +28,7 @@ async def _no_card(chat: Chat, values: object) -> None:
     N_("become an instructor as well"),
     "/teach",
     ADMINISTRATORS,
-    confirm=Confirmation(_no_card, when=N_("Asks a script for confirmation the first time.")),
+    confirm=Confirmation(_preview_teaching, when=N_("Asks for confirmation the first time.")),
     label=N_("Teach this course"),
 )
 async def teach(chat: Chat, values: object) -> Reply:

@@ -106,10 +106,10 @@ def _answer_to_disabled_student(chat: Chat, thread: Thread, values: AnswerConten
 
 
 @scripts.command("resolve")
-def _close_request_of_disabled_student(command: Command) -> Command:
+def _ask_only_about_unreleased_grade(command: Command) -> Command:
     async def confirm(chat: Chat, values: ResolveArgs) -> Reply | None:
         card = await ask_before_reply(chat, values)
-        offers_release = card is not None and card.buttons  # the other card is about the disabled student
+        offers_release = card is not None and card.buttons
         return card if offers_release else None
 
     return with_card(command, confirm)

@@ -1,4 +1,4 @@
-"""/newquiz and the answers in a quiz, for scripts."""
+"""/newquiz, /addtime and the answers in a quiz, for scripts."""
 
 from __future__ import annotations
 
@@ -11,12 +11,18 @@ from bot.commands.for_scripts import scripts
 from bot.commands.quizzes import text_answers
 from bot.commands.quizzes.question_message import ask_question
 from bot.commands.quizzes.quiz import confirm_after_time_limit
+from bot.core.command import Command
 from bot.core.declarations.listeners import KEEPS_ESSAY
 from bot.core.i18n import AnyText
 from bot.core.messages import Reply
 from bot.core.richtext import Text
 
 scripts.always_ask("newquiz", "title")
+
+
+@scripts.command("addtime")
+def _add_time_without_card(command: Command) -> Command:
+    return replace(command, confirm=None)
 
 
 @scripts.instead_of(ask_question)

@@ -471,12 +471,14 @@ class ResolveArgs(TypedDict):
 
 
 async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
-    """A card if the student would hear that the request is closed and still see the old grade, or would not
-    read the reply."""
+    """A reply is final. The card warns if the student would hear that the request is closed and still see
+    the old grade, or would not read the reply."""
     if not values["item"].startswith("R") or chat.role is not Role.INSTRUCTOR:
         return None
     regrade = await chat.lms.get(Regrade, values["item"])
-    draft = None if regrade.resolved or values["close"] is False else await _draft(chat, regrade)
+    if regrade.resolved:  # the nodes refuse it
+        return None
+    draft = None if values["close"] is False else await _draft(chat, regrade)
     reply = [quote(values["text"]), *_not_read(regrade)] if values["text"] else []
     if draft is not None:
         return card(
@@ -485,9 +487,9 @@ async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
             _not_released(draft),
             buttons=[release_one_button(draft, regrade.student_name)],
         )
-    if reply and regrade.student_disabled:
-        return card(_("Answer the request about {work}?", work=_work(regrade)), *reply)
-    return None
+    if values["close"] is not False:
+        return card(_("Close the request about {work}?", work=_work(regrade)), *reply)
+    return card(_("Answer the request about {work}?", work=_work(regrade)), *reply) if reply else None
 
 
 def _not_read(regrade: Regrade) -> list[Text]:

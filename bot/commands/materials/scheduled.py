@@ -12,6 +12,7 @@ from bot.chat import Chat
 from bot.client import Event, NewScheduleChange, PublicationState, Receipt, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
+from bot.commands.publishing.publishing import PublishArgs, preview_publishing, publish
 from bot.commands.routing import Notice, menu_button
 from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.display import material_document
@@ -20,7 +21,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.confirmation import Card, Confirmation
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
@@ -74,12 +75,16 @@ class ScheduledArgs(TypedDict):
     change: datetime | str | None
 
 
-async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Reply | None:
+def _as_publish(item_id: str) -> PublishArgs:
+    return {"item": item_id, "question": None, "faq": None, "notify": None}
+
+
+async def preview_scheduled(chat: Chat, values: ScheduledArgs) -> Card | Reply | None:
     if values["item"] is None or values["change"] not in {NOW, CANCEL}:
         return None
-    label = scheduled_label(await chat.lms.get(Scheduled, values["item"]))
     if values["change"] == NOW:
-        return card(_("Publish {item} now?", item=label))
+        return await preview_publishing(chat, _as_publish(values["item"]))
+    label = scheduled_label(await chat.lms.get(Scheduled, values["item"]))
     return card(_("Delete {item}?", item=label)).dangerous
 
 
@@ -105,20 +110,13 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
         return await preview_material(chat, await chat.lms.get(Scheduled, id_), values["page"])
     if change is None:
         return await _show(chat, await chat.lms.get(Scheduled, id_))
-    receipt = await chat.lms.post(
-        chat.request_id,
-        NewScheduleChange(
-            scheduled_id=id_, at={NOW: LONG_AGO, CANCEL: None}[change] if isinstance(change, str) else change
-        ),
-    )
-    if change not in {NOW, CANCEL}:
+    if change == NOW:
+        return await publish(chat, _as_publish(id_))
+    at = change if isinstance(change, datetime) else None
+    receipt = await chat.lms.post(chat.request_id, NewScheduleChange(scheduled_id=id_, at=at))
+    if at:
         return scheduled_card(chat, receipt)
-    label = scheduled_label(receipt.item)
-    headline = (
-        _("{item} is published in a few seconds", item=label)
-        if change == NOW
-        else _("Deleted {item}", item=label)
-    )
+    headline = _("Deleted {item}", item=scheduled_label(receipt.item))
     return saved_card(receipt, headline, buttons=[menu_button("scheduled")])
 
 

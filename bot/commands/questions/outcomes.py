@@ -136,10 +136,7 @@ async def rate(chat: Chat, values: RateArgs) -> Reply:
     arguments.yes_no_option("close", N_("Close the request as well: yes or no?")),
     arguments.text_arg("text", N_("What is your reply?"), TEXT_CHARACTERS_MAX, required=False),
     confirm=Confirmation(
-        ask_before_reply,
-        when=N_(
-            "Asks first if the new grade of a regrade request is not released, or its student is disabled."
-        ),
+        ask_before_reply, when=N_("Asks staff before it answers or closes a regrade request.")
     ),
     lists=("questions", "regrades"),
     recipient=with_item(lambda item: _("Answer to {item}", item=item)),

@@ -21,6 +21,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.declarations.arg_kinds import ButtonOption, PeopleArg
 from bot.core.declarations.args import Arg, Choice
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
@@ -58,6 +59,15 @@ class AddTimeArgs(TypedDict):
     lost: bool | None
 
 
+async def _preview_minutes(chat: Chat, values: AddTimeArgs) -> Reply | None:
+    if not values["minutes"]:
+        return None
+    quiz, student = await chat.lms.get(Assignment, values["assignment"]), values["student"]
+    who = await people.student_name(chat, student) if student else _("everybody who is writing")
+    time = exact_duration(60 * values["minutes"])
+    return card(_("Add {time} for {who}?", time=time, who=who), quiz.label)
+
+
 @router.command(
     "addtime",
     N_("add minutes for those who are writing a timed quiz"),
@@ -79,6 +89,7 @@ class AddTimeArgs(TypedDict):
     ),
     _STUDENT,
     ButtonOption("lost", arguments.yes_or_no),
+    confirm=Confirmation(_preview_minutes, when=N_("Asks before it adds minutes.")),
     title=N_("More minutes"),
 )
 async def add_time(chat: Chat, values: AddTimeArgs) -> Reply:

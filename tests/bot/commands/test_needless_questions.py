@@ -8,6 +8,7 @@ import pytest
 import pytest_asyncio
 
 from bot.core.messages import Incoming
+from tests.bot.commands.chatting import labels
 from tests.cards.course import Course
 from tests.understanding.measure import MISREAD
 
@@ -66,6 +67,18 @@ async def test_scripts_keep_their_questions(say, monkeypatch):
     assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
 
 
+async def test_only_people_get_a_button_that_restores_a_withdrawn_material(classroom, monkeypatch):
+    course = Course(classroom, lambda: datetime.now(UTC))
+    await course.play("grace: raft.md /upload Raft notify=no | newer.md /upload replaces=M1 notify=no")
+    await course.play("grace: /withdrawmaterial M1 | [confirm:]")
+    for_people = labels((await course.play("grace: /materials M1"))[-1])
+    monkeypatch.setattr(Incoming, "may_be_program", True)
+    for_scripts = labels((await course.play("grace: /materials M1"))[-1])
+    course.store.close()
+    assert for_scripts[0] == "Earlier files"
+    assert for_people == ["Restore", *for_scripts]
+
+
 async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_scripts(say, monkeypatch):
     await say("grace: /changeassignment Leap rubric clarity:4,proof:6 | [Confirm] | /grade S1 4 5")
     change = "/changeassignment Leap rubric clarity:3,proof:7"
@@ -77,7 +90,7 @@ async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_
 
 
 async def test_the_first_answer_about_a_file_works_with_the_most_roles_and_tests_are_among_them(say):
-    assert "title" in await say("root: /teach | test_leap.py | [New assignment]")
+    assert "title" in await say("root: /teach | [Confirm] | test_leap.py | [New assignment]")
     assert "Test all work for Leap with these tests?" in await say("grace: test_leap.py | [Tests]")
 
 
@@ -98,7 +111,7 @@ async def test_a_rerun_starts_at_once(say):
 async def test_an_administrator_is_pointed_to_teach_which_counts_in_every_chat(say):
     assert "/teach" in await say("root: /newassignment")
     assert "/teach" not in await say("root: /submit") + await say("ada: /newassignment")
-    assert "What is the title" in await say("root.2: /teach\nroot: /newassignment")
+    assert "What is the title" in await say("root.2: /teach | [Confirm]\nroot: /newassignment")
 
 
 RELEASED = "grace: /grade S1 7 Good. | /release S1"

@@ -53,6 +53,7 @@ async def test_warnings_follow_added_time_and_outlive_the_bot(classroom, ada, gr
         classroom.now[0] += timedelta(minutes=15)
         assert "Saved answers: 1." in (await ada.hears("Raft: 5 min left")).text
         grace.say("/addtime Raft 10 Ada")
+        grace.tap(await grace.hears("Add 10 min for Ada?"), "Confirm")
         await ada.hears("You have more time for Raft")
     monkeypatch.setattr(time_warnings, "RETRY_SECONDS", 0.05)
     async with classroom.bot():

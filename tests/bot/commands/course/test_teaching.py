@@ -39,6 +39,10 @@ class Speaker:
         await self._engine.handle(Incoming(self.place.name, chat, str(self._said), line))
         return self.place.said[-1][1]
 
+    async def teach(self) -> Reply:
+        await self.say("/teach")
+        return await self.say("yes")
+
     async def sign_in(self, username: str, chat: str = "root's phone") -> Reply:
         await self.say(f"/login {username}", chat)
         return await self.say(PEOPLE[username].password, chat)
@@ -55,7 +59,7 @@ async def test_the_chat_has_the_commands_of_both_roles_at_once(speaker: Speaker)
     welcome = await speaker.sign_in("root")
     assert "Teach this course" in labels(welcome)
     assert "Only instructors can use /announce." in (await speaker.say("/announce Hello!")).text.plain
-    reply = await speaker.say("/teach")
+    reply = await speaker.teach()
     assert "look up who asked" in reply.text.plain
     assert reply.text.plain.startswith("You can now teach this course, too.")
     assert (reply.menu, reply.saved) == (BOTH, True)
@@ -66,7 +70,7 @@ async def test_the_chat_has_the_commands_of_both_roles_at_once(speaker: Speaker)
 
 async def test_every_place_names_both_roles(speaker: Speaker) -> None:
     await speaker.sign_in("root")
-    await speaker.say("/teach")
+    await speaker.teach()
     names = "Signed in as root, instructor, administrator."
     assert names in (await speaker.say("/whoami")).text.plain
     again = await speaker.sign_in("root")
@@ -76,14 +80,14 @@ async def test_every_place_names_both_roles(speaker: Speaker) -> None:
 async def test_another_chat_of_the_account_follows_with_whoami(speaker: Speaker) -> None:
     await speaker.sign_in("root")
     await speaker.sign_in("root", "root's laptop")
-    await speaker.say("/teach")
+    await speaker.teach()
     assert (await speaker.say("/whoami", "root's laptop")).menu == BOTH
     assert "Only instructors" not in (await speaker.say("/pending", "root's laptop")).text.plain
 
 
 async def test_teaching_again_needs_no_confirmation(speaker: Speaker) -> None:
     await speaker.sign_in("root")
-    first = await speaker.say("/teach")
+    first = await speaker.teach()
     again = await speaker.say("/teach")
     assert again.text.plain.splitlines()[0] == first.text.plain.splitlines()[0]
 

@@ -76,7 +76,8 @@ async def test_the_page_counts_down_gets_more_time_and_keeps_the_last_words(site
 
     await grace.press("Add time for all", "How many more minutes?")
     await essay.focus()
-    await grace.press("10 min", "Added 10 min for 1 student")
+    await grace.press("10 min", "Added time cannot be taken back.")
+    await grace.press("Confirm", "Added 10 min for 1 student")
     await expect(timer).to_have_text(re.compile(r"2\d:\d\d left"))
     await expect(essay).to_be_focused()
     await expect(essay).to_be_in_viewport()
