@@ -52,15 +52,21 @@ def whole(content: Content) -> bytes:
     return b"".join(content.read(at, min(step, content.size - at)) for at in range(0, content.size, step))
 
 
-def ready_page(content: Content) -> Page | None:
-    """The photo without its metadata, unless it has to be converted. This decodes nothing."""
+def bare_page(content: Content) -> Page | None:
+    """A JPEG without its metadata. This decodes nothing."""
     photo = bare_jpeg(whole(content)) if len(content) <= 4 * KEPT_BYTES_MAX else None  # it may have a video
-    if photo is None or len(photo.content) > KEPT_BYTES_MAX:
-        return None
-    if photo.width * photo.height > KEPT_PIXELS_MAX or _is_too_long(photo.width, photo.height):
+    if photo is None:
         return None
     is_large = len(photo.content) > PAGE_BYTES_MAX  # a smaller one is not worth the padding
     return Page(photo.content, photo.width, photo.height, photo.is_grey, photo.turns, is_large)
+
+
+def ready_page(content: Content) -> Page | None:
+    """As `bare_page`, unless the photo has to be converted."""
+    page = bare_page(content)
+    if page is None or len(page.jpeg) > KEPT_BYTES_MAX or page.width * page.height > KEPT_PIXELS_MAX:
+        return None
+    return None if _is_too_long(page.width, page.height) else page
 
 
 def as_file(page: Page) -> Content:

@@ -110,6 +110,8 @@ class HandedIn:
     card: WorkCard | None = None
     lacks_files: bool = False
     """Another process has got the uploads."""
+    is_held: bool = False
+    """The work arrived after the cut-off, so it counts only if an instructor accepts it."""
 
 
 @router.query("work_sheet", STUDENTS)
@@ -186,9 +188,9 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
     own = button(_("Open your submission"), "submissions", receipt.item.id)
     buttons = [own, *(each for row in shown.buttons for each in row)]
     if offer := await _offer_of_help(chat, text):
-        personal = button(_("Write to an instructor, under my name"), PERSONAL)
-        return HandedIn(Blocks(lines(shown.text, offer)), [personal, *buttons])
-    return HandedIn(Blocks(shown.text), buttons)
+        shown = replace(shown, text=lines(shown.text, offer))
+        buttons.insert(0, button(_("Write to an instructor, under my name"), PERSONAL))
+    return HandedIn(Blocks(shown.text), buttons, is_held=receipt.item.held)
 
 
 async def _offer_of_help(chat: Chat, text: str) -> Content:

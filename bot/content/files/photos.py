@@ -25,7 +25,7 @@ from documents import worker
 from documents.errors import ExtractionError
 from documents.jpeg import START
 from documents.large_files import Content, Output
-from documents.photo_pages import PAGE_BYTES_MAX, Page, as_file, as_page, pdf_of, ready_page
+from documents.photo_pages import PAGE_BYTES_MAX, Page, as_file, as_page, bare_page, pdf_of, ready_page
 from documents.released_photos import with_page
 from documents.without_metadata import write_without_metadata
 from protos.limits import CHUNK_BYTES, FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
@@ -105,7 +105,10 @@ async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
         return file.media_type, content
     page = await _ready_page(content)
     if page is None and (_is_heic(file) or len(content) > PAGE_BYTES_MAX or content.startswith(START)):
-        page = await _converted_page(content)
+        # A panorama is not converted, and a busy server may convert nothing.
+        page = await _converted_page(content) or await asyncio.wrap_future(
+            _stripping.submit(bare_page, content)
+        )
     return (JPEG, await _as_file(page)) if page else (file.media_type, content)
 
 
@@ -189,7 +192,7 @@ async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
     """The PDF takes the place of the first photo. One that is no good as a page stays a file."""
     if _is_as_pressed(files):
         return await _released_work(chat, files)
-    pages, work = await _fitting(chat, await _pages(chat, files)), Work([], [], [])
+    pages, work = await _fitting(chat, await _pages(chat, files), {}), Work([], [], [])
     for at, file in enumerate(files):
         if at not in pages:
             stored, content = await _single(chat, file)
@@ -217,13 +220,13 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
         photos = [file for file in files if file.photo]
         return [(await _released_work(chat, photos[:count])).files[-1] for count in range(1, len(photos))]
     pages, shorter = await _pages(chat, files), []
-    order = tuple(pages)
+    order, converted = tuple(pages), dict[int, Page]()
     remains = {rest for at in range(len(order)) for rest in (order[:at], order[:at] + order[at + 1 :])}
     for rest in sorted(remains - {()}):
         if len(rest) == 1:
             shorter.append((await _single(chat, files[rest[0]]))[0])
         else:
-            fitting = await _fitting(chat, {at: pages[at] for at in rest})
+            fitting = await _fitting(chat, {at: pages[at] for at in rest}, converted)
             digest = await asyncio.to_thread(_pdf_digest, list(fitting.values()))
             shorter.append(File(sha256=digest, name=PDF_NAME))
     return shorter
@@ -298,9 +301,11 @@ async def _page(file: FileRef, content: Content) -> Page | None:
     return page or await _converted_page(content)
 
 
-async def _fitting(chat: Chat, pages: dict[int, tuple[Page, int]]) -> dict[int, tuple[Page, int]]:
+async def _fitting(
+    chat: Chat, pages: dict[int, tuple[Page, int]], converted: dict[int, Page]
+) -> dict[int, tuple[Page, int]]:
     """Converts the largest photos until the student may upload the PDF, and it is no large file. That would
-    be stored more slowly, and not come with a grader's card."""
+    be stored more slowly, and not come with a grader's card. `converted` keeps them for further calls."""
     fitting = dict(pages)
     large = sorted((at for at in pages if pages[at][0].shares_chunks), key=lambda at: -len(pages[at][0].jpeg))
     limit = min(FILE_BYTES_MAX, await chat.lms.file_bytes_max(Role.STUDENT)) if large else 0
@@ -308,7 +313,9 @@ async def _fitting(chat: Chat, pages: dict[int, tuple[Page, int]]) -> dict[int, 
         if sum(len(page.jpeg) + CHUNK_BYTES for page, _turns in fitting.values()) + CHUNK_BYTES <= limit:
             break
         page, turns = pages[at]
-        fitting[at] = await _converted_page(await _as_file(page)) or page, turns
+        if at not in converted:
+            converted[at] = await _converted_page(await _as_file(page)) or page
+        fitting[at] = converted[at], turns
     return fitting
 
 

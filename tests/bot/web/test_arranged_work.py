@@ -193,6 +193,13 @@ async def test_a_photo_loses_its_location_and_keeps_its_pixels(room: Room, ada: 
     assert (shown.size, shown.tobytes()) == ((80, 60), original.tobytes())
 
 
+@pytest.mark.filterwarnings("ignore:.*malformed MPO")
+async def test_a_panorama_stays_a_file_and_loses_its_location(room: Room, ada: Page) -> None:
+    await send_photos(ada, from_camera(1, (3000, 100), orientation=1))
+    _text, (jpeg,) = await hand_in(room, ada)
+    assert jpeg == photo(1, (3000, 100))
+
+
 async def test_a_mirrored_photo_is_converted_and_an_incomplete_one_stays_a_file(
     room: Room, ada: Page
 ) -> None:

@@ -33,6 +33,11 @@ class Deadline:
     def move_to(self, seconds: float) -> None:
         self.room.ahead_seconds = self.end + seconds - datetime.now(UTC).timestamp()
 
+    async def close_when_due(self) -> None:
+        due = datetime.fromtimestamp(self.end - 1, UTC)
+        await self.grace.say(f'/changeassignment A1 cutoff="{due:%Y-%m-%d %H:%M}"')
+        await self.grace.press("Confirm")
+
     async def pressed(self, username: str = "ada", **content) -> Sheet:
         """Twenty seconds before the end."""
         self.move_to(-20)
@@ -136,6 +141,24 @@ async def test_a_stamp_serves_no_other_student_and_no_other_assignment(deadline)
         await sheet.upload()
         await confirm_late(sheet)
     assert await deadline.late() == await deadline.late("linus") == [True]
+
+
+@pytest.mark.parametrize(("seconds", "is_held"), [(200, False), (310, True)])
+async def test_an_upload_can_end_after_the_cut_off(deadline, seconds, is_held) -> None:
+    await deadline.close_when_due()
+    sheet = await deadline.pressed()
+    deadline.move_to(seconds)
+    await sheet.upload()
+    assert (await sheet.send())["result"]["isHeld"] == is_held
+    assert [each.held for each in await deadline.submissions()] == [is_held]
+
+
+async def test_the_minute_also_holds_at_the_cut_off(deadline) -> None:
+    await deadline.close_when_due()
+    ada = await sent_in_time(deadline)
+    deadline.move_to(30)
+    assert "Handed in" in text_of(await ada.press("Hand in"))
+    assert await deadline.late() == [False]
 
 
 async def test_after_the_limit_only_an_instructor_can_accept_the_time(deadline) -> None:

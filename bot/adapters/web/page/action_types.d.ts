@@ -666,6 +666,7 @@ export interface HandedIn {
   buttons: Button[];
   card: WorkCard | null;
   lacksFiles: boolean;
+  isHeld: boolean;
 }
 
 export interface ItemTitle {

@@ -153,6 +153,27 @@ test("a warning that was shown before the press stops nothing", async () => {
   assert.ok(!(await expected(tab, "hand_in")).body.data.onlyTime);
 });
 
+test("the receipt of an earlier attempt does not stand in for new files", async () => {
+  const { tab, file, work, works, pressHandIn, addFiles, workFor } = await atSheet();
+  file.finish({ id: "u1" });
+  pressHandIn(work, CARD);
+  await stamp(tab);
+  await (await expected(tab, "hand_in")).respond(RECEIPT);
+  addFiles(workFor("A2"), [], false);
+  assert.equal(works.state.receipts.length, 1);
+  addFiles(workFor("A1"), [], false);
+  assert.equal(works.state.receipts.length, 0);
+});
+
+test("of two tabs' works for one assignment, the sheet shows the pressed one, or else the newer", async () => {
+  const { work, works, workFor, pressHandIn } = await atSheet();
+  const newer = { ...work, position: undefined };
+  works.replace([work, newer]);
+  assert.ok(workFor("A1") === newer);
+  pressHandIn(work, CARD);
+  assert.ok(workFor("A1") === work);
+});
+
 test("the next user of the browser gets nothing of the sheet", async () => {
   const { browser, tab, file, work, works, pressHandIn } = await atSheet();
   file.finish({ id: "u1" });

@@ -6,7 +6,7 @@ import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html } from "../ui.js";
 import { works } from "./begun.js";
-import { isBegun } from "./works.js";
+import { hasFailedUpload, isBegun } from "./works.js";
 
 export function WorkBanners() {
   const { items, receipts } = useStore(works);
@@ -16,12 +16,19 @@ export function WorkBanners() {
     assignment !== shown &&
     html`<p class="banner" key=${text}>${text}<button type="button" onClick=${() => go(`submit/${assignment}`)}>${_("Open")}</button></p>`;
   return [
-    ...receipts.map(({ assignment, title }) => banner(assignment, _("{title} is handed in.", { title }))),
-    ...items.filter(isBegun).map(({ assignment, sheet, press }) => {
+    ...receipts.map(({ assignment, title, isHeld }) => {
+      const text = isHeld
+        ? _("{title} is stored, but counts only if an instructor accepts it.", { title })
+        : _("{title} is handed in.", { title });
+      return banner(assignment, text);
+    }),
+    ...items.filter(isBegun).map((work) => {
+      const { assignment, sheet, press } = work;
       const title = sheet?.title ?? assignment;
-      const text = press
-        ? _("Handing in {title}. Keep this page open.", { title })
-        : _("{title} is not handed in yet.", { title });
+      const text =
+        press && !hasFailedUpload(work)
+          ? _("Handing in {title}. Keep this page open.", { title })
+          : _("{title} is not handed in yet.", { title });
       return banner(assignment, text);
     }),
   ];

@@ -20,6 +20,7 @@ import {
   addFiles,
   change,
   dismissReceipt,
+  hasFailedUpload,
   isBegun,
   isStamped,
   pressHandIn,
@@ -98,7 +99,7 @@ function useSheet(assignment, isNeeded) {
 function Receipt({ receipt }) {
   return html`
     <div class="work-receipt" role="status">
-      ${icon("check")}
+      ${icon(receipt.isHeld ? "clock" : "check")}
       <div><${Blocks} blocks=${[...(receipt.receipt ?? []), ...receipt.warnings]} controls=${CONTROLS} /></div>
     </div>
     <div class="buttons">
@@ -177,8 +178,7 @@ function UnderWay({ work }) {
     ? _("Handing in…")
     : _("Your work counts from your press, if the upload ends within five minutes.");
   const step = isStamped(work) ? noted : _("Noting the time…");
-  const failed =
-    files.some(({ state }) => state.error) && _("Not handed in yet: a file could not be uploaded.");
+  const failed = hasFailedUpload(work) && _("Not handed in yet: a file could not be uploaded.");
   const text = failed || (press?.isWaiting ? _("Waiting for the connection") : step);
   return html`
     <p role="status" key=${text}><b>${_("Keep this page open until you see the receipt.")}</b><br />${text}</p>

@@ -65,12 +65,15 @@ uploads.subscribe(goOn);
 goOn();
 
 /**
+ * A closed tab can leave a second work for the same assignment.
  * @param {string} assignment
  * @returns {Work}
  */
 export function workFor(assignment) {
-  const begun = works.state.items.find((each) => each.assignment === assignment);
-  return begun ?? { assignment, text: "", files: [], arranged: {} };
+  const begun = works.state.items.filter((each) => each.assignment === assignment);
+  return (
+    begun.find(({ press }) => press) ?? begun.at(-1) ?? { assignment, text: "", files: [], arranged: {} }
+  );
 }
 
 /** @param {Work} work */
@@ -103,6 +106,8 @@ export function addFiles(work, chosen, arePhotos) {
     if (lost >= 0) work.arranged[upload.key] = work.arranged[files[lost].key];
     files[lost < 0 ? files.length : lost] = upload;
   }
+  // The sheet would show an earlier receipt instead of these files.
+  works.set({ receipts: works.state.receipts.filter(({ assignment }) => assignment !== work.assignment) });
   change(work, { files, problem: "" });
   return problem;
 }
@@ -122,6 +127,11 @@ export function pressHandIn(work, card) {
 /** @param {Work} work */
 export function warningsOf(work) {
   return work.checked?.content === contentOf(work) ? work.checked.warnings : [];
+}
+
+/** @param {Work} work */
+export function hasFailedUpload({ files }) {
+  return files.some(({ state }) => state.error);
 }
 
 /** @param {Work} work */
