@@ -11,7 +11,7 @@ from dataclasses import asdict
 from functools import partial
 from itertools import chain
 from pathlib import Path
-from threading import Barrier
+from threading import Barrier, BrokenBarrierError
 
 from bench import lecture
 from bench.lecture import earlier
@@ -62,6 +62,8 @@ def run(arguments: argparse.Namespace, barrier: Barrier | None = None) -> dict[s
             return asyncio.run(play(Path(folder), arguments, barrier))
         except NoReply as missing:
             sys.exit(f"FAULT: {missing}")
+        except BrokenBarrierError:
+            sys.exit("The other hall has failed. If it is too slow for this machine, use fewer students.")
 
 
 def main() -> None:
