@@ -12,6 +12,7 @@ from bot.core.declarations.understanding import StudyKind
 from bot.understanding.examples.messages import Message, Messages
 from bot.understanding.intents import intents
 from bot.understanding.study_kinds.examples import Writer
+from bot.understanding.tagger.addition import add
 from bot.understanding.tagger.model import FILE
 from bot.understanding.tagger.training import train
 
@@ -48,14 +49,17 @@ def main() -> None:
     parser.add_argument(
         "--start", type=Path, metavar="FILE", help="go on from these weights, with new messages"
     )
+    parser.add_argument("--add", action="store_true", help="keep those weights, and learn only what is new")
     options = parser.parse_args()
+    if options.add and not options.start:
+        parser.error("--add needs --start")
     count = max(options.messages, MESSAGES_MIN)
     print(f"Making {count} messages from the examples.", flush=True)
     seed = crc32(options.start.read_bytes()) if options.start else 0
     random = Random(seed)  # noqa: S311
     messages = Messages(intents(), random)
     made = training_messages(messages, count, random)
-    train(made, messages.again, options.messages, options.output, options.start)
+    (add if options.add else train)(made, messages.again, options.messages, options.output, options.start)
 
 
 if __name__ == "__main__":

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Material, Section, User
@@ -29,6 +29,8 @@ class Course:
     sections: Sequence[str] = ()
     groups: Sequence[str] = ()
     """The names of the groups of the course total."""
+    with_withdrawn: Course | None = None
+    """For staff, who can restore what they have withdrawn."""
 
     @property
     def week_titles(self) -> dict[int, str]:
@@ -38,6 +40,8 @@ class Course:
 
     @property
     def words(self) -> CourseWords:
+        if self.with_withdrawn:
+            return self.with_withdrawn.words
         names = {
             NameKind.PERSON: [name for user in self.users for name in (user.display_name, user.username)],
             NameKind.SECTION: self.sections,
@@ -71,12 +75,13 @@ async def read_course(chat: Chat) -> Course:
     except (LmsError, TimeoutError) as error:
         log.info("a message is read without the names of the course", error=type(error).__name__)
         return Course()
-    return Course(
-        [each for each in assignments if not each.withdrawn],
-        [each for each in materials if not each.withdrawn],
-        users,
-        sections,
-        [group.name for group in weights.groups] if weights else [],
+    groups = [group.name for group in weights.groups] if weights else []
+    whole = Course(assignments, materials, users, sections, groups)
+    return replace(
+        whole,
+        assignments=[each for each in assignments if not each.withdrawn],
+        materials=[each for each in materials if not each.withdrawn],
+        with_withdrawn=whole if users else None,
     )
 
 

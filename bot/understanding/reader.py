@@ -48,7 +48,7 @@ from bot.understanding.wording import everyday_words, example_words, frequent_wo
 from protos.shared.typed_text import has_code
 from protos.shared.words import NEGATIONS
 
-MATERIALS, ASSIGNMENTS = "materials", "assignments"
+MATERIALS, ASSIGNMENTS, UNDO = "materials", "assignments", "undo"
 LABEL_WORDS_MAX = 8
 DISPUTE_MIN = 0.01
 """Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
@@ -57,6 +57,9 @@ REMARK_MIN = 0.5
 REVIVING_MIN = 0.9
 """A less likely correction does not bring back the values of a cancelled card."""
 CHANGE_ASSIGNMENT, COURSE_RULES = "changeassignment", "tutor.course_rules"
+OTHER_ROLE_MIN = 0.9
+PUBLISH, PUBLISH_MIN = "publish_item", 0.01
+"""A sentence that speaks of grades stays below this."""
 CAPTION_MIN = 0.25
 """Among the commands for files, this is enough for one whose assignment the caption names."""
 SEARCH_MIN, MATERIAL_QUESTION_MAX = 0.7, 0.25
@@ -98,6 +101,10 @@ class Reader:
             allowed = {name for name in allowed if family(name) != CORRECTION}
         if not may_be_secret(message, open_dialog):
             allowed.discard(SECRET)
+        if open_dialog:
+            allowed.discard(UNDO)  # "go back" is about that dialog, which has saved nothing yet
+        elif is_staff:
+            allowed |= _meant_for_administrator(tagged, allowed)
         whole = Guess(tagged.whole(allowed), is_staff)
         parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
         if any(map(tells_password, parts)) or await is_password(message, whole, open_dialog):
@@ -120,7 +127,7 @@ class Reader:
         if is_staff and chat.incoming.files and not open_dialog and (meant := _as_caption(message, allowed)):
             whole, parts = meant, []
         reading = await _new_request(message, whole, parts, open_dialog)
-        reading = reading and _for_replaced_sheet(message, reading, allowed)
+        reading = reading and _for_unpublished(message, whole, _for_replaced_sheet(message, reading, allowed))
         return await self._checked(message, whole, reading, allowed)
 
     async def _checked(
@@ -175,6 +182,14 @@ async def _opened_assignment(chat: Chat, line: str, dialog: Dialog | None) -> st
     return next((assignment.id for assignment in course.assignments if [assignment.id] == meant), "")
 
 
+def _meant_for_administrator(tagged: Tagged, allowed: Set[str]) -> set[str]:
+    """The administrators' intent that the message surely has, if any. Its refusal says whom to ask, whereas
+    the closest of the user's own commands would only mislead."""
+    others = {name for name, intent in intents().items() if intent.roles == {Role.ADMINISTRATOR}} - allowed
+    name, share = tagged.whole({*allowed, *others}).ranked[0]
+    return {name} if name in others and share >= OTHER_ROLE_MIN else set()
+
+
 def _was_given_up(chat: Chat, dialog: Dialog | None) -> bool:
     """Whether the last request would have saved something, and has ended without that."""
     if dialog is None or not dialog.confirmed or chat.recent.is_saved:
@@ -222,6 +237,17 @@ def _for_replaced_sheet(message: Message, reading: Reading, allowed: Set[str]) -
         label=_(intents()[CHANGE_ASSIGNMENT].label),
         words={"assignment": assignments[0], "field": "files", "value": "new"},
     )
+
+
+def _for_unpublished(message: Message, whole: Guess, reading: Reading) -> Reading:
+    """The tagger cannot know whether "publish it" is about grades, or about work that is unpublished."""
+    unpublished = ({"item": each.id} for each in message.course.assignments if not each.is_published)
+    is_possible = reading.command == "release" and whole.probability_of(PUBLISH) >= PUBLISH_MIN
+    if not is_possible or reading.more_rows or reading.words not in unpublished:
+        return reading
+    others = [each for each in reading.others if each.intent != PUBLISH]
+    label = _(intents()[PUBLISH].label)
+    return replace(reading, intent=PUBLISH, command="publish", label=label, others=others)
 
 
 def _adjusted(message: Message, whole: Guess, allowed: Iterable[str]) -> Guess:

@@ -63,7 +63,7 @@ def swallowed_words(probe: Probe, filled: Filled) -> Iterator[range]:
 
 
 def exceptions_to_release(command: Command, text: str, spans: Sequence[Span]) -> list[range]:
-    """A release cannot be undone, so these count whatever their tags are, also in a later sentence."""
+    """Students read a release at once, so these count whatever their tags are, also in a later sentence."""
     if command.name != "release" or not spans:
         return []
     return [range(*found.span()) for found in _EXCEPTION.finditer(text, spans[0].end)]

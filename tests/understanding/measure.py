@@ -133,10 +133,13 @@ async def _values(person: Person, dialog: Dialog) -> dict[str, str]:
                 "student": student,
             }
             del words[arg]
+    if dialog.command == "hidegrades":
+        words["student"] = words.get("students", "")
     for name, args in {
         "student": ("student", "username", "who", "of"),
         "due": ("due", "closes"),
         "points": ("points",),
+        "published": ("published",),
         "text": _TEXTS,
     }.items():
         found[name] = next((words[arg] for arg in args if arg in words), found.get(name, ""))

@@ -10,6 +10,7 @@ import pytest
 
 from bot.client import Submission, Thread
 from bot.core.declarations.understanding import Reading
+from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.core.parsing import parser
 from bot.core.turn.dialog_steps import message_arg
@@ -88,8 +89,9 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_valu
                     rows += [*dialog.batch.open_rows, *(each.words for each in dialog.batch.checked)]
                 values = [value for row in rows for value in row.values()]
                 # Earlier messages have become threads, which their strange words can now name.
-                named = [await staff.get(Thread, each) for each in values if re.fullmatch(r"Q\d+", each)]
-                values += (thread.posts[0].text for thread in named)
+                ids = [each for each in values if re.fullmatch(r"Q\d+", each)]
+                named = [await unless_failed(staff.get(Thread, each)) for each in ids]  # or an unknown id
+                values += (thread.posts[0].text for thread in named if thread)
                 kept = " ".join([*values, *dialog.periods.values(), *dialog.unused, quoted]).lower()
                 if not all(word in kept for word in strange):
                     lost[message] = kept

@@ -277,7 +277,9 @@ async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(
 async def test_taking_grades_back_is_no_release(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for message in ("Take back the grades", "undo the release of hw1", "nimm die noten für hw1 zurück"):
-        assert "A release cannot be undone" in await staff.say(message)
+        await staff.say(message)
+        assert staff.state.dialog.command == "hidegrades"
+        await staff.say("/cancel")
     assert "I did not use" not in await staff.say("hand back hw1")
     assert staff.state.dialog.command == "release"
     await staff.say("/cancel")

@@ -53,7 +53,7 @@ _ITEM = AnyItemArg(
     goes_on=lambda _title, _word: True,
     choices=published_items,
     replaced_by=("week",),
-    meaning=Meaning(Sort.ITEM, letters="AMN"),
+    meaning=Meaning(Sort.ITEM, letters="AMN", takes_withdrawn=True),
 )
 
 
@@ -190,7 +190,7 @@ async def preview_publishing(chat: Chat, values: PublishArgs) -> Card | Reply | 
         prompt=N_("What do you want to publish?"),
         choices=_to_publish,
         replaced_by=("question",),
-        meaning=Meaning(Sort.ITEM, letters="AMNP"),
+        meaning=Meaning(Sort.ITEM, letters="AMNP", takes_withdrawn=True),
     ),
     Option(
         "question",

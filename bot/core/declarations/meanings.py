@@ -79,5 +79,7 @@ class Meaning:
     """A period says how long something lasts, and not how far its date moves."""
     is_last_question: bool = False
     """A sentence without this value is about the user's last question."""
+    takes_withdrawn: bool = False
+    """It can also name an item that is withdrawn, or hidden from students."""
     unclear_word: str = ""
     """The value that makes the command ask."""

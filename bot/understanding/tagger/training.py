@@ -64,7 +64,7 @@ MISSED_MAX = 10_000
 UNFAMILIAR_SHARE = 0.15
 """Of the messages for a trained tagger, so many have an intent or a tag that it does not know."""
 _SPECIAL_TOKENS = 4
-_EXCLUDED = -1e4
+EXCLUDED = -1e4
 
 Again = Callable[[Message], Message]
 
@@ -191,7 +191,8 @@ class Network(torch.nn.Module):
             column = features[:, WORD_FEATURES + earlier.commands[name]]
             self.features.weight[:, WORD_FEATURES + labels.commands[name]] = column
         classifier = torch.column_stack([weights["classifier.weight"], weights["classifier.bias"]])
-        rows = dict(zip(map(frozenset, _outputs(earlier)), classifier, strict=True))
+        # Of a tag with two outputs, the first has learned from more intents.
+        rows = dict(reversed([*zip(map(frozenset, _outputs(earlier)), classifier, strict=True)]))
         for at, output in enumerate(_outputs(labels)):
             self._inherited[at] = rows.get(frozenset(output), 0)
 
@@ -221,7 +222,7 @@ class Network(torch.nn.Module):
 
 
 @cache
-def _allowed(is_staff: bool, follows_request: bool) -> torch.Tensor:
+def allowed_intents(is_staff: bool, follows_request: bool) -> torch.Tensor:
     return torch.tensor(
         [
             is_for(intent, is_staff=is_staff) and (follows_request or family(name) != CORRECTION)
@@ -237,7 +238,7 @@ class Loss:
         self._labels = labels
         self._tag_numbers = {tag: at for at, tag in enumerate(labels.tags)}
         self._tag_masks = {
-            key: torch.full([len(labels.tags)], _EXCLUDED).index_fill(0, torch.tensor(tags), 0)
+            key: torch.full([len(labels.tags)], EXCLUDED).index_fill(0, torch.tensor(tags), 0)
             for key, tags in labels.tags_of.items()
         }
 
@@ -264,11 +265,13 @@ class Loss:
         of_parts = torch.split(scores, [count for *_part, count in parts])
         means = torch.stack([each.mean(0) for each in of_parts])
         situations = (message.situation for message, _number, _count in parts)
-        allowed = torch.stack([_allowed(each.is_staff, bool(each.last_command)) for each in situations])
+        allowed = torch.stack(
+            [allowed_intents(each.is_staff, bool(each.last_command)) for each in situations]
+        )
         targets = SMOOTHING * allowed / allowed.sum(1, keepdim=True)
         for row, (message, number, _count) in enumerate(parts):
             targets[row, self._labels.intents.index(message.parts[number].intent)] += 1 - SMOOTHING
-        return cross_entropy(means.masked_fill(~allowed, _EXCLUDED), targets, reduction="none")
+        return cross_entropy(means.masked_fill(~allowed, EXCLUDED), targets, reduction="none")
 
 
 def _sums(values: torch.Tensor, counts: list[int]) -> torch.Tensor:
@@ -330,7 +333,7 @@ def unfamiliar_messages(messages: Sequence[Message], earlier: Labels) -> list[Me
 def phrase_cases(messages: Sequence[Message], tokenizer: Tokenizer, labels: Labels) -> Iterator[PhraseCase]:
     for message in messages:
         case, start = case_of(message, tokenizer, labels), 0
-        allowed = _allowed(message.situation.is_staff, bool(message.situation.last_command))
+        allowed = allowed_intents(message.situation.is_staff, bool(message.situation.last_command))
         for number, count in Counter(case.parts).items():
             intent = labels.intents.index(message.parts[number].intent)
             yield PhraseCase(*features_of(case.inputs, start, start + count), intent, allowed)

@@ -63,6 +63,8 @@ class Filled:
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
     """Saves nothing. The command asks for what is missing or unclear."""
     command = source.chat.registry.commands[template.command]
+    if any(meaning_of(arg).takes_withdrawn for arg in command.args if arg.is_word):
+        source = replace(source, course=source.course.with_withdrawn or source.course)
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
     spans += named_assignment(source, template, spans)
     originals = {
