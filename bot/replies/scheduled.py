@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import NewAnnouncement, NewMaterial
+from bot.client import NewAnnouncement, NewMaterial, Scheduled
 from bot.core import phrases
 from bot.core.i18n import _
 
@@ -15,3 +15,7 @@ def name_of(content: NewMaterial | NewAnnouncement | None) -> str:
 
 def waits_for_week() -> str:
     return _("Students get it when its week is published.")
+
+
+def scheduled_label(item: Scheduled) -> str:
+    return phrases.item_label(item.id, item.title or name_of(item.material or item.announcement))

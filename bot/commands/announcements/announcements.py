@@ -21,7 +21,7 @@ from bot.client import (
 )
 from bot.commands.announcements import router
 from bot.commands.assignments.assignments import find_changeable
-from bot.commands.materials.scheduled import scheduled_card
+from bot.commands.materials.scheduled_cards import scheduled_card
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue

@@ -18,7 +18,6 @@ from bot.commands.materials.scheduled import (
     ScheduledArgs,
     preview_scheduled,
     publish_now_button,
-    scheduled_label,
 )
 from bot.commands.materials.search import Result, is_in_material, result_card
 from bot.commands.questions.questions import WHICH_QUESTION, latest_questions
@@ -34,6 +33,7 @@ from bot.core.messages import Button, FileRef, ForScripts, Reply, StreamedReply
 from bot.core.turn.dialog_steps import values
 from bot.replies import card, saved_card
 from bot.replies.publication import restore_buttons, unpublish_buttons, withdraw_button
+from bot.replies.scheduled import scheduled_label
 
 scripts.always_ask("upload", "notify")
 

@@ -44,7 +44,7 @@ from bot.commands.materials.replacement import (
     only_adds_captions,
     planned_uploads,
 )
-from bot.commands.materials.scheduled import scheduled_card
+from bot.commands.materials.scheduled_cards import scheduled_card
 from bot.commands.materials.search import material_titled, result_card, search
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import (

@@ -9,14 +9,19 @@ from typing import TypedDict
 from bot import arguments
 from bot.arguments.sections import describe_sections
 from bot.chat import Chat
-from bot.client import Event, NewScheduleChange, PublicationState, Receipt, Scheduled
+from bot.client import Event, NewScheduleChange, PublicationState, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
 from bot.commands.materials import router
+from bot.commands.materials.scheduled_cards import (
+    is_part_of_hidden_week,
+    scheduled_card,
+    when_published,
+    why_stopped,
+)
 from bot.commands.publishing.publishing import PublishArgs, preview_publishing, publish
 from bot.commands.routing import Notice, menu_button
 from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.display import material_document
-from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
@@ -29,8 +34,8 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
-from bot.replies.publication import only_for_staff, state_badge, unpublish_buttons
-from bot.replies.scheduled import name_of, waits_for_week
+from bot.replies.publication import state_badge, unpublish_buttons
+from bot.replies.scheduled import scheduled_label
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
 
@@ -41,17 +46,6 @@ _WORDS = {
 }
 LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
 """Means now, also in a retry and on a node whose clock is behind."""
-
-
-def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:
-    item = receipt.item
-    return saved_card(
-        receipt,
-        _("Scheduled {item}", item=scheduled_label(item)),
-        *_when(chat, item),
-        *details,
-        buttons=[button(phrases.open_item(item.id), "scheduled", item.id), menu_button("scheduled")],
-    )
 
 
 def _change_arg(calendar: Calendar) -> Arg:
@@ -121,7 +115,7 @@ async def scheduled(chat: Chat, values: ScheduledArgs) -> Reply:
 
 
 async def _list(chat: Chat, page: int | None) -> Reply:
-    items = [each for each in await chat.lms.get_all(Scheduled) if not _waits_for_week(each)]
+    items = [each for each in await chat.lms.get_all(Scheduled) if not is_part_of_hidden_week(each)]
     if not items:
         return card(
             _("Nothing is scheduled."),
@@ -146,10 +140,6 @@ def _row(item: Scheduled, calendar: Calendar) -> Row:
     )
 
 
-def _waits_for_week(item: Scheduled) -> bool:
-    return item.awaits_week and item.placement.week is not None
-
-
 async def _show(chat: Chat, item: Scheduled) -> Reply:
     details: list[Content] = []
     if item.announcement:
@@ -163,10 +153,10 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         details += await removed_from_stored(chat, item.id, item.material.file)
     shown = card(
         scheduled_label(item),
-        *_when(chat, item),
+        *when_published(chat, item),
         *details,
         _("To publish it apart from its week, reply with a date.")
-        if _waits_for_week(item)
+        if is_part_of_hidden_week(item)
         else _("To publish it later, reply with a date.")
         if item.awaits_week
         else _("To move it, reply with the new date."),
@@ -174,7 +164,7 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
             *([preview_button("scheduled", item.id)] if item.material else []),
             publish_now_button(chat, item),
             *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
-            menu_button("week" if _waits_for_week(item) else "scheduled"),
+            menu_button("week" if is_part_of_hidden_week(item) else "scheduled"),
             *([] if item.awaits_week else unpublish_buttons(chat, item.id)),
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
@@ -188,47 +178,9 @@ def publish_now_button(chat: Chat, item: Scheduled) -> Button:
     return button(_("Publish now"), "publish", item.id)
 
 
-def scheduled_label(item: Scheduled) -> str:
-    return phrases.item_label(item.id, item.title or name_of(item.material or item.announcement))
-
-
-def _when(chat: Chat, item: Scheduled) -> list[str]:
-    if item.awaits_week:
-        return [waits_for_week() if _waits_for_week(item) else only_for_staff()]
-    if item.stopped:
-        return [_why_stopped(item)]
-    at = item.delayed_until or item.at
-    if at is None or at <= chat.calendar.now():
-        return []
-    details = [_("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(at))]
-    if item.delayed_until:
-        details += [
-            _("That is later than you chose, so that work for the due date just before it can arrive."),
-            _(
-                "Only a material that is named like a solution also waits for extensions and the cut-off. "
-                "Without a cut-off, students can still hand in after it appears."
-            ),
-        ]
-    return details
-
-
-def _why_stopped(item: Scheduled) -> str:
-    if item.awaited_id:
-        return _(
-            "It is on hold, because it may be a solution, and somebody could still hand in {assignment}. "
-            "Publish it now, or give it a new date.",
-            assignment=phrases.item_label(item.awaited_id),
-        )
-    return _(
-        "It is on hold, because {author} lost the right to publish it. An instructor can publish, move or "
-        "delete it.",
-        author=item.author,
-    )
-
-
 @router.notification(Scheduled, lms.EVENT_KIND_SCHEDULED_STOPPED)
 def stopped(event: Event, item: Scheduled, calendar: Calendar) -> Notice | None:
     if not item.stopped:
         return None
     headline = _("{item} was not published", item=scheduled_label(item))
-    return Notice(headline, _why_stopped(item), button(scheduled_label(item), "scheduled", item.id))
+    return Notice(headline, why_stopped(item), button(scheduled_label(item), "scheduled", item.id))

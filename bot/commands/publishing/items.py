@@ -9,7 +9,6 @@ from bot.chat import Chat
 from bot.client import Announcement, Assignment, ListSlice, Material, Scheduled
 from bot.client.weeks import week_id
 from bot.commands.materials.outline import OutlineGroup, read_outline
-from bot.commands.materials.scheduled import scheduled_label
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.args import Choice
@@ -18,6 +17,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.replies import button
 from bot.replies.publication import may_publish
+from bot.replies.scheduled import scheduled_label
 
 _OPENED_BY = {"A": "assignments", "M": "materials", "N": "announcements", "P": "scheduled", "W": "week"}
 

@@ -1,0 +1,62 @@
+"""What staff read about the time at which a scheduled item is published."""
+
+from __future__ import annotations
+
+from bot.chat import Chat
+from bot.client import Receipt, Scheduled
+from bot.commands.routing import menu_button
+from bot.core import phrases
+from bot.core.i18n import _
+from bot.core.messages import Reply
+from bot.replies import button, saved_card
+from bot.replies.publication import only_for_staff
+from bot.replies.scheduled import scheduled_label, waits_for_week
+
+
+def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:
+    item = receipt.item
+    return saved_card(
+        receipt,
+        _("Scheduled {item}", item=scheduled_label(item)),
+        *when_published(chat, item),
+        *details,
+        buttons=[button(phrases.open_item(item.id), "scheduled", item.id), menu_button("scheduled")],
+    )
+
+
+def when_published(chat: Chat, item: Scheduled) -> list[str]:
+    if item.awaits_week:
+        return [waits_for_week() if is_part_of_hidden_week(item) else only_for_staff()]
+    if item.stopped:
+        return [why_stopped(item)]
+    at = item.delayed_until or item.at
+    if at is None or at <= chat.calendar.now():
+        return []
+    details = [_("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(at))]
+    if item.delayed_until:
+        details += [
+            _("That is later than you chose, so that work for the due date just before it can arrive."),
+            _(
+                "Only a material that is named like a solution also waits for extensions and the cut-off. "
+                "Without a cut-off, students can still hand in after it appears."
+            ),
+        ]
+    return details
+
+
+def why_stopped(item: Scheduled) -> str:
+    if item.awaited_id:
+        return _(
+            "It is on hold, because it may be a solution, and somebody could still hand in {assignment}. "
+            "Publish it now, or give it a new date.",
+            assignment=phrases.item_label(item.awaited_id),
+        )
+    return _(
+        "It is on hold, because {author} lost the right to publish it. An instructor can publish, move or "
+        "delete it.",
+        author=item.author,
+    )
+
+
+def is_part_of_hidden_week(item: Scheduled) -> bool:
+    return item.awaits_week and item.placement.week is not None
