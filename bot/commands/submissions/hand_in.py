@@ -176,7 +176,8 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
         sent_at = sent_earlier.sent_time(press.claimed_at, chat.calendar) if press else None
         with using(CONSENT, consent), using(MADE_AT, press.at if press else chat.incoming.sent_at):
             try:
-                receipt = await hand_in_work(chat, work.assignment, text, files, sent_at)
+                note_id = f"{chat.request_id}-time"
+                receipt = await hand_in_work(chat, work.assignment, text, files, sent_at, note_id=note_id)
             except EffectsChanged:
                 card = (await _sheet(chat, work.assignment, sent_at)).card
                 why = _("Not handed in yet. Check this, and press again.")

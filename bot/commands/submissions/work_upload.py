@@ -42,8 +42,10 @@ async def hand_in_work(
     sent_at: datetime | None,
     *,
     draft: Dialog | None = None,
+    note_id: str = "",
 ) -> Receipt[Submission]:
-    """Turns the files into a submission, which ends the draft. Raises EffectsChanged, LmsError and
+    """Turns the files into a submission, which ends the draft. A caller that keeps nothing between its tries
+    gives each the same `note_id`, under which the nodes note the time. Raises EffectsChanged, LmsError and
     FileUnavailable."""
     work, consent = await ready_work(chat, files), CONSENT.get() or Consent()
     if why := too_many(files, len(work.files)):
@@ -64,7 +66,7 @@ async def hand_in_work(
     is_edited = any(each.is_editable and each.sha256 not in digests for each in files)
     try:
         with using(WORK_TIMES, None if is_edited else WORK_TIMES.get()):
-            await _upload_in_time(chat, uploads, hand_in)
+            await _upload_in_time(chat, uploads, hand_in, note_id)
             with chat.lms.reading_ahead(*([(Assignment, assignment_id)] if chat.has_history else [])):
                 receipt = await hand_in(chat.request_id, new_file=b"" if consent.only_time else small)
                 chat.saved_work = chat.lms.already_read(Assignment, assignment_id)
@@ -91,7 +93,7 @@ async def with_local_dates(chat: Chat, assignment_id: str, error: LmsError) -> L
 
 
 async def _upload_in_time(
-    chat: Chat, files: Sequence[ReadyFile], hand_in: Callable[[str], Awaitable[object]]
+    chat: Chat, files: Sequence[ReadyFile], hand_in: Callable[[str], Awaitable[object]], note_id: str
 ) -> None:
     """`hand_in` posts the work with a request id. Raises LmsError and FileUnavailable."""
     if not files:
@@ -101,8 +103,9 @@ async def _upload_in_time(
     try:
         await asyncio.wait([uploading], timeout=PATIENCE_SECONDS)
         if not consent.refused_request and (not uploading.done() or _is_outage(uploading.exception())):
-            consent.refused_request = await _note_time(hand_in)
+            consent.refused_request = await _note_time(hand_in, note_id or token_hex(16))
         await uploading
+        consent.refused_request = consent.refused_request or note_id  # the nodes ignore an unknown one
     except LmsError as error:
         if not (consent.refused_request and _is_outage(error)):
             raise
@@ -118,9 +121,9 @@ def _is_outage(error: BaseException | None) -> bool:
     return isinstance(error, LmsError) and error.code == "UNAVAILABLE"
 
 
-async def _note_time(hand_in: Callable[[str], Awaitable[object]]) -> str:
+async def _note_time(hand_in: Callable[[str], Awaitable[object]], request_id: str) -> str:
     """Returns the id of the request whose refusal has the time; empty if there is none."""
     consent = Consent(only_time=True)
     with using(CONSENT, consent), suppress(EffectsChanged, LmsError):  # the hand-in reports other refusals
-        await hand_in(token_hex(16))
+        await hand_in(request_id)
     return consent.refused_request

@@ -7,10 +7,11 @@ from datetime import UTC, datetime, timedelta
 import pytest
 import pytest_asyncio
 
-from bot.client import Assignment, Submission
+from bot.client import Assignment, LmsError, Submission
+from bot.commands.submissions import work_upload
 from protos.limits import DRAFT_FILE_BYTES_MAX
 from tests.bot.files.photos import pages_of, photo
-from tests.bot.web.client import Page, text_of
+from tests.bot.web.client import Page, Refused, text_of
 from tests.bot.web.room import Room, announce, handed_in
 from tests.bot.web.serving import serving
 from tests.bot.web.sheets import Sheet, words_in
@@ -46,9 +47,9 @@ class Deadline:
         await sheet.press()
         return sheet
 
-    async def submissions(self, username: str = "ada") -> list[Submission]:
+    async def submissions(self, username: str = "ada", **wanted) -> list[Submission]:
         client = self.room.classroom.client
-        return await client.as_user(await sign_in(client, username)).get_all(Submission)
+        return await client.as_user(await sign_in(client, username)).get_all(Submission, **wanted)
 
     async def late(self, username: str = "ada") -> list[bool]:
         return [each.late for each in await self.submissions(username)]
@@ -150,7 +151,7 @@ async def test_an_upload_can_end_after_the_cut_off(deadline, seconds, is_held) -
     deadline.move_to(seconds)
     await sheet.upload()
     assert (await sheet.send())["result"]["isHeld"] == is_held
-    assert [each.held for each in await deadline.submissions()] == [is_held]
+    assert [each.held for each in await deadline.submissions(sent_earlier=is_held)] == [is_held]
 
 
 async def test_the_minute_also_holds_at_the_cut_off(deadline) -> None:
@@ -169,6 +170,23 @@ async def test_after_the_limit_only_an_instructor_can_accept_the_time(deadline) 
     (work,) = await deadline.submissions()
     assert work.late
     assert not work.if_accepted.late
+
+
+async def test_a_press_outlasts_a_long_outage_of_the_bucket(deadline, monkeypatch) -> None:
+    async def fail(*_arguments) -> None:
+        raise LmsError("UNAVAILABLE", "BUCKET_DOWN", "The bucket does not answer.")
+
+    sheet = await deadline.pressed(files={"a.txt": b"a" * (DRAFT_FILE_BYTES_MAX + 1)})
+    await sheet.upload()
+    with monkeypatch.context() as outage:
+        outage.setattr(work_upload, "upload_ready", fail)
+        for seconds in (10, 1800):
+            deadline.move_to(seconds)
+            with pytest.raises(Refused):
+                await sheet.send()
+    deadline.move_to(3600)
+    assert (await sheet.send())["result"]["receipt"]
+    assert await deadline.late() == [False]
 
 
 async def test_the_clock_of_the_browser_makes_nobody_punctual(deadline) -> None:

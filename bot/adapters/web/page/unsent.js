@@ -419,6 +419,7 @@ async function settleCopies() {
     const atDesk = unsent.atDesk ?? [];
     keepTyped(...atDesk.filter(({ key }) => !typedAt(key)));
     resumeDrafts(unsent.quizzes ?? []);
+    if (!isSameSession) for (const work of unsent.works ?? []) work.stamped = undefined; // its key is gone
     if (unsent.works?.length) works.replace([...works.state.items, ...unsent.works.map(withUploads)]);
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
     for (const each of unsent.drafts ?? []) park(withUploads(each));

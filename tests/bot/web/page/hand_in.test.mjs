@@ -174,6 +174,18 @@ test("of two tabs' works for one assignment, the sheet shows the pressed one, or
   assert.ok(workFor("A1") === work);
 });
 
+test("after a new sign-in, the press gets a new stamp, which names how long it has waited", async () => {
+  const { browser, tab, file, work, pressHandIn } = await atSheet();
+  file.finish({ id: "u1" });
+  pressHandIn(work, CARD);
+  await stamp(tab);
+  browser.beginSession("ada");
+  await (await expected(tab, "hand_in")).respond({ error: "Somebody has signed in." }, 409);
+  await browser.wait(60);
+  const { body } = await expected(await reload(tab), "press_hand_in");
+  assert.ok(body.waitedMs >= 60_000);
+});
+
 test("the next user of the browser gets nothing of the sheet", async () => {
   const { browser, tab, file, work, works, pressHandIn } = await atSheet();
   file.finish({ id: "u1" });
