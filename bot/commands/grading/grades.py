@@ -503,7 +503,7 @@ async def _draft(chat: Chat, regrade: Regrade) -> Grade | None:
 
 def _not_released(draft: Grade) -> str:
     return _(
-        "The new grade, {points}, is not released yet, so the student still sees the old one.",
+        "The new grade, {points}, is not released yet, so the student does not see it.",
         points=grade_points(draft),
     )
 

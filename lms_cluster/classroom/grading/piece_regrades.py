@@ -13,6 +13,7 @@ from lms_cluster.classroom.grading.piece_saving import keeps_points, typed_point
 from lms_cluster.classroom.grading.regrades import reply_regrade
 from lms_cluster.classroom.permissions import require_allowed
 from lms_cluster.classroom.points import points_text
+from lms_cluster.classroom.standing.former_releases import was_released
 from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from lms_cluster.errors import invalid_field
@@ -21,12 +22,15 @@ from protos.shared.pass_marks import passes
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import Regrade
 from storage.state.models.submissions import Submission
-from storage.state.sets import among
+from storage.state.sets import among, values
 
 
 def _informed(piece: OpenPiece) -> list[int]:
-    """Returns the members who have seen a grade for this work. That of the others stays a draft."""
-    return list(newest_grades(among(Submission.number, piece.grades), released=True))
+    """Returns the members who have got a grade for this work, also if it is hidden now. That of the others
+    stays a draft."""
+    members = among(Submission.number, piece.grades)
+    hidden = values(Submission.select(Submission.number).where(members, was_released()))
+    return sorted({*newest_grades(members, released=True), *hidden})
 
 
 def release_and_answer(

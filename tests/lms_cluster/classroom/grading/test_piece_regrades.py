@@ -57,6 +57,14 @@ def test_a_grade_that_stays_is_only_answered_also_after_a_new_attempt(course: Co
     assert seen(course) == (17, 1, True)
 
 
+def test_an_answer_releases_a_hidden_grade(course: Course) -> None:
+    course.accepted("grace", hide_grades={"assignment_id": "A1"})
+    new = saving(edit(course, "grace", remove="C1"), regrade_reply=REPLY)["grade_piece"]
+    done = course.accepted("grace", grade_piece=new, preview_effects=True)
+    assert [each.text.reason for each in done.preview.effects] == ["SAVES_COMMENTS", "RELEASES_GRADE"]
+    assert seen(course) == (20, 2, True)
+
+
 def test_a_refused_answer_changes_nothing(course: Course) -> None:
     def reason(grader: str, submission_id: str = "S1") -> str:
         piece = edit(course, grader, submission_id, remove="C1")
