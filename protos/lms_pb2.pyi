@@ -2981,7 +2981,7 @@ class Assignment(_message.Message):
     drafts: _builtins.int
     """For instructors: the number of students whose newest grade is not released."""
     released_grades: _builtins.int
-    """For staff: how many students see a grade or an excuse."""
+    """For staff: how many students see a grade that is no excuse."""
     graded: _builtins.int
     """For instructors: the number of students with a grade, without those who are excused."""
     partly_graded: _builtins.int
@@ -11642,7 +11642,9 @@ class NewGradeHiding(_message.Message):
     assignment_id: _builtins.str
     @_builtins.property
     def students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Usernames. Teammates who have the same work are included. Without them and without sections, the whole class."""
+        """Usernames. Teammates who have the same work are included. Without them and without sections, the whole class.
+        A student whose released grade is an excuse keeps it, unless they are named here.
+        """
 
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
@@ -12040,7 +12042,7 @@ class GradeGrid(_message.Message):
     ROWS_FIELD_NUMBER: _builtins.int
     HISTORY_FIELD_NUMBER: _builtins.int
     has_released_grades: _builtins.bool
-    """Whether students see a grade in one of the columns. Not with Filter.people."""
+    """Whether students see points in one of the columns. Not with Filter.people."""
     @_builtins.property
     def columns(self) -> _containers.RepeatedCompositeFieldContainer[Global___GridColumn]:
         """By due date, without withdrawn assignments."""

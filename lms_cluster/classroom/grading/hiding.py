@@ -71,7 +71,8 @@ def _hide_grades_effects(data: lms.NewGradeHiding, context: ApplyContext) -> Ite
 def grades_to_hide(
     assignment: Assignment, data: lms.NewGradeHiding, context: ApplyContext
 ) -> list[StoredGrade]:
-    """As in a release, a team's grades go together. Raises LmsError NO_SUCH_ITEM, INVALID_FIELD."""
+    """As in a release, a team's grades go together. An excused student must be named, because their work
+    would become missing. Raises LmsError NO_SUCH_ITEM, INVALID_FIELD."""
     chosen, of_assignment = (
         is_in_release(assignment, data.sections, context),
         Submission.assignment == assignment,
@@ -84,9 +85,12 @@ def grades_to_hide(
         pieces = Submission.select(PIECE).where(of_assignment, among(Submission.student, data.students))
         chosen &= among(PIECE, values(pieces))
     students = {*data.students, *values(Submission.select(Submission.student).where(chosen))}
-    return stored_grades(
+    released = stored_grades(
         of_assignment & among(Submission.student, students) & GradeVersion.released_ms.is_null(False)
     )
+    newest = {each.student: each for each in released}
+    excused = {student for student, each in newest.items() if each.excused} - set(data.students)
+    return [each for each in released if each.student not in excused]
 
 
 def undo_hiding(submissions: Sequence[int], context: ApplyContext) -> None:

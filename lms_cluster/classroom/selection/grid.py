@@ -15,7 +15,7 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.selection.conditions import select
 from lms_cluster.classroom.selection.records import assignments_of, score_sums
-from lms_cluster.classroom.standing.former_releases import has_released_grade
+from lms_cluster.classroom.standing.grade_versions import has_released_points
 from lms_cluster.classroom.standing.stored_grades import grades_of, parts_by_version
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
@@ -50,7 +50,7 @@ def _grid(search: Search) -> lms.GradeGrid:
     assignments = assignments_of(term)
     grid = lms.GradeGrid(columns=[column_of(row) for row in assignments if only in (None, row.number)])
     numbers = [row.number for row in assignments if only in (None, row.number)]
-    released = Submission.select().where(among(Submission.assignment, numbers), has_released_grade())
+    released = Submission.select().where(among(Submission.assignment, numbers), has_released_points())
     grid.has_released_grades = not wanted.people and released.exists()
     if wanted.people:
         shown = values(class_list(term).where(among(User.username, wanted.people)))

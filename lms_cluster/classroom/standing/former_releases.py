@@ -22,7 +22,7 @@ Work = tuple[int, str]
 _own, _version = Submission.alias(), GradeVersion.alias()
 
 
-def has_released_grade() -> Function:
+def _has_released_grade() -> Function:
     """A condition on Submission: its student sees a grade for some attempt at its assignment."""
     return fn.EXISTS(
         _own.select(_own.number)
@@ -44,14 +44,14 @@ _hidden = CompiledSelect(
     .join(Submission)
     .join(User)
     .where(FormerRelease.assignment.in_(LIST_PARAMETER), IS_HIDING)
-    .where(has_not_ended(), ~has_released_grade())
+    .where(has_not_ended(), ~_has_released_grade())
     .where(fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
     .order_by(FormerRelease.number)
 )
 _with_released_grade = CompiledSelect(
     Submission.select(Submission.assignment, Submission.student)
     .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER))
-    .where(has_released_grade())
+    .where(_has_released_grade())
 )
 _hidden_replaced = CompiledSelect(
     GradeVersion.select(GradeVersion.submission, GradeVersion.version)

@@ -45,6 +45,14 @@ def is_newest(*, released: bool = False, also_ended: bool = False) -> Expression
     return condition if also_ended else condition & has_not_ended()
 
 
+def has_released_points() -> Function:
+    """A condition on Submission: its student sees a grade for it that is no excuse."""
+    shown = GradeVersion.select().where(
+        GradeVersion.submission == Submission.number, is_newest(released=True)
+    )
+    return fn.EXISTS(shown.where(~GradeVersion.excused))
+
+
 def is_superseded() -> Function:
     """A condition on GradeVersion joined with Submission: a later, graded attempt replaces it."""
     of_later = _later.select(_later.number).join(_graded, on=(_graded.submission == _later.number))
@@ -81,7 +89,7 @@ def counting_attempt(attempts: Sequence[_Scored], *, best: bool) -> _Scored:
 
 def count_grades(assignments: Sequence[Assignment]) -> dict[int, tuple[int, int, int]]:
     """By assignment number: how many students of the class have a grade that is no excuse, how many a draft,
-    and how many see a grade."""
+    and how many see points."""
     counts: dict[int, tuple[int, int, int]] = {}
     for past_term in sorted({row.past_term for row in assignments}):
         of_term = [row.number for row in assignments if row.past_term == past_term]
@@ -94,13 +102,10 @@ def count_grades(assignments: Sequence[Assignment]) -> dict[int, tuple[int, int,
 @lru_cache(maxsize=8)
 def _released_in(past_term: int) -> CompiledSelect[Submission]:
     """The query's parameter is a list of assignment numbers."""
-    released = GradeVersion.select().where(
-        GradeVersion.submission == Submission.number, GradeVersion.released_ms.is_null(False)
-    )
     return CompiledSelect(
         Submission.select(Submission.assignment, fn.COUNT(Submission.student.distinct()))
         .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(class_list(past_term)))
-        .where(has_not_ended(), fn.EXISTS(released))
+        .where(has_released_points())
         .group_by(Submission.assignment)
     )
 

@@ -112,6 +112,19 @@ def test_a_teams_grades_are_hidden_together(course: Course) -> None:
     assert points(course) == points(course, "bob") == []
 
 
+def test_an_excuse_is_hidden_only_if_its_student_is_named(course: Course) -> None:
+    course.accepted("grace", create_assignment=task())
+    course.grade(course.submission("bob", "A1"))
+    course.accepted("grace", grade={"assignment_id": "A1", "student": "ann", "excused": True})
+    course.release("A1")
+    course.now_ms = DUE_MS + 5 * MINUTE_MS
+    hide(course)
+    assert course.one("ann", lms.KIND_ASSIGNMENT, "A1").assignment.duty == lms.DUTY_NONE
+    assert course.one("grace", lms.KIND_ASSIGNMENT, "A1").assignment.released_grades == 0
+    assert hide(course, "ann").hidden_grades.students == 1
+    assert course.one("ann", lms.KIND_ASSIGNMENT, "A1").assignment.duty == lms.DUTY_MISSING
+
+
 def test_hiding_what_is_not_released_changes_nothing(released: Course) -> None:
     assert not hide(released).report.unchanged
     again = hide(released)

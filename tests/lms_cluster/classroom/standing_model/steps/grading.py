@@ -352,8 +352,10 @@ class Hide(Step):
             *named,
             *(each for each in run.facts.students(run.term) if each in sharing or not named),
         }:
-            for work in run.term.attempts(student, self.title):
-                if work.released:
-                    work.released, work.draft, work.was_hidden = None, work.grade(drafts=True), True
-                    note_reason(run.term, work)
-                    run.graded.add(Place(task.id, student))
+            shown = [work for work in run.term.attempts(student, self.title) if work.released]
+            if shown and shown[-1].released.points is None and student not in named:
+                continue
+            for work in shown:
+                work.released, work.draft, work.was_hidden = None, work.grade(drafts=True), True
+                note_reason(run.term, work)
+                run.graded.add(Place(task.id, student))
