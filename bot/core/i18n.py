@@ -55,6 +55,12 @@ class LazyText:
     def with_values(self, **values: object) -> LazyText:
         return LazyText(self.message, **(self._values | values))
 
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, LazyText) and (self.message, self._values) == (other.message, other._values)
+
+    def __hash__(self) -> int:
+        return hash(self.message)
+
     def __repr__(self) -> str:
         return f"N_({self.message!r})"
 
