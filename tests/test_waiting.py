@@ -44,7 +44,7 @@ SLEEPS = {
     # Tools that record screens and replies for a person to judge.
     "pictures/__main__.py": 5,
     "pictures/roles.py": 1,
-    "pictures/screens.py": 2,
+    "pictures/screens.py": 1,
     "tutor/study/__main__.py": 1,
     "tutor/study/classroom.py": 1,
 }

@@ -33,7 +33,7 @@ LATE_PENALTY = "alan: /latedays late=9%/day | [Confirm]"
 MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]"
 REVIEWING = "grace: /changeassignment A2 reviews=1 | [Confirm]\nclock: 14400"
 A_REVIEW = "/review A2 | [Confirm] | [Write] | 5 6 | Fine."
-WRITING = 'grace: quiz.txt /newquiz Timed "2026-11-20 12:00" limit=20 | [Confirm]\nada: /quiz A8 | [Start]'
+WRITING = 'grace: quiz.txt /newquiz Timed "2026-11-20 12:00" minutes=20 | [Confirm]\nada: /quiz A8 | [Start]'
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {

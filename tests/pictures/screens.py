@@ -69,17 +69,16 @@ async def take(tab: Tab, step: str) -> None:
     kind, _space, rest = step.partition(" ")
     if kind == ":file" and await tab.page.locator(".work-sheet").count():
         await tab.add_file(rest, (FILES / rest).read_bytes())
-        await asyncio.sleep(SETTLE_SECONDS)
-        return
-    if kind == ":file" and await tab.task.count():
+    elif kind == ":file" and await tab.task.count():
         async with tab.page.expect_response("**/api/messages"):
             await tab.task.locator("input[type=file]").set_input_files(FILES / rest)
-        await asyncio.sleep(SETTLE_SECONDS)
-        return
-    if kind == ":file":
-        await tab.attach(rest, (FILES / rest).read_bytes())
-    async with tab.page.expect_response(re.compile("/api/(messages|actions/(work_sheet|hand_in))$")):
-        await (tab.button(rest).click() if kind == ":press" else tab.send("" if kind == ":file" else step))
+    else:
+        if kind == ":file":
+            await tab.attach(rest, (FILES / rest).read_bytes())
+        async with tab.page.expect_response(re.compile("/api/(messages|actions/(work_sheet|hand_in))$")):
+            await (
+                tab.button(rest).click() if kind == ":press" else tab.send("" if kind == ":file" else step)
+            )
     await asyncio.sleep(SETTLE_SECONDS)
     if step.startswith("/gradenext"):
         await tab.page.locator("[data-ready]").wait_for()

@@ -29,7 +29,8 @@ FOLDER = {
     },
     **{f"{name}.txt": f"Is it {name}?\n* yes\n- no\n" for name in ("plain", "practice", "timed")},
 }
-NO_SETTINGS = {"file", "files", "captions", "awaited_week_id"}
+NO_SETTINGS = {"file", "files", "captions", "awaited_week_id", "unpublished"}
+"""An export writes the files, the week and the state of an item by itself."""
 
 
 @pytest.mark.parametrize(

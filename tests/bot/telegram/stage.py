@@ -17,6 +17,7 @@ from tests.bot.telegram.server import BotApiServer
 
 GROUP = -1001
 """All groups of a transcript."""
+ONLY_FOR_PEOPLE = re.compile(r"amend:\w+:(files|again|published|unpublished|notify|silent)")
 
 
 class TelegramStage:
@@ -134,11 +135,9 @@ def _is_notice(message: BotMessage) -> bool:
 
 
 def _labels(message: BotMessage) -> list[str]:
-    """A transcript is a script, which does not get the buttons that arrange a draft."""
-    arranging = {
-        label for row in message.rows for label, data in row if re.fullmatch(r"amend:\w+:(files|again)", data)
-    }
-    return [each for each in message.labels if each not in arranging]
+    """A transcript is a script, which does not get the buttons that change a card."""
+    changing = {label for row in message.rows for label, data in row if ONLY_FOR_PEOPLE.fullmatch(data)}
+    return [each for each in message.labels if each not in changing]
 
 
 def _data(message: BotMessage) -> list[str]:
