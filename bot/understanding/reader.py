@@ -20,6 +20,7 @@ from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.parsing.stated_passwords import states_password
+from bot.core.parsing.vocabulary import is_undo_label
 from bot.understanding import cards, periods
 from bot.understanding.chains import chained
 from bot.understanding.corrections import command_before, correction_of
@@ -128,6 +129,8 @@ class Reader:
             whole, parts = meant, []
         reading = await _new_request(message, whole, parts, open_dialog)
         reading = reading and _for_unpublished(message, whole, _for_replaced_sheet(message, reading, allowed))
+        if reading and UNDO in allowed:
+            reading = _for_last_change(message, whole, reading)
         return await self._checked(message, whole, reading, allowed)
 
     async def _checked(
@@ -248,6 +251,18 @@ def _for_unpublished(message: Message, whole: Guess, reading: Reading) -> Readin
     others = [each for each in reading.others if each.intent != PUBLISH]
     label = _(intents()[PUBLISH].label)
     return replace(reading, intent=PUBLISH, command="publish", label=label, others=others)
+
+
+def _for_last_change(message: Message, whole: Guess, reading: Reading) -> Reading:
+    """The tagger cannot know that "undo the zeros" names the user's last change."""
+    is_last = any(
+        each.command == reading.command and each.undo_ids for each in message.chat.state.changes[-1:]
+    )
+    if not is_last or reading.rest or not any(map(is_undo_label, message.text.split())):
+        return reading
+    if any(not span.fixed for span in message.tagged.spans(whole.request, reading.intent)):
+        return reading  # it names somebody or something, which may be another change
+    return Reading(Sense.COMMAND, reading.probability, UNDO, _(intents()[UNDO].label), UNDO)
 
 
 def _adjusted(message: Message, whole: Guess, allowed: Iterable[str]) -> Guess:

@@ -107,3 +107,51 @@ async def test_removing_an_excuse_gives_none(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "/undo takes it back" in await staff.say("remove Amara's excuse")
     assert staff.state.dialog is None
+
+
+async def _publish_week(staff: Person) -> None:
+    await staff.say("/week 2", "herons.md")
+    await _do(staff, "/publishweek 2 now")
+
+
+async def test_a_week_is_no_announcement_that_speaks_of_a_week(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    await _publish_week(staff)
+    await _do(staff, "/announce This week is about replication.")
+    assert (await staff.say("unpublish week 2")).startswith("Unpublish “Week 2”?")
+
+
+@pytest.mark.parametrize("message", ["bring week 2 back", "restore week 2"])
+async def test_a_sentence_brings_a_week_back(course: Course, message: str) -> None:
+    staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
+    await _publish_week(staff)
+    await _do(staff, "unpublish week 2")
+    assert (await staff.say(message)).startswith("When is it published?")
+    await _do(staff, "now")
+    assert "herons" in await amara.say("/materials herons")
+
+
+async def test_a_sentence_still_takes_the_time_from_a_week(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say("/week 2", "herons.md")
+    await staff.say("/publishweek 2 2026-11-25")
+    assert "Publish on: no" in await staff.say("unschedule week 2")
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [("/missing A1", "undo the zeros"), ("/extend A3 amara 2026-11-25", "undo the extension")],
+)
+async def test_undoing_the_kind_of_the_last_change_undoes_it(
+    course: Course, change: str, message: str
+) -> None:
+    staff = await course.sign_in("okonkwo")
+    await _do(staff, change)
+    assert (await _do(staff, message)).startswith("Undo your last change?")
+
+
+@pytest.mark.parametrize("message", ["undo the zeros", "undo Carmen's extension", "grant an extension"])
+async def test_another_request_leaves_the_last_change_alone(course: Course, message: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await _do(staff, "/extend A3 amara 2026-11-25")
+    assert "Undo your last change?" not in await staff.say(message)

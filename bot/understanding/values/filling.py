@@ -33,6 +33,7 @@ from bot.understanding.values.second_look import add_described_text, reconsidere
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
+from bot.understanding.values.weeks import drop_needless_hold
 from protos.limits import CHOSEN_STUDENTS_MAX
 from protos.shared.logs import Logger
 
@@ -89,6 +90,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
+        await drop_needless_hold(job, row)
     return Filled(
         tuple(_together(job, rows)),
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),

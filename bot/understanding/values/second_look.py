@@ -269,7 +269,8 @@ def _untagged_day(probe: Probe, spans: Sequence[Span]) -> list[Span]:
 async def add_described_text(job: Job, row: Row) -> None:
     """Finds an announcement or question by the request's rarer words, if no other one has any of them."""
     source = job.source
-    arg = next((arg for arg in job.command.args if arg.required and arg.name not in row), None)
+    needed = (arg for arg in job.command.args if arg.required)
+    arg = next((arg for arg in needed if row.keys().isdisjoint((arg.name, *arg.replaced_by))), None)
     if arg is None or source.words or source.chat.role is Role.STUDENT:
         return
     meaning, probe = meaning_of(arg), Probe(source, job.command)
