@@ -244,7 +244,7 @@ def _for_replaced_sheet(message: Message, reading: Reading, allowed: Set[str]) -
 
 def _for_unpublished(message: Message, whole: Guess, reading: Reading) -> Reading:
     """The tagger cannot know whether "publish it" is about grades, or about work that is unpublished."""
-    unpublished = ({"item": each.id} for each in message.course.assignments if not each.is_published)
+    unpublished = [{"item": each.id} for each in message.course.assignments if not each.is_published]
     is_possible = reading.command == "release" and whole.probability_of(PUBLISH) >= PUBLISH_MIN
     if not is_possible or reading.more_rows or reading.words not in unpublished:
         return reading
