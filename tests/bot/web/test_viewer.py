@@ -586,8 +586,8 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
     labels |= {"Attempt", "Attempts", "Closes", "Grader", "Group", "Name", "Names", "Opens", "State"}
     labels |= {"Student", "Summary", "Title", "Total", "Unit"}
     labels |= {"Choices", "Correction", "Number", "Question", "Votes", "Week", "Message"}
-    actions |= {"Add", "Back", "Excuse"}
-    states |= {"Excused", "absent", "guest", "passed"}
+    actions |= {"Add", "Back", "Excuse", "Start", "Undo"}
+    states |= {"Excused", "Undone", "absent", "guest", "passed", "restored"}
     assert shared == actions | states | labels | desk
 
 

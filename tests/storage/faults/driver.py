@@ -61,6 +61,11 @@ class _Connection(apsw.Connection):
         _as_sqlite3(super().__init__, path, flags, vfs)
         self.cursor_factory = _Cursor
 
+    @property
+    def total_changes(self) -> int:  # type: ignore[override]
+        """As sqlite3's."""
+        return super().total_changes()
+
     def create_function(self, name: str, arguments: int, function: Callable[..., Any]) -> None:
         """As sqlite3's."""
         self.create_scalar_function(name, function, arguments)
