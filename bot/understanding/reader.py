@@ -11,12 +11,14 @@ from weakref import WeakKeyDictionary
 
 from bot.arguments.titles import id_of
 from bot.chat import Chat
+from bot.client import Register
 from bot.core.chat_state import Dialog
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Recent, Sense
+from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
 from bot.core.parsing.stated_passwords import states_password
@@ -59,6 +61,7 @@ REVIVING_MIN = 0.9
 """A less likely correction does not bring back the values of a cancelled card."""
 CHANGE_ASSIGNMENT, COURSE_RULES = "changeassignment", "tutor.course_rules"
 OTHER_ROLE_MIN = 0.9
+ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
 PUBLISH, PUBLISH_MIN = "publish_item", 0.01
 """A sentence that speaks of grades stays below this."""
 CAPTION_MIN = 0.25
@@ -129,6 +132,7 @@ class Reader:
             whole, parts = meant, []
         reading = await _new_request(message, whole, parts, open_dialog)
         reading = reading and _for_unpublished(message, whole, _for_replaced_sheet(message, reading, allowed))
+        reading = reading and await _for_coming_excuse(message, whole, reading)
         if reading and UNDO in allowed:
             reading = _for_last_change(message, whole, reading)
         return await self._checked(message, whole, reading, allowed)
@@ -251,6 +255,17 @@ def _for_unpublished(message: Message, whole: Guess, reading: Reading) -> Readin
     others = [each for each in reading.others if each.intent != PUBLISH]
     label = _(intents()[PUBLISH].label)
     return replace(reading, intent=PUBLISH, command="publish", label=label, others=others)
+
+
+async def _for_coming_excuse(message: Message, whole: Guess, reading: Reading) -> Reading | None:
+    """The tagger cannot know that an excuse is for a coming meeting. /attendance can remove those."""
+    if reading.intent != REMOVE_EXCUSE:
+        return reading
+    registers = await unless_failed(message.chat.lms.get_all(Register)) or []
+    if not any(register.advance_excuses for register in registers):
+        return reading
+    student = [span for span in message.tagged.spans(whole.request, ATTENDANCE) if span.arg == "student"]
+    return await message.reading(whole, ATTENDANCE, student)
 
 
 def _for_last_change(message: Message, whole: Guess, reading: Reading) -> Reading:

@@ -82,7 +82,7 @@ async def test_what_the_person_reads_as_something_broke_isfound() -> None:
 
 async def test_a_refusal_that_has_written_is_found() -> None:
     (found,) = await Broken().writes_and_refuses()
-    assert found == "refused, and yet other rows in announcement, audit, event"
+    assert found == "refused, and yet other rows in announcement, audit, event, reversal"
 
 
 @pytest.mark.parametrize(

@@ -94,7 +94,7 @@ async def test_a_refusal_that_has_written_is_found_among_those_who_write_rightly
     async with TelegramRoom(with_broken) as room:
         ((updates, what),) = await found_of(room, lines)
     assert "/broken" in updates
-    assert what == "refused, and yet other rows in announcement, audit, event"
+    assert what == "refused, and yet other rows in announcement, audit, event, reversal"
 
 
 @pytest.mark.slow
@@ -119,7 +119,7 @@ async def test_each_caption_of_an_album_is_checked(monkeypatch: pytest.MonkeyPat
         seen = await album_of(room, *captions)
         return [what for _, what in violations(seen)]
 
-    wrong = ["refused, and yet other rows in announcement, audit, event"]
+    wrong = ["refused, and yet other rows in announcement, audit, event, reversal"]
     async with TelegramRoom(with_act) as room:
         # Each album is complete after two parts, and not after a time.
         with monkeypatch.context() as patch:

@@ -211,6 +211,7 @@ WITHOUT_A_ROW = {
     "invitations": "finds the account of somebody who joins",
     "people": "defines who is in the class",
     "privacy": "erases people",
+    "publishing": "counts who has opened an item",
     "quizzes": "a quiz is an assignment, with the same dates, excuses and zeros",
 }
 """The other packages that read the class list, and why they need no values of their own."""

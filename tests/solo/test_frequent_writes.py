@@ -27,11 +27,11 @@ from tests.solo.classroom import SoloClassroom, seated
 pytestmark = pytest.mark.slow
 
 RUN_AND_BUILT = {
-    "announcement": (15, 0),
+    "announcement": (23, 0),
     "hand-in": (66, 0),
     "quiz answer": (37, 0),
-    "last quiz answer": (70, 0),
-    "grade": (35, 0),
+    "last quiz answer": (72, 0),
+    "grade": (55, 0),
 }
 
 

@@ -41,4 +41,9 @@ async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() 
                 await user._send(request, None)
             assert list(refused.value.violations) == ["preview"]
             request.preview_effects = True
-            assert await user._send(request, None) == lms.PostResponse(preview={})
+            response = await user._send(request, None)
+            if user is root:  # staff are told that any reveal is final
+                assert response.report.final.reason == "FINAL_CHANGE"
+                response.report.ClearField("final")
+            report = {"notifies": True} if user is root else None
+            assert response == lms.PostResponse(preview={}, report=report)

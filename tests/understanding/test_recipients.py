@@ -84,7 +84,8 @@ async def test_a_sentence_without_its_value_gets_a_question_and_no_card(course: 
                 replies[intent.name] = await okonkwo.say("do that")
             await okonkwo.say("/cancel")
     bare = [name for name, each in replies.items() if each == f"{intents()[name].label}? [Confirm] [Cancel]"]
-    assert bare == ["correctgrades", "gradenext", "invite"]  # they need no value to begin
+    assert bare == ["gradenext", "invite"]  # they need no value to begin
+    assert replies["correctgrades"] == "Correct the scores? This cannot be undone. [Confirm] [Cancel]"
     assert replies["change_settings.zone"].startswith("Which time zone?")
 
 

@@ -12,14 +12,14 @@ from bot.client import NewScheduleChange, Scheduled, SearchHit
 from bot.commands.for_scripts import scripts
 from bot.commands.for_scripts.translations import with_card
 from bot.commands.materials.replacement import REPLACES, UploadArgs, doubts_about_replacement
-from bot.commands.materials.scheduled import (
-    LONG_AGO,
+from bot.commands.materials.scheduled_cards import LONG_AGO
+from bot.commands.materials.search import Result, is_in_material, result_card
+from bot.commands.publishing.scheduled import (
     NOW,
     ScheduledArgs,
     preview_scheduled,
     publish_now_button,
 )
-from bot.commands.materials.search import Result, is_in_material, result_card
 from bot.commands.questions.questions import WHICH_QUESTION, latest_questions
 from bot.commands.routing import menu_button
 from bot.content.reading.display import published_materials

@@ -487,6 +487,8 @@ async def ask_before_reply(chat: Chat, values: ResolveArgs) -> Reply | None:
             _not_released(draft),
             buttons=[release_one_button(draft, regrade.student_name)],
         )
+    if chat.incoming.press.startswith("confirm:") and not regrade.student_disabled:
+        return None  # its card has warned, and the grade has been released since
     if values["close"] is not False:
         return card(_("Close the request about {work}?", work=_work(regrade)), *reply)
     return card(_("Answer the request about {work}?", work=_work(regrade)), *reply) if reply else None

@@ -19,7 +19,7 @@ from bot.client import (
     Scheduled,
 )
 from bot.client.weeks import week_id
-from bot.commands.materials.scheduled import LONG_AGO
+from bot.commands.materials.scheduled_cards import LONG_AGO
 from bot.content.files.caption_names import (
     captions_by_recording,
     distance,

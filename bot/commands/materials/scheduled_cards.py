@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime
+
 from bot.chat import Chat
 from bot.client import Receipt, Scheduled
 from bot.commands.routing import menu_button
@@ -11,6 +13,9 @@ from bot.core.messages import Reply
 from bot.replies import button, saved_card
 from bot.replies.publication import only_for_staff
 from bot.replies.scheduled import scheduled_label, waits_for_week
+
+LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
+"""Means now, also in a retry and on a node whose clock is behind."""
 
 
 def scheduled_card(chat: Chat, receipt: Receipt[Scheduled], *details: str) -> Reply:

@@ -140,7 +140,7 @@ class _ToPublish(AnyItemArg):
 
 
 async def _to_publish(chat: Chat, values: PublishArgs) -> list[Choice]:
-    hidden = await hidden_items(chat) if values["faq"] is None else []
+    hidden = await hidden_items(chat) if values.get("faq") is None else []
     return hidden or await latest_questions(chat, values)
 
 

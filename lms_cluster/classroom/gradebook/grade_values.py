@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Collection, Iterable, Sequence
-from typing import NamedTuple
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from typing import Any, NamedTuple
 
 from lms_cluster.classroom.context import without_index
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     grades_of,
-    parts_by_version,
     stored_marks,
 )
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
@@ -81,6 +80,28 @@ def _attempts(assignments: Collection[int], students: Collection[str]) -> dict[P
     return {row[:3]: row[3] for row in _attempts_of.tuples(list(assignments), names)}
 
 
+_scores_of = CompiledSelect(
+    RubricScore.select(RubricScore.submission, RubricScore.version, RubricScore.place, LINE_SCORE).where(
+        RubricScore.submission.in_(LIST_PARAMETER)
+    )
+)
+_files_of = CompiledSelect(
+    FeedbackFile.select(
+        FeedbackFile.submission,
+        FeedbackFile.version,
+        FeedbackFile.place,
+        FeedbackFile.file,
+        FeedbackFile.name,
+    ).where(FeedbackFile.submission.in_(LIST_PARAMETER))
+)
+
+
+def _by_version(parts: CompiledSelect[Any], submissions: list[int]) -> Mapping[tuple[int, int], list[Any]]:
+    """As `parts_by_version`, with a compiled statement, because every grade runs it."""
+    rows = parts.tuples(submissions) if submissions else ()
+    return grouped((row[:2], row[2:]) for row in sorted(rows))
+
+
 class Histories:
     """All versions of the grades at some places."""
 
@@ -89,8 +110,7 @@ class Histories:
         grades = grades_of(self.submissions.values())
         self._versions = grouped((each.submission, each) for each in grades)
         graded = sorted(self._versions)
-        self._scores = parts_by_version(graded, RubricScore.place, LINE_SCORE)
-        self._files = parts_by_version(graded, FeedbackFile.place, FeedbackFile.file, FeedbackFile.name)
+        self._scores, self._files = _by_version(_scores_of, graded), _by_version(_files_of, graded)
         self._marks = stored_marks((each.submission, each.version) for each in grades)
 
     def versions(self, place: Place) -> list[StoredGrade]:

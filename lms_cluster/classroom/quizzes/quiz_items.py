@@ -131,8 +131,8 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     is_past = extensions.dates(assignment, "").is_closed(now_ms)
     is_over = is_past and has_closed(assignment, everybody().of_class(assignment), now_ms)
     # The right answers and the points for each answer would tell a hidden score.
-    is_hidden = not quiz.practice and bool(hidden_students(assignment.number, [student]))
-    is_over &= not is_hidden
+    is_hidden = cache(lambda: not quiz.practice and bool(hidden_students(assignment.number, [student])))
+    is_over = is_over and not is_hidden()
     data.right_answers = quiz.practice or is_over
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
@@ -181,8 +181,8 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     )
     rules = marking_rules(assignment)
     data.marks_wait = not data.right_answers and (
-        is_hidden
-        or (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        (assignment.attempts_max == 1 and rules >= WAITING_MARKS_VERSION)
+        or (data.finished and is_hidden())
         or holds_scores(assignment, quiz, now_ms)
         or everybody().has_later_section(assignment, student, now_ms)
     )

@@ -173,6 +173,7 @@ def _answers() -> ReleasedTable:
         _added(12, TutorAnswer.next_term),
         _added(12, Post.state),
         _added(12, Post.edited_ms),
+        _added(14, Post.suspension),
     )
     return ReleasedTable("answer", 6, rows, columns, Thread.asker)
 

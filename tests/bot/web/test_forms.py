@@ -110,8 +110,8 @@ WITHOUT_FORM = {
     "submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct followup "
     "importgrades personal post regrade rephrase resolve reveal submit thread",
-    "They do one thing at a time to an item of a list.": "addtime approve assistants publish release "
-    "scheduled",
+    "They do one thing at a time to an item of a list.": "addtime approve assistants hidegrades publish "
+    "release scheduled",
     "A button gives all but one value.": "reviewgrades",
     "They are one line or one tap, in a lecture.": "attendance poll vote",
     "They have a page or a panel.": "feedback grade gradenext quiz week writereview",

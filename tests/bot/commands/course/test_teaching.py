@@ -87,9 +87,9 @@ async def test_another_chat_of_the_account_follows_with_whoami(speaker: Speaker)
 
 async def test_teaching_again_needs_no_confirmation(speaker: Speaker) -> None:
     await speaker.sign_in("root")
-    first = await speaker.teach()
+    await speaker.teach()
     again = await speaker.say("/teach")
-    assert again.text.plain.splitlines()[0] == first.text.plain.splitlines()[0]
+    assert again.text.plain.startswith("Nothing has changed: it was already like that.")
 
 
 @pytest.mark.parametrize("username", ["grace", "ada"])

@@ -20,6 +20,6 @@ async def test_one_press_lets_the_administrator_teach(site) -> None:
     await bar.get_by_role("link", name="Overview").click()
     await expect(tab.page.get_by_text("Nobody teaches this course yet.")).to_be_visible()
     await tab.page.locator("button.primary", has_text="Teach this course").click()
-    await tab.press("Confirm")
+    await tab.button("Confirm").click()
     await expect(bar.get_by_role("link", name="Gradebook")).to_be_visible()
     await tab.screenshot("first-visit")

@@ -62,5 +62,5 @@ async def test_new_work_gets_a_group_and_the_gradebook_says_why_a_total_is_missi
     await expect(editor.field(GROUP)).to_have_value("")
     await grace.check_screen("group-editor")
     await editor.press("Continue", "Counts in")
-    await editor.press("Publish", "Grant an extension")
+    await editor.press("Publish the quiz", "Grant an extension")
     assert "Lab 1, Lab check" in text_of(await other.say("/weights"))

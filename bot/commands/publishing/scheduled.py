@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
@@ -11,13 +11,14 @@ from bot.arguments.sections import describe_sections
 from bot.chat import Chat
 from bot.client import Event, NewScheduleChange, PublicationState, Scheduled
 from bot.commands.assignments.student_view import PREVIEW, preview_button, preview_material
-from bot.commands.materials import router
 from bot.commands.materials.scheduled_cards import (
+    LONG_AGO,
     is_part_of_hidden_week,
     scheduled_card,
     when_published,
     why_stopped,
 )
+from bot.commands.publishing import router
 from bot.commands.publishing.publishing import PublishArgs, preview_publishing, publish
 from bot.commands.routing import Notice, menu_button
 from bot.content.files.hidden_parts import removed_from_stored
@@ -44,8 +45,6 @@ _WORDS = {
     **dict.fromkeys(words_in_all_languages(N_("now")), NOW),
     **dict.fromkeys(words_in_all_languages(N_("cancel")), CANCEL),
 }
-LONG_AGO = datetime(2000, 1, 1, tzinfo=UTC)
-"""Means now, also in a retry and on a node whose clock is behind."""
 
 
 def _change_arg(calendar: Calendar) -> Arg:
