@@ -178,7 +178,7 @@ async def test_a_sentence_takes_a_coming_excuse_back(room):
     await room.staff("excuse Ada from thursdays class")
     assert await coming(room) == [("ada", "Thu 12")]
     reply = await room.ask("remove Ada's excuse for thursday")
-    assert "Remove the excuse" in [each.label for row in reply.buttons for each in row]
+    assert "Thu 12 Nov: Remove the excuse" in [each.label for row in reply.buttons for each in row]
     await room.staff("mark Ada present on thursday")
     assert (await coming(room), await room.client().lectures()) == ([], [])
 

@@ -75,8 +75,8 @@ async def test_only_people_get_a_button_that_restores_a_withdrawn_material(class
     monkeypatch.setattr(Incoming, "may_be_program", True)
     for_scripts = labels((await course.play("grace: /materials M1"))[-1])
     course.store.close()
-    assert for_scripts[0] == "Earlier files"
-    assert for_people == ["Restore", *for_scripts]
+    assert "Restore" in for_people and "Earlier files" in for_scripts
+    assert for_scripts == [label for label in for_people if label != "Restore"]
 
 
 async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_scripts(say, monkeypatch):
