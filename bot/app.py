@@ -82,7 +82,7 @@ async def open_classroom(config: Config) -> AsyncIterator[Classroom]:
     client = LmsClient(config.nodes, config.certificate)
     watching = asyncio.create_task(config.certificate.watch()) if config.certificate else None
     try:
-        calendar = Calendar(lambda: datetime.now(UTC), config.time_zone)
+        calendar = Calendar(lambda: datetime.now(UTC), config.time_zone, client.course_details.time_zone)
         shown_answers = ShownAnswers()
         registry = build_registry(client, calendar, shown_answers, config.title, config.web_url, config.ways)
         yield Classroom(client, registry, shown_answers, calendar, config.ways)

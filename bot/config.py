@@ -41,11 +41,11 @@ class Config:
     nodes: Mapping[str, str]
     """Node ids to "host:port"."""
     time_zone: ZoneInfo
-    """The time zone of the course."""
+    """The time zone of the course, unless staff have set another."""
     certificate: Certificate | None = None
     """None: connections are not encrypted."""
     title: str = ""
-    """The title of the course; empty if unknown."""
+    """The title of the course, unless staff have set another; empty if unknown."""
     web_url: str = ""
     """The public address of the web chat, which ends with a slash; empty if unknown."""
     ways: SignInWays = PASSWORDS_AND_LINKS

@@ -197,7 +197,7 @@ class MailConfig:
     """The SMTP server, "host:port"."""
     sender: str
     course: str
-    """The title, which is the sender's name."""
+    """The title in cluster.toml. It is the sender's name, unless staff have set another."""
     web_url: str
     has_implicit_tls: bool = False
     """TLS from the first byte, instead of STARTTLS."""

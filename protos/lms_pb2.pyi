@@ -13778,6 +13778,74 @@ class NewAnnouncement(_message.Message):
 Global___NewAnnouncement: _TypeAlias = NewAnnouncement  # noqa: Y015
 
 @_typing.final
+class CourseDetails(_message.Message):
+    """The title and the time zone that staff have set. For an empty one, the key in cluster.toml applies."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    TIME_ZONE_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    time_zone: _builtins.str
+    """A name of the tz database, such as "Europe/Berlin"."""
+    version: _builtins.int
+    """The number of changes so far."""
+    def __init__(
+        self,
+        *,
+        title: _builtins.str = ...,
+        time_zone: _builtins.str = ...,
+        version: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["time_zone", b"time_zone", "title", b"title", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CourseDetails: _TypeAlias = CourseDetails  # noqa: Y015
+
+@_typing.final
+class NewCourseDetails(_message.Message):
+    """By an instructor or an administrator. A value that is not set stays. Each applies until an operator edits its key in cluster.toml.
+    No stored time moves. The response has no item.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TITLE_FIELD_NUMBER: _builtins.int
+    TIME_ZONE_FIELD_NUMBER: _builtins.int
+    CONFIGURED_FIELD_NUMBER: _builtins.int
+    title: _builtins.str
+    time_zone: _builtins.str
+    @_builtins.property
+    def configured(self) -> Global___CourseDetails:
+        """Set by the node: the keys in its cluster.toml."""
+
+    def __init__(
+        self,
+        *,
+        title: _builtins.str | None = ...,
+        time_zone: _builtins.str | None = ...,
+        configured: Global___CourseDetails | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_time_zone", b"_time_zone", "_title", b"_title", "configured", b"configured", "time_zone", b"time_zone", "title", b"title"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_time_zone", b"_time_zone", "_title", b"_title", "configured", b"configured", "time_zone", b"time_zone", "title", b"title"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__time_zone: _TypeAlias = _typing.Literal["time_zone"]  # noqa: Y015
+    _WhichOneofArgType__time_zone: _TypeAlias = _typing.Literal["_time_zone", b"_time_zone"]  # noqa: Y015
+    _WhichOneofReturnType__title: _TypeAlias = _typing.Literal["title"]  # noqa: Y015
+    _WhichOneofArgType__title: _TypeAlias = _typing.Literal["_title", b"_title"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__time_zone) -> _WhichOneofReturnType__time_zone | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__title) -> _WhichOneofReturnType__title | None: ...
+
+Global___NewCourseDetails: _TypeAlias = NewCourseDetails  # noqa: Y015
+
+@_typing.final
 class NewAnnouncementEdit(_message.Message):
     """By an instructor: replaces the text of an announcement."""
 
@@ -14477,6 +14545,7 @@ class PostRequest(_message.Message):
     PERSONAL_MESSAGE_FIELD_NUMBER: _builtins.int
     TIME_DECISION_FIELD_NUMBER: _builtins.int
     SUPPORT_CONTACT_FIELD_NUMBER: _builtins.int
+    COURSE_DETAILS_FIELD_NUMBER: _builtins.int
     GRADE_CORRECTION_FIELD_NUMBER: _builtins.int
     SYNC_RECORDS_FIELD_NUMBER: _builtins.int
     AUTOGRADER_FIELD_NUMBER: _builtins.int
@@ -14774,6 +14843,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def support_contact(self) -> Global___NewSupportContact: ...
     @_builtins.property
+    def course_details(self) -> Global___NewCourseDetails: ...
+    @_builtins.property
     def grade_correction(self) -> Global___NewGradeCorrection: ...
     @_builtins.property
     def sync_records(self) -> Global___NewSyncRecords: ...
@@ -14948,6 +15019,7 @@ class PostRequest(_message.Message):
         personal_message: Global___NewPersonalMessage | None = ...,
         time_decision: Global___NewTimeDecision | None = ...,
         support_contact: Global___NewSupportContact | None = ...,
+        course_details: Global___NewCourseDetails | None = ...,
         grade_correction: Global___NewGradeCorrection | None = ...,
         sync_records: Global___NewSyncRecords | None = ...,
         autograder: Global___NewAutograder | None = ...,
@@ -14979,13 +15051,13 @@ class PostRequest(_message.Message):
         check_solutions: _builtins.bool = ...,
         then_read: _abc.Iterable[Global___GetRequest] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "course_details", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...
@@ -15070,6 +15142,7 @@ class PostResponse(_message.Message):
     TERM_FIELD_NUMBER: _builtins.int
     RELEASED_FIELD_NUMBER: _builtins.int
     DRAFTS_DIGEST_FIELD_NUMBER: _builtins.int
+    COURSE_DETAILS_FIELD_NUMBER: _builtins.int
     LINK_CODES_FIELD_NUMBER: _builtins.int
     ADDED_FIELD_NUMBER: _builtins.int
     CHANGED_FIELD_NUMBER: _builtins.int
@@ -15108,6 +15181,10 @@ class PostResponse(_message.Message):
     @_builtins.property
     def item(self) -> Global___Item:
         """The item after this post."""
+
+    @_builtins.property
+    def course_details(self) -> Global___CourseDetails:
+        """For NewCourseDetails and NewUndo, if staff have ever set one: the values that are stored now."""
 
     @_builtins.property
     def link_codes(self) -> _containers.RepeatedCompositeFieldContainer[Global___LinkCode]:
@@ -15193,6 +15270,7 @@ class PostResponse(_message.Message):
         term: _builtins.int = ...,
         released: _builtins.int = ...,
         drafts_digest: _builtins.int = ...,
+        course_details: Global___CourseDetails | None = ...,
         link_codes: _abc.Iterable[Global___LinkCode] | None = ...,
         added: _builtins.int = ...,
         changed: _builtins.int = ...,
@@ -15217,9 +15295,9 @@ class PostResponse(_message.Message):
         read: _abc.Iterable[Global___GetResponse] | None = ...,
         publication: Global___PublicationResult | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -17573,6 +17651,7 @@ class GetClusterStatusResponse(_message.Message):
     REPLACED_NUMBERS_FIELD_NUMBER: _builtins.int
     REWRITING_FIELD_NUMBER: _builtins.int
     DECODES_UNCONFINED_FIELD_NUMBER: _builtins.int
+    COURSE_DETAILS_FIELD_NUMBER: _builtins.int
     node_id: _builtins.str
     role: Global___NodeRole.ValueType
     term: _builtins.int
@@ -17653,6 +17732,10 @@ class GetClusterStatusResponse(_message.Message):
         Each has a proof. Such a node stops when it gets the proof with this call, in the metadata "homeroom-replaced".
         """
 
+    @_builtins.property
+    def course_details(self) -> Global___CourseDetails:
+        """Only set if staff have ever changed the title or the time zone."""
+
     def __init__(
         self,
         *,
@@ -17692,10 +17775,11 @@ class GetClusterStatusResponse(_message.Message):
         replaced_numbers: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
         rewriting: _builtins.bool = ...,
         decodes_unconfined: _builtins.bool = ...,
+        course_details: Global___CourseDetails | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "membership", b"membership"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["backups", b"backups", "course_details", b"course_details", "membership", b"membership"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "decodes_unconfined", b"decodes_unconfined", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "rewriting", b"rewriting", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alarm_texts", b"alarm_texts", "alarms", b"alarms", "applied_index", b"applied_index", "backups", b"backups", "clock_ms", b"clock_ms", "cluster_numbers", b"cluster_numbers", "commit_index", b"commit_index", "course_details", b"course_details", "decodes_unconfined", b"decodes_unconfined", "disk_free", b"disk_free", "elections", b"elections", "first_index", b"first_index", "last_erasure_ms", b"last_erasure_ms", "last_index", b"last_index", "leader_id", b"leader_id", "membership", b"membership", "node_id", b"node_id", "peers", b"peers", "pending_queries", b"pending_queries", "problems", b"problems", "replaced_numbers", b"replaced_numbers", "restored", b"restored", "rewriting", b"rewriting", "role", b"role", "rules_version", b"rules_version", "state_hash", b"state_hash", "synced", b"synced", "term", b"term", "tutor_generates", b"tutor_generates", "tutor_model", b"tutor_model", "tutor_queue", b"tutor_queue", "tutor_queue_limit", b"tutor_queue_limit", "tutor_reachable", b"tutor_reachable", "tutor_writer", b"tutor_writer", "tutor_writer_percent", b"tutor_writer_percent", "tutors", b"tutors", "users", b"users"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -403,6 +403,9 @@ def _personal(course: LocalCourse, size: Size) -> None:
     id_ = course.send(size.usernames[3], send_personal_message=request).item.id
     course.send(INSTRUCTOR, decide_time_request=lms.NewTimeDecision(query_id=id_, grant=True))
     course.send(INSTRUCTOR, set_support_contact=lms.NewSupportContact(text="Counselling, 0123 456789"))
+    course.send(INSTRUCTOR, set_course_details=lms.NewCourseDetails(title="Raft", time_zone="Europe/Berlin"))
+    edited = lms.CourseDetails(title="Paxos", time_zone="UTC")
+    course.send(CLUSTER, follow_configuration=log.FollowConfiguration(configured=edited))
     origins = [lms.Origin(item_id=f"M{number}", path=f"{number}.md") for number in range(100)]
     course.send(INSTRUCTOR, record_sync=lms.NewSyncRecords(origins=origins))
 

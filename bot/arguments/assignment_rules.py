@@ -179,7 +179,7 @@ def refusal(assignment: Assignment, calendar: Calendar, sent: datetime | None = 
 
 
 def due_question(calendar: Calendar) -> LazyText:
-    zone = LazyTimeZone(calendar.course_zone)
+    zone = LazyTimeZone(lambda: calendar.zone)
     return N_("When is it due ({zone})? For example 30 nov 18:00, fri 18:00 or +7d.", zone=zone)
 
 

@@ -32,6 +32,7 @@ from google.rpc import error_details_pb2, status_pb2
 
 from bot.client.classmates import classmates_in, note_classmates
 from bot.client.contract import KINDS, POST_FIELDS, Post
+from bot.client.course_details import KnownDetails
 from bot.client.derived import Thread
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
@@ -299,6 +300,7 @@ class Nodes:
         self.streams = 0
         """The number of open event streams."""
         self.versions = NodeVersions(self.addresses)
+        self.course_details = KnownDetails()
         self.unended: set[str] = set()
         """The tokens of sessions that are still to be ended."""
         self.replaced: dict[str, str] = {}
@@ -400,6 +402,8 @@ class Nodes:
         self._cluster_numbers[node_id] = frozenset(status.cluster_numbers)
         if status.leader_id:  # a recovered node without a leader may still refuse to start
             self.replaced = {**status.replaced_numbers, **self.replaced}
+        if self.is_current(node_id):
+            self.course_details.note_status(status)
         return status
 
     def is_current(self, node_id: str) -> bool:
@@ -473,6 +477,10 @@ class Calls:
         self._previews = False
         self._post_headers: tuple[tuple[str, str], ...] = ()
         self._chat_key = secrets.token_bytes(32)
+
+    @property
+    def course_details(self) -> KnownDetails:
+        return self._nodes.course_details
 
     def as_user(self, token: str) -> Self:
         """The client for calls with this session. It shares the connections."""
@@ -725,6 +733,8 @@ class Calls:
                 writes=not (request.preview or request.preview_effects),
             )
         ahead.responses = response.read
+        if response.HasField("course_details"):
+            self.course_details.note(response.course_details)
         return response
 
     async def _write(self, value: type[T], request_id: str, new: Message, field: str = "") -> Receipt[T]:

@@ -27,11 +27,15 @@ def build_registry(
     client: LmsClient,
     calendar: Calendar,
     shown_answers: ShownAnswers,
-    course_title: str = "",
+    configured_title: str = "",
     web_url: str = "",
     ways: SignInWays = PASSWORDS_AND_LINKS,
 ) -> Registry:
     """`calendar` is the course's clock and time zone; the chats' Notifier shares `shown_answers`."""
+
+    def title() -> str:
+        return client.course_details.title() or configured_title or "Homeroom"
+
     optional = {"maillogin": ways.mails_links, "mailinvite": ways.mail, "reconnect": bool(ways.provider)}
     registry = Registry(
         first_steps=FIRST_STEPS,
@@ -43,7 +47,7 @@ def build_registry(
         distress_texts=distress,
         actions=actions(),
         overviews=source,
-        services=Services(client, calendar, shown_answers, course_title or "Homeroom", web_url, ways),
+        services=Services(client, calendar, shown_answers, title, web_url, ways),
         unlisted=frozenset(name for name, works in optional.items() if not works),
     )
     commands = [command for router in routers() for command in router.commands(calendar)]

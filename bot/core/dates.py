@@ -31,7 +31,14 @@ class Calendar:
     """Reads and formats dates in the time zone of the chat. `now` returns aware times."""
 
     now: Callable[[], datetime]
-    course_zone: ZoneInfo
+    configured_zone: ZoneInfo
+    """That of cluster.toml."""
+    stored_zone: Callable[[], ZoneInfo | None] = lambda: None
+    """Returns the zone that staff have set for the course, if any."""
+
+    @property
+    def course_zone(self) -> ZoneInfo:
+        return self.stored_zone() or self.configured_zone
 
     @property
     def zone(self) -> ZoneInfo:

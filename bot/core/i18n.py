@@ -138,11 +138,11 @@ def _in_figures(moment: datetime) -> str:
 class LazyTimeZone:
     """The name of the time zone, as a value of a LazyText."""
 
-    def __init__(self, default: ZoneInfo) -> None:
-        self._default = default
+    def __init__(self, zone: Callable[[], ZoneInfo]) -> None:
+        self._zone = zone
 
     def __str__(self) -> str:
-        return time_zone(self._default).key
+        return self._zone().key
 
 
 def decimal(number: str) -> str:

@@ -22,6 +22,7 @@ from lms_cluster.api.raft_watch import ROLES, RaftWatch
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.runners import all_runners
+from lms_cluster.classroom.course.details import stored_details
 from lms_cluster.classroom.people.accounts import count_users
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.classroom.permissions import ADMINISTRATOR, principal_of
@@ -533,8 +534,8 @@ class ClusterStatus:
     async def get(self, *, with_state_hash: bool) -> lms.GetClusterStatusResponse:
         """This node's own status, without a quorum. It is public. Raises LmsError TOO_MANY_HASHES."""
         status = self.raft_node.status()
-        users, pending, erasure = self.reader.read_now(
-            lambda: (count_users(), count_pending_tutor_queries(), last_erasure())
+        users, pending, erasure, details = self.reader.read_now(
+            lambda: (count_users(), count_pending_tutor_queries(), last_erasure(), stored_details())
         )
         response = lms.GetClusterStatusResponse(
             node_id=status.node_id,
@@ -572,6 +573,7 @@ class ClusterStatus:
             last_erasure_ms=erasure.time_ms,
             rewriting=self.turns.is_claimed,
             decodes_unconfined=not can_confine(),
+            course_details=details,
         )
         if with_state_hash:
             with self._hash_admission.admitted():

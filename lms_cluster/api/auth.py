@@ -21,6 +21,7 @@ from argon2.exceptions import InvalidHashError, VerificationError
 from lms_cluster.api.errors import Context
 from lms_cluster.api.init_data import verified
 from lms_cluster.api.limits import WRONG_PER_ADDRESS_MAX, Admission, Deadline, LoginLimiter
+from lms_cluster.classroom.course.details import course_zone
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.people.accounts import (
     Credentials,
@@ -278,7 +279,7 @@ class Sessions:
             user=user,
             cursor=str(Cursor(accepted.index + 1, 0)),
             unseen_cursor=self._reader.read_now(lambda: unseen_cursor(user.username)),
-            time_zone=self._reader.time_zone.key,
+            time_zone=self._reader.read_now(lambda: course_zone(self._reader.configured_zone)).key,
         )
 
     async def logout(

@@ -27,6 +27,7 @@ from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
 from lms_cluster.api.student_files import files_in
 from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
+from lms_cluster.classroom.course.details import add_configuration, course_zone, stored_details
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
@@ -92,6 +93,8 @@ class Writes:
         response = await self._post(kind, mode, request, command, deadline)
         if response.HasField("report"):
             await self._complete_report(kind, mode, request, response.report)
+        if kind in {"course_details", "undo"} and (details := self.reader.read_now(stored_details)):
+            response.course_details.CopyFrom(details)
         if solution and command.preview_effects:
             solution.add_to(response.preview)
         if needs_mark:
@@ -145,6 +148,8 @@ class Writes:
         if kind in _WITH_TESTS:
             return await self._post_tests(kind, mode, request, command, deadline)
         await self._require_session(token_sha256, deadline)
+        if kind == "course_details":
+            add_configuration(request.course_details, self.reader.configured)
         if kind == "week_publication":
             await self.reader.barrier(deadline)
             find = partial(with_solutions, request.week_publication, self.reader.now_ms())
@@ -155,7 +160,8 @@ class Writes:
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, mode, request, command, deadline)
         await self.reader.barrier(deadline)
-        response = await self.reader.read(partial(prepare, getattr(request, kind), self.reader.time_zone))
+        data, configured = getattr(request, kind), self.reader.configured_zone
+        response = await self.reader.read(lambda: prepare(data, course_zone(configured)))
         response.MergeFrom(await self._propose(kind, mode, request, command, deadline))
         return response
 

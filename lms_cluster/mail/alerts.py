@@ -15,6 +15,7 @@ from datetime import UTC, datetime
 from functools import partial
 from typing import Final
 
+from lms_cluster.classroom.course.details import course_title
 from lms_cluster.classroom.mail.notifications import recipient_of
 from lms_cluster.config import MailConfig
 from lms_cluster.mail.composing import ComposedMail
@@ -85,12 +86,12 @@ class AlertMailer:
 
 def _mails(config: MailConfig, sentences: Sequence[str]) -> list[ComposedMail]:
     administers = (User.role == ROLE_ADMINISTRATOR) | (User.teaching_since > 0)
-    mails = []
+    course, mails = course_title(config.course), []
     for user in User.select().where(administers, ~User.disabled):
         if is_mailable(user.email):
             language = known_language(recipient_of(user.username).settings.language)
-            letters = Letters(config.course, config.web_url, user.display_name, user.username, language)
-            parties = Party(config.course, config.sender), Party(user.display_name, user.email)
+            letters = Letters(course, config.web_url, user.display_name, user.username, language)
+            parties = Party(course, config.sender), Party(user.display_name, user.email)
             message = as_bytes(letters.alert(sentences), *parties, secrets.token_hex(16), datetime.now(UTC))
             mails.append(ComposedMail(user.email, message, has_link=False))
     return mails

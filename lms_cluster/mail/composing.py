@@ -6,6 +6,7 @@ import hashlib
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
+from lms_cluster.classroom.course.details import course_title
 from lms_cluster.classroom.mail.links import ends_access, link_lifetime_ms, may_get_link
 from lms_cluster.classroom.mail.notifications import happenings_in, recipient_of, unsubscribe_code_of
 from lms_cluster.classroom.mail.outbox import MINUTE_MS, MailKind
@@ -31,7 +32,8 @@ def compose_mail(number: int, link_code: str, config: MailConfig, now_ms: int) -
         return None
     user, has_link = mail.user, mail.kind != MailKind.NOTIFICATIONS
     language = known_language(recipient_of(user.username).settings.language, mail.language)
-    letters = Letters(config.course, config.web_url, user.display_name, user.username, language)
+    course = course_title(config.course)
+    letters = Letters(course, config.web_url, user.display_name, user.username, language)
     if has_link and may_get_link(mail, now_ms):
         letter = letters.link(
             link_code,
@@ -45,7 +47,7 @@ def compose_mail(number: int, link_code: str, config: MailConfig, now_ms: int) -
         return None
     # The same on every node, so that mail programs recognize a mail that was sent twice.
     key = hashlib.sha256(f"{config.web_url} {number} {mail.created_ms}".encode()).hexdigest()[:32]
-    parties = Party(config.course, config.sender), Party(user.display_name, user.email)
+    parties = Party(course, config.sender), Party(user.display_name, user.email)
     return ComposedMail(
         user.email, as_bytes(letter, *parties, key, datetime.fromtimestamp(now_ms / 1000, UTC)), has_link
     )

@@ -82,7 +82,7 @@ class Mailer:
 
     def _begin_to_lead(self) -> None:
         self._since = time.monotonic()
-        self._unseen, self._look_at = UnseenEvents(self._reader.time_zone), 0.0
+        self._unseen, self._look_at = UnseenEvents(self._reader.configured_zone), 0.0
         self._failure: Text | None = None
         self._retry_at, self._retry_seconds = 0.0, 0.0
         self._check_at = 0.0

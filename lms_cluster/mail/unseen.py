@@ -7,6 +7,7 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
+from lms_cluster.classroom.course.details import course_zone
 from lms_cluster.classroom.mail.notifications import is_owed_notifications, unseen_events, wants_mail
 from lms_cluster.classroom.mail.outbox import mailed_since
 from lms_cluster.classroom.permissions import current_rights
@@ -28,9 +29,8 @@ _NEVER: Final = datetime.max.replace(tzinfo=UTC)
 class UnseenEvents:
     """Remembers how far it has looked. That only saves time: a new leader finds the same."""
 
-    def __init__(self, zone: ZoneInfo) -> None:
-        """`zone` is that of the course."""
-        self._zone = zone
+    def __init__(self, configured_zone: ZoneInfo) -> None:
+        self._configured_zone = self._zone = configured_zone
         self._settled: dict[str, int] = {}
         """By username, the log index up to which nothing is left to mail."""
         self._looked_at_index, self._next_due = 0, _NEVER
@@ -41,6 +41,7 @@ class UnseenEvents:
         queue = QueueNotificationMails(until_index=applied_index())
         if not since_index or (queue.until_index == self._looked_at_index and now < self._next_due):
             return queue
+        self._zone = course_zone(self._configured_zone)
         wanted = records(User.select().where(wants_mail(), ~is_owed_notifications()).order_by(User.username))
         users = [user for user in wanted if is_mailable(user.email)]
         chats = recipients(user.username for user in users)

@@ -11,10 +11,10 @@ from functools import partial
 from pathlib import Path
 
 from lms_cluster.bucket.restore import restore_into
+from lms_cluster.classroom.course.details import clock_changes
 from lms_cluster.classroom.privacy.revocation import revoke_all
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
-from lms_cluster.classroom.times import changes_in
 from lms_cluster.config import ClusterConfig, NodeConfig
 from protos.command_pb2 import Command, RevokeSecrets
 from protos.shared.logs import Logger
@@ -127,10 +127,12 @@ def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool
         with closing(store), closing(classroom):
             time_ms = classroom.time_ms()  # no other node can confirm this machine's clock
             complete_install(store, classroom)
+            with classroom.reading():
+                changes = clock_changes(config.time_zone, time_ms)
         revocation = Command(
             time_ms=time_ms,
             version=RULES_VERSION,
-            utc_offset_changes=changes_in(config.time_zone, time_ms),
+            utc_offset_changes=changes,
             revoke_secrets=RevokeSecrets(resets_passwords=resets_passwords),
         )
         members = Membership(voters=(node_id,), addresses=((node_id, own.address),))

@@ -398,11 +398,11 @@ class Services:
             classroom, alarms, self._peer_chunks.fetch, Bucket(config.bucket, alarms), raft_node.read_index
         )
         self.reader = Reader(
-            raft_node, classroom, clocks.now if clocks else clock, config.time_zone, contents
+            raft_node, classroom, clocks.now if clocks else clock, config.time_zone, contents, config.title
         )
         turns = Turns(raft_node.node_id, peers or dict, self._peers.ask)
         self.upkeep = FileUpkeep(classroom, self.reader, alarms, turns, lambda: disk.free)
-        proposer = Proposer(raft_node, disk, clocks, config.time_zone, rules)
+        proposer = Proposer(raft_node, disk, clocks, self.reader.clock_changes, rules)
         mailer = Mailer(self.reader, proposer, config.mail)
         push_key = ServerKey(secret)
         pusher = Pusher(self.reader, proposer, config, push_key)

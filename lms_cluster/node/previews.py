@@ -9,7 +9,6 @@ from functools import partial
 
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom.state_machine import read_effects
-from lms_cluster.classroom.times import changes_in
 from lms_cluster.errors import lms_error
 from lms_cluster.node.replication import Proposer, Reader, accepted
 from protos import lms_pb2 as lms
@@ -51,7 +50,7 @@ class Previews:
         """Finds only the effects. That is a read, so it waits neither for apply nor for other previews."""
         await self._reader.barrier(deadline)
         command.time_ms, command.version = self._reader.now_ms(), self._proposer.rules_version()
-        command.utc_offset_changes.extend(changes_in(self._reader.time_zone, command.time_ms))
+        command.utc_offset_changes.extend(self._reader.clock_changes(command.time_ms))
         view = partial(read_effects, command)
         # A hand-in concerns one student or team, and is quicker than a change of threads.
         return self._reader.read_now(view) if command.HasField("submit") else await self._reader.read(view)

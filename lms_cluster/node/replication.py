@@ -10,7 +10,7 @@ import asyncio
 import random
 import secrets
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass
@@ -20,6 +20,7 @@ from zoneinfo import ZoneInfo
 from google.protobuf.message import Message
 
 from lms_cluster.api.limits import Deadline
+from lms_cluster.classroom.course.details import clock_changes
 from lms_cluster.classroom.operations import COMMANDS, CommandType
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import (
@@ -31,14 +32,14 @@ from lms_cluster.classroom.rules_versions import (
     SECOND_RULES_VERSION,
 )
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
-from lms_cluster.classroom.times import changes_in, instant_ms, utc_offset_changes
+from lms_cluster.classroom.times import instant_ms, utc_offset_changes
 from lms_cluster.errors import LmsError, lms_error, not_leader
 from lms_cluster.node.clocks import ClockMonitor
 from lms_cluster.node.cluster_rules import ClusterRules
 from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import DISK_ALMOST_FULL, DiskMonitor, disk_almost_full
 from protos import lms_pb2 as lms
-from protos.command_pb2 import Command, Outcome
+from protos.command_pb2 import Command, Outcome, UtcOffsetChange
 from protos.shared.deadlines import exact_until
 from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable, Role, Status
 from raft.runtime.raft_node import RaftNode
@@ -75,13 +76,13 @@ def not_leader_error(status: Status) -> LmsError:
 
 @dataclass(eq=False, repr=False)
 class Proposer:
-    """Without `clocks`, this node's clock is not checked. `time_zone` is that of the course. Without
+    """Without `clocks`, this node's clock is not checked. `clock_changes` is that of the Reader. Without
     `rules`, all nodes are taken to know the newest rules."""
 
     raft_node: RaftNode
     disk: DiskMonitor
     clocks: ClockMonitor | None = None
-    time_zone: ZoneInfo | None = None
+    clock_changes: Callable[[int], Sequence[UtcOffsetChange]] | None = None
     rules: ClusterRules | None = None
 
     @property
@@ -149,9 +150,9 @@ class Proposer:
             await self.require_nodes_for(COMMANDS[kind], command)
         # Responses can depend on the rules, and all nodes must compute the same history hash.
         command.version = min(command.version, self.rules_version())
-        if self.time_zone and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
+        if self.clock_changes and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
             # Any command can lead to new late penalties.
-            command.utc_offset_changes.extend(changes_in(self.time_zone, command.time_ms))
+            command.utc_offset_changes.extend(self.clock_changes(command.time_ms))
         self.disk.require_room()
         if self.clocks:
             await self.clocks.require_right(command.time_ms, deadline)
@@ -223,14 +224,16 @@ class Reader:
         raft_node: RaftNode,
         classroom: Classroom,
         clock: Callable[[], float],
-        time_zone: ZoneInfo,
+        configured_zone: ZoneInfo,
         contents: Contents | None = None,
+        configured_title: str = "",
     ) -> None:
-        """`clock` returns Unix time in seconds. `time_zone` is that of the course."""
+        """`clock` returns Unix time in seconds. The zone and the title are those of cluster.toml."""
         self._raft_node = raft_node
         self._classroom = classroom
         self._clock = clock
-        self.time_zone = time_zone
+        self.configured_zone = configured_zone
+        self.configured = lms.CourseDetails(title=configured_title, time_zone=configured_zone.key)
         self.contents = contents or Contents(classroom)
         self._threads = ThreadPoolExecutor(THREADS, thread_name_prefix="reader")
         self._free_threads = asyncio.Semaphore(THREADS)
@@ -267,10 +270,15 @@ class Reader:
         """Calls `view` on this thread, for short reads."""
         with (
             self._classroom.reading(),
-            utc_offset_changes(changes_in(self.time_zone, self.now_ms())),
+            utc_offset_changes(clock_changes(self.configured_zone, self.now_ms())),
             exact_until(exact_until_ms()),
         ):
             return view()
+
+    def clock_changes(self, time_ms: int) -> Sequence[UtcOffsetChange]:
+        """The changes of the course's clock, for a command with this time."""
+        with self._classroom.reading():
+            return clock_changes(self.configured_zone, time_ms)
 
     async def principal(self, token_sha256: bytes, deadline: Deadline) -> Principal:
         """The owner of the token. Raises LmsError SESSION_ENDED and NO_QUORUM."""

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 
+from lms_cluster.classroom.course.details import due_after_edit
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.errors import LmsError, translatable
@@ -41,12 +42,15 @@ class ReminderScheduler:
         while True:
             if self.proposer.leads:
                 now_ms = int(self.clock() * 1000)
-                due = await self.reader.read(partial(scheduled_commands, now_ms))
+                due = await self.reader.read(partial(self._due, now_ms))
                 holds = (each for each in due if each.publish_scheduled.awaited_id)
                 self._has_silent_hold = not all(map(self._all_nodes_know, holds))
                 for command in filter(self._all_nodes_know, due):
                     await self._propose(command)
             await asyncio.sleep(POLL_SECONDS)
+
+    def _due(self, now_ms: int) -> list[Command]:
+        return [*due_after_edit(self.reader.configured), *scheduled_commands(now_ms)]
 
     def _all_nodes_know(self, command: Command) -> bool:
         return self.proposer.rules_version() >= COMMANDS[str(command.WhichOneof("data"))].rules_needed(

@@ -9,6 +9,7 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
+from lms_cluster.classroom.course.details import course_title, course_zone
 from lms_cluster.classroom.mail.notifications import own_due_ms, unseen_events, with_current_items
 from lms_cluster.classroom.permissions import Principal, current_rights
 from lms_cluster.classroom.times import instant_ms
@@ -45,8 +46,9 @@ class Push:
 class DuePushes:
     """Remembers how far it has looked. That only saves time: a new leader finds the same."""
 
-    def __init__(self, course: str, zone: ZoneInfo) -> None:
-        self._course, self._zone = course, zone
+    def __init__(self, configured_title: str, configured_zone: ZoneInfo) -> None:
+        self._configured_title = configured_title
+        self._configured_zone = self._zone = configured_zone
         self._settled: dict[int, PushPosition] = {}
         """By the subscription's number, the position up to which there was nothing to push."""
         self._looked_at_index, self._look_again_ms = 0, 0
@@ -57,6 +59,7 @@ class DuePushes:
         if index == self._looked_at_index and now_ms < self._look_again_ms:
             return []
         self._look_again_ms = now_ms + DAY_MS
+        self._zone = course_zone(self._configured_zone)
         with_users = PushSubscription.select(PushSubscription.number, Session.user).join(Session)
         usernames: dict[int, str] = dict(tuples(with_users))
         enabled = User.select().where(among(User.username, usernames.values()), ~User.disabled)
@@ -110,7 +113,7 @@ class DuePushes:
         if not news:
             self._settled[subscription.number] = position
             return None
-        message = message_of(news, self._course, settings.language)
+        message = message_of(news, course_title(self._configured_title), settings.language)
         return Push(subscription, message, self._kept_seconds(settings, now_ms), position)
 
     def _waits_until(self, at_ms: int, now_ms: int) -> bool:

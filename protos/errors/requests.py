@@ -27,6 +27,7 @@ ERRORS = {
 FIELD_ERRORS = {
     "EMPTY": "must not be empty",
     "NOT_ONE_LINE": "must be one line of text",
+    "NOT_A_TIME_ZONE": "must be a time zone such as Europe/Berlin",
     "CONTROL_CHARACTERS": "must be text without control characters",
     "TOO_LONG": "must be at most {max:,} characters, you sent {sent:,}",
     "LENGTH_OUT_OF_RANGE": "must be {min} to {max} characters, you sent {sent}",

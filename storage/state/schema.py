@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="43743edff213d2e5594d3d3bd0de149e590461a2752bfb6106a6f1d73def9f4b",
+    digest="935fab00080941da6d4ae0abb38218173d2c5be8cae01d6c4735578359d21674",
 )

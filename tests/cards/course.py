@@ -128,7 +128,7 @@ class _Place(Place):
 class Course:
     def __init__(self, classroom, clock):
         self.classroom, self.clock, self.place = classroom, clock, _Place()
-        calendar = Calendar(clock, ZoneInfo("UTC"))
+        calendar = Calendar(clock, ZoneInfo("UTC"), classroom.client.course_details.time_zone)
         registry = build_registry(classroom.client, calendar, ShownAnswers(), ways=SignInWays(mail=True))
         self.store = BotStore(classroom.folder / "bot.db", "place")
         self._engine = Engine(self.place, registry, self.store, lambda: clock().timestamp())

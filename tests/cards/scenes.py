@@ -168,6 +168,7 @@ SCENES = {
     "publish": Scene("grace: /publish Q3", OTHER_ANSWER, "failed twice"),
     "rephrase": Scene("grace: /rephrase Q3 exam -> test", OTHER_ANSWER, "failed twice"),
     "correct": Scene("grace: /correct Q1 By most.", "alan: /correct Q1 By all. | [Confirm]", "By all."),
+    "course": Scene("grace: /course zone=Berlin", "alan: /course zone=Tokyo | [Confirm]", "Asia/Tokyo"),
     "contact": Scene("grace: /contact Call 111", "alan: /contact Call 222 | [Confirm]", "222"),
     "adduser": Scene(
         "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm] | /adduser ada student Ada | -",

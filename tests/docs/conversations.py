@@ -155,7 +155,7 @@ class Recorder(ScriptAdapter):
     async def play(self) -> None:
         client = self._classroom.client
         shown_answers = ShownAnswers()
-        calendar = Calendar(self._clock, ZONE)
+        calendar = Calendar(self._clock, ZONE, client.course_details.time_zone)
         registry = build_registry(client, calendar, shown_answers)
         store = BotStore(self._state / "bot.db", self.name)
         engine = Engine(self, registry, store, time.time)

@@ -156,6 +156,11 @@ def record_sync(story: Story) -> None:
 
 
 @move()
+def set_course_details(story: Story) -> None:
+    story.send("set_course_details", title=story.mark(anybody))
+
+
+@move()
 def set_support_contact(story: Story) -> None:
     story.send("set_support_contact", text=story.mark(anybody))
 

@@ -11,6 +11,7 @@ from typing import Any
 from lms_cluster.api.calendars import calendar_of
 from lms_cluster.api.spelling import Vocabulary
 from lms_cluster.classroom.chats.recipients import Recipient
+from lms_cluster.classroom.course.details import course_title
 from lms_cluster.classroom.course.support_contact import support_contact
 from lms_cluster.classroom.mail.notifications import unseen_events, with_current_items
 from lms_cluster.classroom.operations import COLLECTIONS, Collection
@@ -134,6 +135,7 @@ def read_everything(story: Story, reader: Person) -> None:
         story.check(reader, lms.EventKind.Name(event.kind), event)
     with story.course.classroom.reading():
         story.check(reader, "the contact", support_contact())
+        story.check(reader, "the title", course_title(""))
         story.check(
             reader, "the calendar", calendar_of(principal_of(token(reader.username)), story.course.now_ms)
         )

@@ -70,7 +70,7 @@ class Outcomes:
 def room_over(client: LmsClient, zone: ZoneInfo, outcomes: Outcomes) -> Classroom:
     """The commands over the client; their successes are noted."""
     shown_answers = ShownAnswers()
-    calendar = Calendar(lambda: datetime.now(UTC), zone)
+    calendar = Calendar(lambda: datetime.now(UTC), zone, client.course_details.time_zone)
     registry = build_registry(client, calendar, shown_answers)
     for commands in registry.commands, registry.for_scripts.commands:
         commands.update({name: _noted(command, outcomes.succeeded) for name, command in commands.items()})

@@ -101,6 +101,7 @@ async def test_the_intents_that_need_no_tap_only_read(course: Course) -> None:
         *("ask", "cancel", "download", "draftquiz", "login", "outstanding", "quiz", "stats", "weights"),
         "regradewindow",
         "cluster",
+        "course",
         "ratings",
         "start",
         "week",

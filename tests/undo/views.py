@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
+from zoneinfo import ZoneInfo
 
 from google.protobuf.message import Message
 
+from lms_cluster.classroom.course.details import course_title, course_zone
 from lms_cluster.classroom.course.support_contact import support_contact
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import Principal, current_rights
@@ -31,6 +33,8 @@ def views_of(course: Course) -> Views:
     views: Views = {}
     with course.classroom.reading(), exact_until(exact_until_ms()):
         views["anybody: the contact"] = support_contact()
+        views["anybody: the title"] = course_title("Raft")
+        views["anybody: the time zone"] = course_zone(ZoneInfo("UTC")).key
         count = Assignment.select().count()
         requests = dict(
             _requests([f"A{n}" for n in range(max(0, count - NEWEST_ASSIGNMENTS) + 1, count + 1)])

@@ -121,7 +121,6 @@ class ChatRoutes:
         accounts = settings.demo_accounts if _is_from_this_machine(request) else ()
         response = json_response(
             {
-                "course": conversation_of(request).services.course_title,
                 "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),
@@ -179,6 +178,7 @@ class ChatRoutes:
         services = self._adapter.registry.services
         course_zone = services.calendar.course_zone.key if services else ""
         return {
+            "course": services.course_title if services else "",
             "zones": {"own": state.time_zone or course_zone, "course": course_zone},
             "cursor": self._timelines.cursor(chat),
             "moment": self._timelines.new_id(),

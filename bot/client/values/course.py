@@ -36,6 +36,13 @@ class CopiedAssignment:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class CourseDetails:
+    title: str = ""
+    time_zone: str = ""
+    version: int = 0
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class LaterDates:
     assignment_id: str = ""
     reviews_until: datetime | None = None
@@ -55,6 +62,13 @@ class NewAnnouncementEdit(Post["Announcement"]):
     text: str
     edits: int
     silent: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewCourseDetails(Post["None"]):
+    title: str | None = None
+    time_zone: str | None = None
+    configured: CourseDetails | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

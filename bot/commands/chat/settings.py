@@ -3,15 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-import difflib
-import re
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import cache
 from typing import TypedDict
-from zoneinfo import available_timezones
 
 from bot import arguments
+from bot.arguments.time_zones import zone_named
 from bot.chat import Chat
 from bot.client import LmsError, NewMailSetting
 from bot.commands.chat import router
@@ -40,17 +37,6 @@ from bot.replies import button, card
 from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 
-_OFFSET = re.compile(r"(?:utc|gmt)?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
-_EASTMOST, _WESTMOST = 14, -12
-_BETWEEN_HOURS = {
-    "-9:30": "Pacific/Marquesas",
-    "+4:30": "Asia/Kabul",
-    "+5:30": "Asia/Kolkata",
-    "+5:45": "Asia/Kathmandu",
-    "+6:30": "Asia/Yangon",
-    "+8:45": "Australia/Eucla",
-    "+9:30": "Australia/Darwin",
-}
 _TOPICS = {
     "materials": N_("new materials"),
     "assignments": N_("new assignments and extensions"),
@@ -85,16 +71,6 @@ _LANGUAGE_WORDS = {"en": words_in_all_languages(N_("english")), "de": words_in_a
 
 TOPIC_OF = {word: topic for topic, name in TOPIC_NAMES.items() for word in words_in_all_languages(name)}
 _LANGUAGE_OF = {word: tag for tag, words in _LANGUAGE_WORDS.items() for word in words}
-
-
-def _zone_at(offset: re.Match[str]) -> str:
-    """The name of a time zone with this offset all year; empty if there is none."""
-    sign, hours, minutes = offset[1], int(offset[2]), offset[3] or "00"
-    if minutes != "00":
-        return _BETWEEN_HOURS.get(f"{sign}{hours}:{minutes}", "")
-    east = int(f"{sign}{hours}")
-    # The tz database counts these westwards, as POSIX does: Etc/GMT-1 is an hour ahead of UTC.
-    return f"Etc/GMT{-east:+}" if _WESTMOST <= east <= _EASTMOST else ""
 
 
 def _topics(word: str) -> tuple[str, ...]:
@@ -148,15 +124,12 @@ def _digest(word: str) -> str:
 
 def _zone(word: str) -> str:
     """A name of the tz database, _COURSE, or empty for automatic."""
-    wanted = word.strip().replace(" ", "_")
+    wanted = word.strip()
     if wanted.lower() in _COURSE_WORDS:
         return _COURSE
     if wanted.lower() in _AUTO_WORDS:
         return ""
-    known = _zones()
-    if wanted.lower() in known:
-        return known[wanted.lower()]
-    raise BadValue(_not_a_zone(word, wanted.lower()))
+    return zone_named(word)
 
 
 def _language(word: str) -> str:
@@ -431,27 +404,3 @@ def _time_of_day(word: str) -> str:
     """Returns the time as "HH:MM", or an empty text if it is invalid."""
     at = read_clock_time(word)
     return "" if at is None else f"{at:%H:%M}"
-
-
-@cache
-def _zones() -> dict[str, str]:
-    """Time zones by lower-case name, without the machine's own "localtime". Cached, because they are hundreds
-    of files."""
-    return {name.lower(): name for name in available_timezones() - {"localtime"}}
-
-
-def _not_a_zone(word: str, wanted: str) -> str:
-    """Returns the error, with suggestions. `wanted` is the word in the form of the keys of `_zones`."""
-    offset, known = _OFFSET.fullmatch(wanted), _zones()
-    if offset and (zone := _zone_at(offset)):
-        return _(
-            "For “{word}”, use {zone}. A city such as Europe/Berlin also has daylight saving time.",
-            word=shorten(word),
-            zone=zone,
-        )
-    same_city = [name for name in known if name.rpartition("/")[2] == wanted]
-    closest = same_city or difflib.get_close_matches(wanted, known, n=3)
-    if closest and not offset:
-        near = ", ".join(sorted(known[name] for name in closest))
-        return _("There is no time zone “{word}”. Did you mean {near}?", word=shorten(word), near=near)
-    return _("There is no time zone “{word}”. Use a name such as Europe/Berlin.", word=shorten(word))

@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.letter_scales import exact_percent
 from bot.chat import Chat
 from bot.client import GradeGroup
 from bot.commands.chat.model_consent import switch_buttons
-from bot.commands.course import router
+from bot.commands.course import details, router
 from bot.commands.course.terms import CURRENT, latest_term_name, past_term_named, term_label
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.context import PAST_TERM
+from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.declarations.args import Arg
+from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import ADMINISTRATORS, MAY_END_TERM, STAFF
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply, Role
@@ -28,7 +29,7 @@ from bot.settings.course import CONTACT, COURSE_GROUPS, LETTERS, TUTOR
 from bot.settings.groups import SettingGroup
 
 
-class CourseArgs(TypedDict):
+class CourseArgs(details.DetailArgs):
     group: str | None
 
 
@@ -43,11 +44,20 @@ class CourseArgs(TypedDict):
         arguments.one_of(*(group.command for group in COURSE_GROUPS)),
         required=False,
     ),
-    aside=True,
+    details.TITLE,
+    details.ZONE,
+    CHANGE,
+    present=details.present_details,
+    confirm=Confirmation(
+        details.preview_details,
+        when=N_("Asks for confirmation before it changes the title or the time zone."),
+    ),
     label=N_("Settings"),
 )
 async def course_settings(chat: Chat, values: CourseArgs) -> Reply:
     """A button for each setting would fill a phone's screen, so the first card has one for each group."""
+    if details.is_change(values):
+        return await details.change_details(chat, values)
     lists = await setting_lists(chat)
     if chosen := lists.get(values["group"] or ""):
         return card(chosen.heading, Listing(chosen.rows), buttons=[menu_button("course")]).at("course")
@@ -68,7 +78,7 @@ async def setting_lists(chat: Chat) -> dict[str, Listing]:
             continue
         rows = await _declared_rows(chat, group)
         if group is CONTACT:
-            rows = [_course_row(chat), await _term_row(chat), *rows]
+            rows = [*_detail_rows(chat), await _term_row(chat), *rows]
         if group is LETTERS:
             rows = [*await _total_rows(chat), *rows]
         if rows:
@@ -113,9 +123,13 @@ def _row(chat: Chat, group: SettingGroup, change: Button, values: Sequence[str])
     return Row(change.label, values, actions=[change], action_label=_("Change"))
 
 
-def _course_row(chat: Chat) -> Row:
-    where = _("The operator sets both in cluster.toml.")
-    return Row(_("Name and time zone"), [chat.services.course_title, chat.calendar.course_zone.key, where])
+def _detail_rows(chat: Chat) -> list[Row]:
+    """The same people change these as the contact."""
+    labels = {details.TITLE.name: details.TITLE_LABEL, details.ZONE.name: details.ZONE_LABEL}
+    return [
+        _row(chat, CONTACT, change_button(labels[name], "course", name), [value])
+        for name, value in details.current_details(chat).items()
+    ]
 
 
 async def _term_row(chat: Chat) -> Row:

@@ -196,7 +196,7 @@ async def _title_in_file(chat: Chat, values: QuestionSource) -> str | None:
         label=N_("Closes"),
         question=lambda calendar: N_(
             "When does it close ({zone})? For example 30 nov 18:00, fri 18:00 or +2h.",
-            zone=LazyTimeZone(calendar.course_zone),
+            zone=LazyTimeZone(lambda: calendar.zone),
         ),
     ).arg(),
     *_SHARED_OPTIONS.args(

@@ -55,10 +55,14 @@ class Services(Generic[Client_co]):
     client: Client_co
     calendar: Calendar
     shown_answers: ShownAnswers
-    course_title: str
+    read_title: Callable[[], str]
     web_url: str = ""
     """The public address of the web chat; empty if unknown."""
     ways: SignInWays = PASSWORDS_AND_LINKS
+
+    @property
+    def course_title(self) -> str:
+        return self.read_title()
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,6 +1,6 @@
 """The temporary service homeroom-setup, which takes the web chat's place until the course is created.
 
-The title and the time zone are in cluster.toml, so only root can put them into effect. The page that asks for
+The title and the time zone go into cluster.toml, which only root can put into effect. The page that asks for
 them is open to the internet, and therefore runs in a process of the course's user.
 """
 

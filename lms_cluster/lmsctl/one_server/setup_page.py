@@ -17,9 +17,9 @@ from lms_cluster.api.auth import digest, new_token
 from lms_cluster.config import load_config
 from lms_cluster.lmsctl.deploy.installation import WEB_PORT
 from lms_cluster.operator_client import OperationRefused, OperatorClient, operator_client
+from protos.limits import COURSE_TITLE_CHARACTERS_MAX
 from protos.lms_pb2 import BootstrapRequest
 
-TITLE_CHARACTERS_MAX: Final = 100
 _FIELDS: Final = ("code", "title", "time_zone", "display_name", "username")
 _HEADERS: Final = {"Cache-Control": "no-store", "X-Frame-Options": "DENY"}
 
@@ -50,8 +50,8 @@ class SetupPage:
             raise web.HTTPForbidden(
                 text="This link is incomplete or was replaced. Run the installation again for a new one."
             )
-        if not 0 < len(form["title"]) <= TITLE_CHARACTERS_MAX:
-            raise web.HTTPBadRequest(text=f"The title needs 1 to {TITLE_CHARACTERS_MAX} characters.")
+        if not 0 < len(form["title"]) <= COURSE_TITLE_CHARACTERS_MAX:
+            raise web.HTTPBadRequest(text=f"The title needs 1 to {COURSE_TITLE_CHARACTERS_MAX} characters.")
         if form["time_zone"] not in available_timezones():
             raise web.HTTPBadRequest(text="Choose a time zone from the list, such as Europe/Berlin.")
         async with self._one_at_a_time:

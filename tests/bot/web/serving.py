@@ -64,7 +64,9 @@ async def serving(
     web = WebSettings(url or local, "127.0.0.1", port, **settings)
     seconds = clock if moves_calendar else time.time
     calendar, shown = (
-        Calendar(lambda: datetime.fromtimestamp(seconds(), UTC), ZoneInfo("UTC")),
+        Calendar(
+            lambda: datetime.fromtimestamp(seconds(), UTC), ZoneInfo("UTC"), client.course_details.time_zone
+        ),
         ShownAnswers(),
     )
     registry = build_registry(client, calendar, shown, title, web.url, ways)

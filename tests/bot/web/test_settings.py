@@ -71,6 +71,28 @@ async def test_one_press_opens_the_filled_form_of_each_setting(room) -> None:
     assert column(await open_form(grace, "Rules"), "value").keys() == {"groups", "rules"}
 
 
+async def test_the_page_follows_a_new_title_and_time_zone_and_their_undoing(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    before = ada.chat["course"]
+
+    async def shown() -> tuple[str, str, str]:
+        snapshot, manifest = await ada.request("GET", "api/chat"), await ada.request("GET", "manifest.json")
+        return snapshot["course"], manifest["name"], snapshot["zones"]["course"]
+
+    assert column(await open_form(grace, "Title"), "value") == {"title": before, "zone": "UTC"}
+    await send_form(grace, {"title": "Soils 2"})
+    await confirm_if_asked(grace)
+    await open_form(grace, "Time zone")
+    await send_form(grace, {"zone": "Atlantis"})
+    assert "no time zone “Atlantis”" in column(grace.last, "error")["zone"]
+    await send_form(grace, {"zone": "new york"})
+    assert "No deadline moves" in text_of(grace.last)
+    await grace.press("Confirm")
+    assert await shown() == ("Soils 2", "Soils 2", "America/New_York")
+    await grace.press("Undo")
+    assert await shown() == ("Soils 2", "Soils 2", "UTC")
+
+
 async def test_a_bad_value_is_named_at_its_field_and_the_others_stay(room) -> None:
     grace = await room.open("grace")
     for values, wrong in (
@@ -85,7 +107,7 @@ async def test_a_bad_value_is_named_at_its_field_and_the_others_stay(room) -> No
 
 async def test_each_role_gets_the_buttons_that_it_may_use(room) -> None:
     root, grace, tom = await room.open("root"), await room.open("grace"), await room.open()
-    assert await commands_of(root) == {"newterm", "contact", "tutor"}
+    assert await commands_of(root) == {"course", "newterm", "contact", "tutor"}
     await root.say("/adduser tom assistant Tom")
     await root.say("purple walrus tom")
     await tom.sign_in("tom", "purple walrus tom")

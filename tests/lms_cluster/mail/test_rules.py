@@ -112,6 +112,16 @@ def lines(mail: Received) -> list[str]:
 # --- notifications ---
 
 
+def test_mail_follows_the_title_and_the_time_zone_that_staff_have_set(office: Office) -> None:
+    course = office.course
+    course.now_ms += 36 * 60 * MINUTE_MS - course.now_ms % (24 * 60 * MINUTE_MS)  # 21:00 in Tokyo
+    office.chat("ann", settings={"quiet_from": "20:00", "quiet_until": "23:00", "changed_ms": course.now_ms})
+    course.accepted("grace", set_course_details={"title": "Soils", "time_zone": "Asia/Tokyo"})
+    course.announcement()
+    assert not office.send(120)
+    assert office.send(10)["ann"].message["From"].startswith("Soils ")
+
+
 def test_what_stays_unseen_is_gathered_into_one_mail_and_then_nothing_is_written(office: Office) -> None:
     course = office.course
     assert not office.send(60)

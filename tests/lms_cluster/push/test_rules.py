@@ -116,6 +116,16 @@ def test_no_phone_rings_in_the_quiet_hours_of_its_zone(leader: Leader, course: C
     assert leader.send(1) == [("An announcement\nNew assignment: “Elections”", "chat")]
 
 
+def test_a_push_follows_the_title_and_the_time_zone_that_staff_have_set(
+    leader: Leader, course: Course
+) -> None:
+    leader.chat(quiet_from="20:00", quiet_until="23:00")
+    course.accepted("grace", set_course_details={"title": "Soils", "time_zone": "Asia/Tokyo"})
+    course.announcement()
+    assert not leader.find(HOUR)
+    assert json.loads(leader.find(HOUR + 60)[0].message)["title"] == "Soils"
+
+
 def test_only_work_that_is_due_within_a_day_passes_a_digest(leader: Leader, course: Course) -> None:
     leader.chat(digest_at="18:00")
     course.material("Week 1")

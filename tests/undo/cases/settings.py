@@ -104,6 +104,13 @@ def policy_of_the_tutor(scene: Scene) -> Write:
     return Write(scene.pick("grace", "root"), {"set_tutoring": new})
 
 
+@case("set_course_details")
+def course_details(scene: Scene) -> Write:
+    scene.send(set_course_details=scene.pick({}, {"title": "Soils", "time_zone": "Asia/Tokyo"}))
+    title, zone = {"title": "Rocks"}, {"time_zone": "Europe/Berlin"}
+    return Write("grace", {"set_course_details": scene.pick(title, zone, title | zone)})
+
+
 @case("set_support_contact")
 def support_contact(scene: Scene) -> Write:
     scene.send(set_support_contact={"text": scene.pick("", "Call 123.")})

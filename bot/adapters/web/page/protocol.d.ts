@@ -215,6 +215,7 @@ export interface Snapshot {
 export interface Changes
   extends Pick<
     Snapshot,
+    | "course"
     | "cursor"
     | "moment"
     | "messages"

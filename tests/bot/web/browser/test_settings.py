@@ -1,4 +1,4 @@
-"""An instructor changes four settings without a command, and stays in the place."""
+"""An instructor changes settings without a command, and stays in the place."""
 
 from __future__ import annotations
 
@@ -23,6 +23,18 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await grace.place("Settings").click()
     await expect(grace.view).to_contain_text("until the term ends")
     await grace.check_screen("settings-empty")
+    await grace.view_button("Change: Title").click()
+    await grace.task.get_by_label("Title").fill("Soils")
+    await grace.screenshot("settings-title-form")
+    await grace.press("Save", "The course is now called “Soils”.")
+    await expect(grace.page.locator(".header")).to_contain_text("Soils")
+    await finish("Soils")
+    await grace.view_button("Change: Time zone").click()
+    await grace.task.get_by_label("Time zone").fill("Berlin")
+    await grace.press("Save", "No deadline moves")
+    await grace.screenshot("settings-zone-card")
+    await grace.press("Confirm", "is now Europe/Berlin")
+    await finish("Europe/Berlin")
     await grace.view_button("Change: Late days").click()
     await grace.task.get_by_label("Free late days of each student").fill("5")
     await grace.task.get_by_label("At most on one assignment").fill("2")

@@ -127,6 +127,8 @@ def _questions(run: Run) -> Iterator[Example]:
     first, second = {"query_id": "Q2"}, {"query_id": "Q3"}
     yield "grace", "set_tutoring", {"policy": lms.TUTOR_POLICY_QUOTE}
     yield "grace", "set_support_contact", {"text": "Counselling, room 12"}
+    yield "grace", "set_course_details", {"title": "Raft", "time_zone": "Europe/Berlin"}
+    yield "", "follow_configuration", {"configured": {"title": "Paxos", "time_zone": "UTC"}}
     yield "grace", "record_sync", {"origins": [{"item_id": "M1", "path": "raft.md"}]}
     for question in (first, second):
         yield "ann", "ask", {"text": "Who votes?", "recipient": TUTOR}

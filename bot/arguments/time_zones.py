@@ -1,0 +1,79 @@
+"""The names of time zones."""
+
+from __future__ import annotations
+
+import difflib
+import re
+from functools import cache
+from zoneinfo import available_timezones
+
+from bot.core.bad_values import BadValue
+from bot.core.i18n import _
+from bot.core.phrases import shorten
+
+_OFFSET = re.compile(r"(?:utc|gmt)?([+-])(\d{1,2})(?::?([0-5]\d))?", re.IGNORECASE)
+_EASTMOST, _WESTMOST = 14, -12
+_BETWEEN_HOURS = {
+    "-9:30": "Pacific/Marquesas",
+    "+4:30": "Asia/Kabul",
+    "+5:30": "Asia/Kolkata",
+    "+5:45": "Asia/Kathmandu",
+    "+6:30": "Asia/Yangon",
+    "+8:45": "Australia/Eucla",
+    "+9:30": "Australia/Darwin",
+}
+
+
+def zone_named(word: str) -> str:
+    """Reads a name of the tz database, in any case. Raises BadValue."""
+    if zone := _zones().get(_key(word)):
+        return zone
+    raise BadValue(_not_a_zone(word, _key(word)))
+
+
+def zone_or_city(word: str) -> str:
+    """Like `zone_named`, but also reads a city that only one zone is named after."""
+    wanted = _key(word)
+    zones = [] if wanted in _zones() or _OFFSET.fullmatch(wanted) else _of_city(wanted)
+    return _zones()[zones[0]] if len(zones) == 1 else zone_named(word)
+
+
+def _key(word: str) -> str:
+    return word.strip().replace(" ", "_").lower()
+
+
+def _of_city(wanted: str) -> list[str]:
+    return [name for name in _zones() if name.rpartition("/")[2] == wanted]
+
+
+def _zone_at(offset: re.Match[str]) -> str:
+    """The name of a time zone with this offset all year; empty if there is none."""
+    sign, hours, minutes = offset[1], int(offset[2]), offset[3] or "00"
+    if minutes != "00":
+        return _BETWEEN_HOURS.get(f"{sign}{hours}:{minutes}", "")
+    east = int(f"{sign}{hours}")
+    # The tz database counts these westwards, as POSIX does: Etc/GMT-1 is an hour ahead of UTC.
+    return f"Etc/GMT{-east:+}" if _WESTMOST <= east <= _EASTMOST else ""
+
+
+@cache
+def _zones() -> dict[str, str]:
+    """Time zones by lower-case name, without the machine's own "localtime". Cached, because they are hundreds
+    of files."""
+    return {name.lower(): name for name in available_timezones() - {"localtime"}}
+
+
+def _not_a_zone(word: str, wanted: str) -> str:
+    """Returns the error, with suggestions. `wanted` is the word in the form of the keys of `_zones`."""
+    offset, known = _OFFSET.fullmatch(wanted), _zones()
+    if offset and (zone := _zone_at(offset)):
+        return _(
+            "For “{word}”, use {zone}. A city such as Europe/Berlin also has daylight saving time.",
+            word=shorten(word),
+            zone=zone,
+        )
+    closest = _of_city(wanted) or difflib.get_close_matches(wanted, known, n=3)
+    if closest and not offset:
+        near = ", ".join(sorted(known[name] for name in closest))
+        return _("There is no time zone “{word}”. Did you mean {near}?", word=shorten(word), near=near)
+    return _("There is no time zone “{word}”. Use a name such as Europe/Berlin.", word=shorten(word))
