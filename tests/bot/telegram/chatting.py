@@ -64,7 +64,11 @@ class Chatting:
         web_url: str = "",
     ) -> None:
         shown_answers = ShownAnswers()
-        calendar = Calendar(lambda: datetime.fromtimestamp(server.clock(), UTC), ZoneInfo("UTC"))
+        calendar = Calendar(
+            lambda: datetime.fromtimestamp(server.clock(), UTC),
+            ZoneInfo("UTC"),
+            client.course_details.time_zone,
+        )
         self._room = Classroom(
             client, build_registry(client, calendar, shown_answers, web_url=web_url), shown_answers, calendar
         )

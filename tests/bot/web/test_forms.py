@@ -57,6 +57,7 @@ FILLED = {
     "/changepoll F1": {"poll": "F1", "question": "Which? a / b", "choices": "a) - 1\nb) - 2"},
     "/publishweek W1": {"week": "W1", "when": DUE},
     "/regradewindow": {"days": "7"},
+    "/course change=title": {"title": "Soils x=1", "zone": "UTC"},
     "/latedays": {"days": "5", "max": "2"},
     "/weights": {"groups": 'Home work 100 drop 1: "Sums" "Roles"', "rules": "equal Home work"},
     "/finalgrade ada": {"student": "ada", "grade": "85%", "reason": "An oral exam."},
