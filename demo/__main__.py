@@ -171,7 +171,7 @@ def open_own_course(arguments: argparse.Namespace) -> NoReturn:
         print("To publish materials and grade yourself, type /teach.")
     print("If you have a roster, import it under “Users” before you invite the class.")
     print(f"“Sync a folder” under “Materials” publishes a whole term, as does {COMMAND} sync FOLDER.")
-    print(f"Dates are in the time zone {cluster.config.time_zone}; {folder / CLUSTER_FILE} has the settings.")
+    print(f"Dates are in the time zone {cluster.config.time_zone}. Change it and the title under “Settings”.")
     print(f"To offer the course in Telegram, run {COMMAND} telegram. To stop it, run {COMMAND} down.\n")
     _print_ways_in(web)
     _run_console(folder, username, password)
