@@ -222,4 +222,5 @@ def row_buttons(parts: Iterable[object]) -> Iterator[tuple[Button, ...]]:
         if isinstance(part, InPanel):
             yield from row_buttons(part.content.parts)
         elif isinstance(part, Listing):
-            yield from filter(None, (tuple(filter(None, (row.button, *row.actions))) for row in part.rows))
+            rows = (tuple(each.as_choice for each in (row.button, *row.actions) if each) for row in part.rows)
+            yield from filter(None, rows)

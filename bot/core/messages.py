@@ -328,6 +328,13 @@ class Button:
     weight: Weight = field(default=Weight.PLAIN, compare=False)
     for_page: bool | None = field(default=None, compare=False)
     """Whether only a page gets it, or only the other senders. None: all get it."""
+    is_choice: bool = field(default=False, compare=False)
+    """One of a set that is of no use in part: the answers to a question, or the rows and pages of a list. A
+    channel may put other buttons behind one more, except the first few and the primary one."""
+
+    @property
+    def as_choice(self) -> Button:
+        return replace(self, is_choice=True)
 
     @property
     def in_page(self) -> Button:
@@ -586,6 +593,8 @@ class Reply:
     """No history may store it, or the message that it answers."""
     is_dangerous: bool = False
     """Of a card whose command deletes something only with these values. See Confirmation.is_dangerous."""
+    is_step: bool = field(default=False, compare=False)
+    """A question or the card of a dialog. An adapter may show the reply to its buttons in its place."""
 
     # Who gets the user's next message.
     awaits: Awaited = Awaited.ANYTHING

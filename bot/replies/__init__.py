@@ -243,7 +243,7 @@ def pager_buttons(
     pages = [(_("◀ Previous"), number - 1)] if number > 1 else []
     pages += [(_("Next ▶"), number + 1)] if has_more else []
     try:
-        return tuple(button(label, command, f"{arg}={page}", *words) for label, page in pages)
+        return tuple(button(label, command, f"{arg}={page}", *words).as_choice for label, page in pages)
     except ValueError:
         return ()
 
@@ -368,7 +368,9 @@ def file_buttons(chat: Chat, command: str, item_id: str, files: Sequence[File]) 
 
 def _buttons_for(command: str, word: str, files: Sequence[File]) -> list[Button]:
     labels = (phrases.file_line(file.name, file.size) if file.size else file.name for file in files)
-    return [button(label, command, word, str(number)) for number, label in enumerate(labels, start=1)]
+    return [
+        button(label, command, word, str(number)).as_choice for number, label in enumerate(labels, start=1)
+    ]
 
 
 def _fit_together(files: Sequence[File]) -> bool:

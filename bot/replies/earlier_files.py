@@ -49,7 +49,7 @@ async def show_earlier(chat: Chat, command: str, item: Assignment | Material, nu
     attached = await attached_files(chat, item.id, shown[:LISTED_MAX])
     # Without attached files, which are too large together, each one has a button.
     buttons = [
-        button(phrases.shorten(f"{place}. {file.name}"), command, item.id, f"earlier={place}")
+        button(phrases.shorten(f"{place}. {file.name}"), command, item.id, f"earlier={place}").as_choice
         for place, file in enumerate(shown[: 0 if attached else LISTED_MAX], start=1)
     ]
     return card(

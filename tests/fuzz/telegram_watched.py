@@ -5,11 +5,13 @@ from __future__ import annotations
 import asyncio
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from bot.adapters.telegram import Inbox, Menus, TelegramAdapter
+from bot.adapters.telegram.formulas import with_readable_formulas
+from bot.adapters.telegram.keyboards import MORE, NO_BUTTONS
 from bot.core.messages import Incoming, Reply, StreamedReply
 from bot.core.parsing.parser import start_code
 from bot.core.richtext import Span, Style, without_control_characters
@@ -96,27 +98,31 @@ class WatchedAdapter(TelegramAdapter):
             before = len(self._server.said)
             message = await super().send(chat, reply)
             if message or not self._is_notice(reply):
-                self._note(int(chat), reply, before)
+                self._note(int(chat), reply, before, message)
         return message
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:
         async with self._lines[chat]:
             before = len(self._server.said)
             message = await super().stream(chat, reply)
-            self._note(int(chat), reply.final, before)
+            self._note(int(chat), reply.final, before, message)
         return message
 
     def _is_notice(self, reply: Reply) -> bool:
         """Whether Telegram shows the reply at the pressed button instead of as a message."""
         return reply.notice and any(text == reply.text.plain for _, text in self._server.notices)
 
-    def _note(self, chat: int, reply: Reply, before: int) -> None:
-        shown = [message for message in self._server.said[before:] if message.chat == chat]
+    def _note(self, chat: int, reply: Reply, before: int, ids: Sequence[str]) -> None:
+        """A step of a dialog is shown in a message from `before`."""
+        said = self._server.said
+        edited = [message for message in said[:before] if str(message.id) in ids]
+        shown = [message for message in (*edited, *said[before:]) if message.chat == chat]
         troubles = self.troubles
         if chat in self.hearing and not reply.text.plain.startswith("🔔"):
             self.hearing[chat].turns[-1].replies.append(reply)
             troubles = self.hearing[chat].troubles
-        troubles.extend(_differences(reply, shown))
+        all_buttons = self._shown.buttons(str(chat), ids[-1]) if ids else NO_BUTTONS
+        troubles.extend(_differences(with_readable_formulas(reply), shown, all_buttons.hidden))
 
 
 def _in_style(span: Span, style: Style) -> str:
@@ -126,7 +132,7 @@ def _in_style(span: Span, style: Style) -> str:
     return span.text if span.style.basic is style else ""
 
 
-def _differences(reply: Reply, shown: Sequence[BotMessage]) -> Iterator[str]:
+def _differences(reply: Reply, shown: Sequence[BotMessage], hidden: Collection[str]) -> Iterator[str]:
     """White space apart, which Telegram trims at the ends of messages."""
     meant, read = (
         _dense(without_control_characters(reply.text.plain)),
@@ -144,7 +150,9 @@ def _differences(reply: Reply, shown: Sequence[BotMessage]) -> Iterator[str]:
         button.data if button.opens is None else f"https://t.me/homeroom_bot?start={start_code(button.data)}"
         for row in reply.buttons
         for button in row
+        if button.data not in hidden
     ]
+    data += [MORE] if hidden else []
     seen = [data for message in shown for row in message.rows for _, data in row]
     if [each.partition("&")[0].replace("?startgroup=", "?start=") for each in seen] != data:
         yield f"other buttons than were meant: {seen} for {data}"

@@ -56,8 +56,7 @@ def _of_bot(message: BotMessage) -> str:
     if message.poll or message.picture:
         raise ValueError("polls and pictures are not drawn; choose other messages")
     text = _part("file", message.file_name) + formatted(message.text, message.entities)
-    rows = message.rows if message.rows_left is None else message.rows_left
-    buttons = ("".join(_part("button", label) for label, _ in row) for row in rows)
+    buttons = ("".join(_part("button", label) for label, _ in row) for row in message.rows_now)
     keyboard = "".join(f'<div class="buttons">{row}</div>' for row in buttons)
     return f'<article><div class="text">{text}</div>{keyboard}</article>'
 

@@ -27,8 +27,10 @@ from bot.adapters.telegram.absences import AbsenceWatch
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, retry_seconds, with_retry
 from bot.adapters.telegram.background import BackgroundTasks
 from bot.adapters.telegram.downloads import download
+from bot.adapters.telegram.formulas import readable
 from bot.adapters.telegram.groups import GroupFeatures, KnownTopics
 from bot.adapters.telegram.http_client import HttpClient
+from bot.adapters.telegram.last_replies import LastReplies
 from bot.adapters.telegram.mini_app import MiniApp
 from bot.adapters.telegram.pressed_button import PRESSED
 from bot.adapters.telegram.rate_limits import RateLimiter
@@ -135,12 +137,15 @@ class TelegramAdapter:
         calls = ChatCalls()
         self._background = background = BackgroundTasks()
         self._shown = ShownMessages(self._bot, calls, background)
+        self._last_replies = LastReplies(self._shown, limiter)
         self._sender = ReplySender(self._bot, calls, sent, self._shown, mini_app)
         self._groups = GroupFeatures(self._bot, calls, sent)
         self._streamer = ReplyStreamer(self._bot, self._sender)
         self._reactions = Reactions(self._bot, calls, background)
         self._command_menus = CommandMenus(self._bot, menus, background)
-        self._updates = UpdateHandler(self._bot, self.name, self._reactions, self._shown, limiter, background)
+        self._updates = UpdateHandler(
+            self._bot, self.name, self._reactions, self._shown, self._last_replies, limiter, background
+        )
 
     # --- input ---
 
@@ -209,8 +214,18 @@ class TelegramAdapter:
         if pressed is not None and reply.notice:
             # A notice can have a vote. If it comes too late for its button, a group must not get it.
             stays_at_button = int(chat) < 0 and not reply.refused
-            if await pressed.notify(reply.text.plain) or stays_at_button:
+            if await pressed.notify(readable(reply.text).plain) or stays_at_button:
                 return ()
+        if step := self._last_replies.take_step(chat, reply, pressed):
+            with _final_refusals():
+                messages = await self._sender.rewrite(chat, step, reply)
+        else:
+            messages = await self._send_new(chat, reply)
+        self._after_reply(chat, reply, messages)
+        await self._last_replies.note(chat, reply, messages, pressed)
+        return messages
+
+    async def _send_new(self, chat: str, reply: Reply) -> tuple[str, ...]:
         in_group = reply.in_group
         with _final_refusals(), using(PLACE, PLACE.get()):  # a topic is entered for this reply only
             if in_group.topic is not None:
@@ -221,32 +236,34 @@ class TelegramAdapter:
                 await self._sender.send(chat, Reply(plain(_how_to_allow_pins())))
             if in_group.introduces_bot and not await self._groups.gets_all_messages(chat):
                 await self._sender.send(chat, Reply(plain(_how_to_address(self._bot.username))))
-        self._after_reply(chat, reply)
         return messages
 
     async def edit(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
+        self._last_replies.keep_in_place(chat)
         with _final_refusals():
             messages = await self._sender.rewrite(chat, message, reply)
-        self._after_reply(chat, reply, edited=message)
+        self._after_reply(chat, reply, messages)
         return messages
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:
+        self._last_replies.keep_in_place(chat)
         with _final_refusals():
             messages = await self._streamer.show(chat, reply)
         if reply.final.in_group.topic is not None:
             self._groups.remember(chat, reply.final.in_group.topic)
-        self._after_reply(chat, reply.final)
+        self._after_reply(chat, reply.final, messages)
+        await self._last_replies.note(chat, reply.final, messages, PRESSED.get())
         return messages
 
     async def delete(self, chat: str, message: str) -> None:
         with _final_refusals():
             await self._sender.delete(chat, message)
 
-    def _after_reply(self, chat: str, reply: Reply, edited: str = "") -> None:
+    def _after_reply(self, chat: str, reply: Reply, messages: Sequence[str]) -> None:
         """Update the menu, the reactions and the pressed button."""
         pressed = PRESSED.get()
         if pressed is not None:
-            pressed.replied(edited)
+            pressed.replied(messages)
         if reply.menu is not None:
             self._command_menus.show(chat, reply.menu)
         if ANSWERING.get():  # after a notification, the bot still expects the same input

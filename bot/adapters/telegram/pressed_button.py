@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import asyncio
+import time
+from collections.abc import Sequence
 from contextvars import ContextVar
 
 from telegram import CallbackQuery, Message
 from telegram.error import TelegramError
 
 from bot.adapters.telegram.api_calls import is_error, with_retry
+from bot.adapters.telegram.keyboards import MORE, Keyboard
 from bot.adapters.telegram.shown_messages import ShownMessages
 from bot.core.dispatch.progress import ONCE_BUTTONS, works_once
 from bot.core.messages import ChatGone
@@ -26,22 +29,41 @@ class PressedButton:
     def __init__(self, query: CallbackQuery, shown: ShownMessages) -> None:
         self._query = query
         self._shown = shown
+        self._began = time.monotonic()
         self._answered = False
         self._replied = asyncio.Event()
         self._chat = str(query.message.chat.id) if query.message else ""
         self.message = str(query.message.message_id) if query.message else ""
+        self.data = query.data or ""
         text = query.message.text if isinstance(query.message, Message) else None
         self.key = (query.from_user.id, self._chat, self.message, text, query.data)
         """Equal if the same person presses the same button again, and the message has not changed."""
         if isinstance(query.message, Message):
-            shown.keep_buttons(self._chat, self.message, query.message.reply_markup)
-        self.is_kept = not works_once(query.data or "")
+            shown.keep_buttons(self._chat, self.message, Keyboard.showing(query.message.reply_markup))
+        self.is_kept = not works_once(self.data)
         """Whether the message keeps its buttons after the press."""
 
-    def replied(self, edited: str = "") -> None:
-        """There was a reply, so there will be no notice. `edited` is a message that has new buttons now."""
+    @property
+    def seconds(self) -> float:
+        """How long the user has waited."""
+        return time.monotonic() - self._began
+
+    def unfold(self) -> bool:
+        """Shows the buttons behind *More*. Returns False for another button, or if they are forgotten."""
+        if self.data != MORE:
+            return False
+        buttons = self._shown.buttons(self._chat, self.message)
+        if buttons.has(MORE):  # only a keyboard that Telegram has reported has it among its rows
+            self._shown.remove_buttons(self._chat, self.message, [MORE])
+            return False
+        if buttons.hidden:
+            self._shown.change_buttons(self._chat, self.message, buttons.unfolded())
+        return self._shown.knows(self._chat, self.message)
+
+    def replied(self, messages: Sequence[str] = ()) -> None:
+        """There was a reply, so there will be no notice. Its `messages` have new buttons now."""
         self._replied.set()
-        self.is_kept = self.is_kept or edited == self.message
+        self.is_kept = self.is_kept or self.message in messages
 
     async def stop_loading(self) -> None:
         """Answer the press without a notice, after a reply or NOTICE_SECONDS."""
@@ -53,8 +75,9 @@ class PressedButton:
         return len(text) <= NOTICE_CHARACTERS_MAX and await self._answer(text)
 
     def remove_used_buttons(self) -> None:
-        """Other buttons of the message, for example those that open something, stay."""
-        if isinstance(self._query.message, Message) and not self.is_kept:
+        """Other buttons of the message, for example those that open something, stay. So do those of the next
+        step, if an app still showed the pressed button when that had replaced it."""
+        if not self.is_kept and self._shown.buttons(self._chat, self.message).has(self.data):
             self._shown.remove_buttons(self._chat, self.message, ONCE_BUTTONS)
 
     async def _answer(self, text: str | None = None) -> bool:

@@ -19,7 +19,8 @@ from bot.adapters.telegram.send_queue import SendQueue
 IN_A_SECOND = 30
 # Notifications leave so many of them to replies.
 RESERVED_FOR_REPLIES = 3
-# "Typing" and reactions that say that the bot is working. Each is a call, and they come when it is busiest.
+# Calls that may be left out: "typing", reactions that say that the bot is working, and the removal of spent
+# buttons. They come when the bot is busiest.
 SIGNS_IN_A_SECOND = 10
 # Drafts are frequent, and must not delay messages.
 DRAFTS_IN_A_SECOND = 15
@@ -71,7 +72,7 @@ class RateLimiter(BaseRateLimiter[int]):
             yield
 
     async def admits_sign(self) -> bool:
-        """Whether the bot may show now that it is working. Does not wait."""
+        """Whether the bot may make a call now that it could leave out. Does not wait."""
         if not self._signs.has_capacity():
             return False
         await self._signs.acquire()

@@ -24,6 +24,8 @@ from telegram.constants import ParseMode, PollType
 from telegram.error import BadRequest, Forbidden, InvalidToken, RetryAfter, TelegramError
 
 from bot.adapters.telegram.api_calls import ChatCalls, html, is_error, keyboard, reply_in, sendable, topic_in
+from bot.adapters.telegram.formulas import readable, with_readable_formulas
+from bot.adapters.telegram.keyboards import NO_BUTTONS, Keyboard
 from bot.adapters.telegram.mini_app import MiniApp
 from bot.adapters.telegram.pieces import fits, pieces_of
 from bot.adapters.telegram.shown_messages import ShownMessages
@@ -71,7 +73,7 @@ class ReplySender:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         """Returns the ids of the messages with the text, or that of the last file if there is no text. For a
         poll also its `poll_key`."""
-        return await self._with_mini_app(chat, reply, partial(self._send, chat))
+        return await self._with_mini_app(chat, with_readable_formulas(reply), partial(self._send, chat))
 
     async def _with_mini_app(self, chat: str, reply: Reply, show: Callable[[Reply], Awaitable[T]]) -> T:
         """An address that Telegram refuses must not cost the message."""
@@ -92,10 +94,12 @@ class ReplySender:
                 return await self._send_poll(chat, reply.poll)
             except BadRequest as refusal:
                 log.info("a poll is sent as text with buttons", why=str(refusal))
-        markup = keyboard(reply.buttons, self._bot.username)
+        buttons = Keyboard.of(reply, chat, self._bot.username)
         if len(reply.files) == 1 and reply.files[0].takes_caption and fits(reply.text, CAPTION_UNITS_MAX):
-            return (await self._uploads.send(chat, reply.files[0], reply.text, markup),)
-        messages = await self.write_all(chat, pieces_of(reply.text), markup)
+            message = await self._uploads.send(chat, reply.files[0], reply.text, buttons.markup)
+            self._shown.keep_buttons(chat, message, buttons)
+            return (message,)
+        messages = await self.write_all(chat, pieces_of(reply.text), buttons)
         file = await self._uploads.send_all(chat, reply.files)
         return messages or ((file,) if file else ())
 
@@ -127,53 +131,61 @@ class ReplySender:
         If Telegram does not allow the edit, the reply is sent as a new message. One that finishes the message
         raises BadRequest instead.
         """
-        return await self._with_mini_app(chat, reply, partial(self._rewrite, chat, message))
+        return await self._with_mini_app(
+            chat, with_readable_formulas(reply), partial(self._rewrite, chat, message)
+        )
 
     async def _rewrite(self, chat: str, message: str, reply: Reply) -> tuple[str, ...]:
         first, *rest = pieces_of(reply.text) or [plain("…")]
-        markup = keyboard(reply.buttons, self._bot.username)
+        buttons = Keyboard.of(reply, chat, self._bot.username)
         if reply.delivery.finishes:
             if rest:  # further messages would be below later ones
-                return await self.write_all(chat, pieces_of(reply.brief), None) if reply.brief else (message,)
-            await self.edit(chat, message, first, markup)
+                return (
+                    await self.write_all(chat, pieces_of(reply.brief), NO_BUTTONS)
+                    if reply.brief
+                    else (message,)
+                )
+            # Only its text changes: buttons that are spent or unfolded stay so.
+            is_known = self._shown.knows(chat, message)
+            await self.edit(
+                chat, message, first, self._shown.buttons(chat, message) if is_known else buttons.unfolded()
+            )
             return (message,)
         messages: tuple[str, ...] = (message,)
         try:
-            await self.edit(chat, message, first, None if rest else markup)
+            await self.edit(chat, message, first, NO_BUTTONS if rest else buttons)
         except BadRequest as refusal:
             log.info("a message is sent again instead of edited", why=str(refusal))
             rest = [first, *rest]
             messages = ()
-        messages += await self.write_all(chat, rest, markup)
+        messages += await self.write_all(chat, rest, buttons)
         await self._uploads.send_all(chat, reply.files)
         return messages
 
-    async def write_all(
-        self, chat: str, pieces: list[Text], markup: InlineKeyboardMarkup | None
-    ) -> tuple[str, ...]:
+    async def write_all(self, chat: str, pieces: list[Text], buttons: Keyboard) -> tuple[str, ...]:
         """The last piece gets the buttons."""
-        written = [await self.write(chat, piece, None) for piece in pieces[:-1]]
-        return (*written, await self.write(chat, pieces[-1], markup)) if pieces else ()
+        written = [await self.write(chat, piece, NO_BUTTONS) for piece in pieces[:-1]]
+        return (*written, await self.write(chat, pieces[-1], buttons)) if pieces else ()
 
-    async def write(self, chat: str, piece: Text, markup: InlineKeyboardMarkup | None) -> str:
+    async def write(self, chat: str, piece: Text, buttons: Keyboard) -> str:
         async def show(to: int, written: str, parse_mode: str | None) -> Message:
             return await self._bot.send_message(
                 to,
                 written,
                 parse_mode=parse_mode,
-                reply_markup=markup,
+                reply_markup=buttons.markup,
                 link_preview_options=_NO_PREVIEW,
                 message_thread_id=topic_in(to),
                 reply_parameters=reply_in(to),
             )
 
         message = str((await self._calls.formatted(chat, piece, show)).message_id)
-        self._shown.keep(chat, message, piece, markup)
+        self._shown.keep(chat, message, piece, buttons)
         return message
 
-    async def edit(self, chat: str, message: str, piece: Text, markup: InlineKeyboardMarkup | None) -> None:
+    async def edit(self, chat: str, message: str, piece: Text, buttons: Keyboard) -> None:
         """Raises BadRequest if the message was deleted or is too old."""
-        if self._shown.shows(chat, message, piece, markup):
+        if self._shown.shows(chat, message, piece, buttons):
             return
 
         async def show(to: int, written: str, parse_mode: str | None) -> object:
@@ -182,16 +194,17 @@ class ReplySender:
                 to,
                 int(message),
                 parse_mode=parse_mode,
-                reply_markup=markup,
+                reply_markup=buttons.markup,
                 link_preview_options=_NO_PREVIEW,
             )
 
+        await self._shown.settled(chat, message)
         try:
             await self._calls.formatted(chat, piece, show)
         except BadRequest as refusal:
             if not is_error(refusal, "message is not modified"):
                 raise
-        self._shown.keep(chat, message, piece, markup)
+        self._shown.keep(chat, message, piece, buttons)
 
     async def delete(self, chat: str, message: str) -> None:
         """Raises BadRequest without the right to delete it."""
@@ -453,9 +466,9 @@ class ReplyStreamer:
         while (piece := await latest.next()) is not None:
             try:
                 if message:
-                    await self._sender.edit(chat, message, piece, None)
+                    await self._sender.edit(chat, message, piece, NO_BUTTONS)
                 else:
-                    message = await self._sender.write(chat, piece, None)
+                    message = await self._sender.write(chat, piece, NO_BUTTONS)
             except TelegramError as refusal:
                 # The final reply follows anyway.
                 log.warning("a streamed reply is shown at its end only", why=str(refusal))
@@ -476,7 +489,7 @@ class _LatestPiece:
     async def read(self, pieces: AsyncIterator[Text]) -> None:
         try:
             async for piece in pieces:
-                shown = pieces_of(piece)
+                shown = pieces_of(readable(piece))
                 if shown and shown[0] != self._piece:
                     self._piece = shown[0]
                     self._fresh.set()

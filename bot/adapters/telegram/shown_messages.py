@@ -1,17 +1,19 @@
 """What the bot's latest messages show, so that no edit is sent that would change nothing: Telegram refuses
-these. Also removes buttons that no longer work, and closes polls."""
+these. Also changes their buttons, and closes polls."""
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 
 from cachetools import LRUCache
-from telegram import Bot, InlineKeyboardMarkup
+from telegram import Bot
 from telegram.error import TelegramError
 
 from bot.adapters.telegram.api_calls import ChatCalls
 from bot.adapters.telegram.background import BackgroundTasks
+from bot.adapters.telegram.keyboards import NO_BUTTONS, Keyboard
 from bot.core.messages import ChatGone
 from bot.core.richtext import Text
 from protos.shared.logs import Logger
@@ -23,8 +25,8 @@ MESSAGES_MAX = 4_000
 
 @dataclass(frozen=True, slots=True)
 class _Shown:
-    text_hash: int
-    markup: InlineKeyboardMarkup | None
+    text_hash: int = 0
+    buttons: Keyboard = NO_BUTTONS
 
 
 class ShownMessages:
@@ -36,34 +38,52 @@ class ShownMessages:
         self._shown = LRUCache[tuple[str, str], _Shown](MESSAGES_MAX)
         self._background = background
 
-    def keep(self, chat: str, message: str, text: Text, markup: InlineKeyboardMarkup | None) -> None:
-        self._shown[chat, message] = _Shown(hash(text), markup)
+    def keep(self, chat: str, message: str, text: Text, buttons: Keyboard) -> None:
+        self._shown[chat, message] = _Shown(hash(text), buttons)
 
-    def shows(self, chat: str, message: str, text: Text, markup: InlineKeyboardMarkup | None) -> bool:
+    def knows(self, chat: str, message: str) -> bool:
+        return (chat, message) in self._shown
+
+    def shows(self, chat: str, message: str, text: Text, buttons: Keyboard) -> bool:
         """Whether the message is known to look like this."""
-        return self._shown.get((chat, message)) == _Shown(hash(text), markup)
+        return self._shown.get((chat, message)) == _Shown(hash(text), buttons)
 
-    def keep_buttons(self, chat: str, message: str, markup: InlineKeyboardMarkup | None) -> None:
-        """Telegram says which buttons an otherwise unknown message has."""
-        if (chat, message) not in self._shown:
-            self._shown[chat, message] = _Shown(0, markup)
+    def buttons(self, chat: str, message: str) -> Keyboard:
+        return self._shown.get((chat, message), _Shown()).buttons
+
+    def keep_buttons(self, chat: str, message: str, buttons: Keyboard) -> None:
+        """Notes the buttons of an otherwise unknown message."""
+        self._shown.setdefault((chat, message), _Shown(0, buttons))
 
     def deleted(self, chat: str, message: str) -> None:
-        self._shown[chat, message] = _Shown(0, None)
+        self._shown[chat, message] = _Shown()
 
     def remove_buttons(self, chat: str, message: str, data: Sequence[str]) -> None:
         """Removes the buttons whose data starts with one of `data`, or all if they are unknown."""
+        left = self.buttons(chat, message).without(lambda each: each.startswith(tuple(data)))
+        self.change_buttons(chat, message, left)
+
+    def change_buttons(self, chat: str, message: str, buttons: Keyboard) -> None:
         shown = self._shown.get((chat, message))
-        rows = shown.markup.inline_keyboard if shown is not None and shown.markup is not None else ()
-        kept = [[each for each in row if not str(each.callback_data).startswith(tuple(data))] for row in rows]
-        if shown is not None and sum(map(len, kept)) == sum(map(len, rows)):
-            return
-        left = InlineKeyboardMarkup(list(filter(None, kept))) if any(kept) else None
-        self._shown[chat, message] = _Shown(shown.text_hash if shown else 0, left)
-        self._background.start(
-            self._edit(
-                chat, lambda to: self._bot.edit_message_reply_markup(to, int(message), reply_markup=left)
-            )
+        self._shown[chat, message] = _Shown(shown.text_hash if shown else 0, buttons)
+        if shown is None or shown.buttons.markup != buttons.markup:
+            key = ("buttons", chat, message)
+            earlier = self._background.latest.get(key)
+            self._background.start(self._show_buttons(chat, message, buttons, earlier), key)
+
+    async def settled(self, chat: str, message: str) -> None:
+        """Waits for changes of the buttons, which would overwrite those of an edit that overtakes them."""
+        if changing := self._background.latest.get(("buttons", chat, message)):
+            await asyncio.wait([changing])
+
+    async def _show_buttons(
+        self, chat: str, message: str, buttons: Keyboard, after: asyncio.Task[None] | None
+    ) -> None:
+        if after is not None:
+            await asyncio.wait([after])
+        await self._edit(
+            chat,
+            lambda to: self._bot.edit_message_reply_markup(to, int(message), reply_markup=buttons.markup),
         )
 
     def close_poll(self, chat: str, message: str) -> None:
@@ -73,4 +93,4 @@ class ShownMessages:
         try:
             await self._calls.with_retry(chat, edit)
         except (TelegramError, ChatGone) as refusal:
-            log.info("an old question still looks open", why=str(refusal))
+            log.info("a message keeps its old buttons", why=str(refusal))

@@ -18,6 +18,7 @@ from telegram.ext import BaseUpdateProcessor
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, topic_in
 from bot.adapters.telegram.background import BackgroundTasks
 from bot.adapters.telegram.incoming import Edits, MessageGrouping, incoming_of, place_of
+from bot.adapters.telegram.last_replies import LastReplies
 from bot.adapters.telegram.pressed_button import PRESSED, PressedButton
 from bot.adapters.telegram.rate_limits import RateLimiter
 from bot.adapters.telegram.receiver import UPDATES_MAX
@@ -107,6 +108,7 @@ class UpdateHandler:
     adapter: str
     reactions: Reactions
     shown: ShownMessages
+    last_replies: LastReplies
     limiter: RateLimiter
     background: BackgroundTasks
 
@@ -125,6 +127,9 @@ class UpdateHandler:
             return
         pressed = PressedButton(update.callback_query, self.shown)
         self.background.start(pressed.stop_loading())
+        if pressed.unfold():
+            pressed.replied()
+            return
         if pressed.key in self._presses:
             # People press again when nothing happens. The reply to the first press answers both.
             return
@@ -147,6 +152,8 @@ class UpdateHandler:
         if incoming is None:
             return
         self._edits.keep_album(updates, incoming)
+        if not incoming.press:
+            self.last_replies.keep_in_place(incoming.chat)
         ANSWERING.set(True)
         PLACE.set(place_of(updates[0]))
         meanwhile = [asyncio.create_task(self._show_typing(incoming.chat))]

@@ -149,7 +149,7 @@ def _search_results(words: str, found: Sequence[Found]) -> Reply:
         )
         for command, arg in found
     ]
-    starts = [button(each.command.page_title, each.command.name) for each in found]
+    starts = [button(each.command.page_title, each.command.name).as_choice for each in found]
     reply = card(_("Commands for “{words}”", words=phrases.shorten(words)), Listing(rows))
     return replace(reply, buttons=tuple(in_rows([*starts, menu_button("help")], _BUTTONS_IN_ROW)))
 
@@ -197,9 +197,9 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
             if Role.STUDENT in roles
             else _("Or just write, for example “what is left to grade” or “tell everybody: no class today”.")
         )
-    others = [button(titles[key], "help", f"topic={key}") for key in offered if key != topic]
+    others = [button(titles[key], "help", f"topic={key}").as_choice for key in offered if key != topic]
     if topic in offered:
-        others.append(button(_("◀ Most important"), "help", "topic=-"))
+        others.append(button(_("◀ Most important"), "help", "topic=-").as_choice)
     notes: list[Content] = [hint, *_manual_link(chat)]
     about_topics = [bold(_("More commands, by topic"))] if others else []
     content = rearranged(Listing(rows), *notes, in_page=[Listing(page_rows), *notes, *about_topics])

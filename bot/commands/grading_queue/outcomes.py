@@ -120,6 +120,6 @@ async def part_buttons(
     if after in names:
         names = names[names.index(after) + 1 :] + names[: names.index(after)]
     return [
-        pile_button(phrases.shorten(_("Grade {part}", part=labels[name])), assignment, name, *words)
+        pile_button(phrases.shorten(_("Grade {part}", part=labels[name])), assignment, name, *words).as_choice
         for name in names
     ]

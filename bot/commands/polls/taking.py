@@ -80,7 +80,7 @@ def _tick_button(lecture: Lecture, seat: Attendee) -> Button:
         label = f"{label} ({PRESENCE_WORDS[seat.presence]})"
     return button(
         label, _COMMAND, f"tick={lecture.id} {_LETTERS[status_of(seat)]}{_LETTERS[wanted]} {seat.student}"
-    )
+    ).as_choice
 
 
 class Meeting(TypedDict):

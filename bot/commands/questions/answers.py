@@ -255,7 +255,7 @@ def source_buttons(
         for id_ in known
         if arguments.is_item_id(id_, "Q")
     ]
-    return buttons
+    return [each.as_choice for each in buttons]
 
 
 def handover_button(thread: Thread) -> Button:

@@ -324,7 +324,7 @@ async def _merge_card(chat: Chat, thread: Thread) -> Reply:
         raise BadValue(_("The class has no other thread to merge this one into."))
     return card(
         _("Which thread has the same question?"),
-        buttons=[button(label_of(each), "thread", thread.id, "merge", each.id) for each in targets],
+        buttons=[button(label_of(each), "thread", thread.id, "merge", each.id).as_choice for each in targets],
     )
 
 

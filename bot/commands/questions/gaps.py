@@ -210,7 +210,7 @@ def _opened(gap: Gap) -> Reply:
             button(ngettext("Answer it", "Answer all", len(gap.query_ids)), "answergap", gap.id).primary,
             button(_("Dismiss"), "dismissgap", gap.id),
             *(
-                button(phrases.open_item(each.query_id, each.text), "questions", each.query_id)
+                button(phrases.open_item(each.query_id, each.text), "questions", each.query_id).as_choice
                 for each in gap.examples
             ),
         ],

@@ -61,7 +61,8 @@ def _words(message: str) -> str:
 
 
 def task_button(label: str, assignment_id: str, task: str = "") -> Button:
-    return button(phrases.shorten(label), "ask", "tutor", f"step={assignment_id}/{task}".removesuffix("/"))
+    step = f"step={assignment_id}/{task}".removesuffix("/")
+    return button(phrases.shorten(label), "ask", "tutor", step).as_choice
 
 
 def which_assignment(assignments: Sequence[Assignment], task: str) -> Reply:

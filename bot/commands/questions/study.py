@@ -153,7 +153,10 @@ def _outline(materials: Sequence[Material]) -> StudyQuestion | Reply:
         )
     if len(readable) > OUTLINED_MAX:
         longest = sorted(readable, key=lambda each: -each.passages)[:CHOICES_MAX]
-        buttons = [button(phrases.shorten(each.title), "ask", "tutor", f"step={each.id}") for each in longest]
+        buttons = [
+            button(phrases.shorten(each.title), "ask", "tutor", f"step={each.id}").as_choice
+            for each in longest
+        ]
         return card(_("Which material?"), buttons=buttons)
     titles = "; ".join(each.title for each in readable)
     request = Request(Study.OUTLINE, titles, tuple(each.id for each in readable))

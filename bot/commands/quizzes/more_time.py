@@ -167,7 +167,10 @@ async def extra_time(chat: Chat, values: ExtraTimeArgs) -> Reply:
             student, NO_EXTRA_TIME
         )
         others = (each for each in (125, 150, 200, NO_EXTRA_TIME) if each != present)
-        buttons = [button(_factor(each), "extratime", student, phrases.plain_points(each)) for each in others]
+        buttons = [
+            button(_factor(each), "extratime", student, phrases.plain_points(each)).as_choice
+            for each in others
+        ]
         return card(f"{name}: {_factor(present)}", buttons=buttons)
     receipt = await chat.lms.post(chat.request_id, NewExtraTime(student=student, percent=percent))
     details = _(

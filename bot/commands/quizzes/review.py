@@ -90,7 +90,7 @@ def review_card(assignment: Assignment, quiz: Quiz, remarks: Sequence[Text | Any
         _("Choose a number to go to that question. After “Hand in”, you cannot change your answers.")
     )
     numbers = [
-        _step_button(str(place + 1), assignment, quiz, place, SHOW)
+        _step_button(str(place + 1), assignment, quiz, place, SHOW).as_choice
         for place in places
         if not (place in answers and quiz.is_final(place))
     ]

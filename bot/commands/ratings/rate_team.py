@@ -216,7 +216,7 @@ def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
             "rateteam",
             ratings.id,
             Question(each.username, 0).option,
-        ).quiet
+        ).quiet.as_choice
         for each in ratings.teams[0].members
     ]
     label = _("Change the comment") if _own(chat, ratings).comment else _("Add a comment")

@@ -102,7 +102,8 @@ def _pair(item: str, choice: str) -> Text:
 
 def choice_buttons(question: QuizQuestion, call: str) -> tuple[Button, ...]:
     """A button for each choice, which sends its label as the last argument of `call`."""
-    return tuple(Button(letter, f"{call}:{letter})") for letter in ascii_lowercase[: len(question.choices)])
+    letters = ascii_lowercase[: len(question.choices)]
+    return tuple(Button(letter, f"{call}:{letter})").as_choice for letter in letters)
 
 
 def to_answer(question: QuizQuestion, quiz: Sequence[QuizQuestion], *, with_points: bool = True) -> Text:

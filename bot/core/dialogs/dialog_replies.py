@@ -62,7 +62,7 @@ class DialogReplies:
         """The other meanings of a plain message. They are shown below whatever its command replies."""
 
     async def send(self, text: AnyText, *buttons: Button, refused: bool = False) -> None:
-        rows = tuple((button,) for button in buttons)
+        rows = tuple((button.as_choice,) for button in buttons)
         reply = Reply(plain(text), rows, refused=refused)
         if self._conversation.running is None:
             await self._conversation.send(self._with_offers(reply) if refused else reply)
@@ -124,6 +124,7 @@ class DialogReplies:
             if not await self._conversation.store_drafts():
                 reply = replace(reply, brief=None).with_line(str(_NOT_STORED))
             dialog = self._conversation.state.dialog or dialog
+        reply = replace(reply, is_step=not dialog.origin)  # Drafts.show places the card of a draft
         self.set_open(await self._show(self.forms.noted_in(dialog, reply), reply))
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
@@ -146,7 +147,7 @@ class DialogReplies:
 
     def _with_offers(self, reply: Reply) -> Reply:
         labels = {button.label for row in reply.buttons for button in row}
-        rows = ((offer,) for offer in self.offers if offer.label not in labels)
+        rows = ((offer.as_choice,) for offer in self.offers if offer.label not in labels)
         return replace(reply, buttons=(*reply.buttons, *rows))
 
     def _stream_with_offers(self, reply: StreamedReply) -> StreamedReply:

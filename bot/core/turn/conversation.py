@@ -173,6 +173,8 @@ class ChatConversation(RunningChat[Any, Registry]):
                     reply, self._menu = replace(reply, menu=self._menu), None
                 reply = await self._for_chat(reply)
                 messages = await self._send(_unlike_a_notification(reply), replaced)
+            if self.incoming.pressed_on in messages:  # the adapter has replaced a step
+                replaced = self.incoming.pressed_on
             self.outcome.note(reply, messages, replaced, self.running)
             if reply.on_files and not self.to_remember:
                 self.to_remember = AwaitedFiles(reply.on_files)
@@ -200,7 +202,7 @@ class ChatConversation(RunningChat[Any, Registry]):
             reply = with_links_for_large_files(reply, self.services.web_url)
         if self.line_below and not (reply.notice or reply.poll):
             line, self.line_below = self.line_below, ""
-            reply = reply.with_line(line)
+            reply = replace(reply.with_line(line), is_step=False)  # it can name a helpline, which must stay
         if self.running is not None and self.incoming.private and not reply.notice:
             self.outcome.sight = after_reply(self, self.running, reply, self.outcome.sight)
         if self.running is not None and self.running.origin:

@@ -251,17 +251,18 @@ async def edit_message_text(server: BotApiServer, parameters: Json) -> Json:
     chat = _reachable(server, parameters)
     _admit(server, chat, 1)
     message = server.message(chat, int(parameters["message_id"]))
-    if message is None or message.deleted or message.file_name:
+    if message is None or message.deleted or message.file_name or message.poll:
         raise Refusal(400, "Bad Request: message to edit not found")
     text, entities = formatted(parameters, "text", TEXT_UNITS_MAX)
     rows = rows_of(parameters)
-    if (text, entities, rows) == (message.text, message.entities, message.rows):
+    if (text, entities, rows) == (message.text, message.entities, message.rows_now):
         raise Refusal(
             400,
             "Bad Request: message is not modified: specified new message content and reply markup are "
             "exactly the same as a current content and reply markup of the message",
         )
     message.text, message.entities, message.rows = text, entities, rows
+    message.rows_left = None
     message.versions.append(text)
     server.on_edited(message)
     return message_json(message)
@@ -335,9 +336,12 @@ async def edit_message_reply_markup(server: BotApiServer, parameters: Json) -> J
     if message is None or message.deleted:
         raise Refusal(400, "Bad Request: message to edit not found")
     rows = rows_of(parameters)
-    if rows == (message.rows if message.rows_left is None else message.rows_left):
+    if rows == message.rows_now:
         raise Refusal(400, "Bad Request: message is not modified")
-    message.rows_left = rows
+    if all(label in message.labels for row in rows for label, _data in row):
+        message.rows_left = rows
+    else:
+        message.rows, message.rows_left = rows, None
     return message_json(message)
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from itertools import count
 
+from bot.adapters.telegram.keyboards import MORE
 from bot.core.richtext import units
 from tests.bot.telegram.apps import App, android, delivered
 from tests.bot.telegram.protocol import BOT, BotMessage, Json, chat_json
@@ -25,6 +26,8 @@ class Person:
         self.app: App = android
         self._last: Json = {}
         self._read = 0
+        self._versions_read = 0
+        """Of the last message that was read."""
 
     # --- doing; each returns the update that the bot gets ---
 
@@ -155,6 +158,12 @@ class Person:
         }
         return self._deliver({"callback_query": query})
 
+    async def unfold(self, message: BotMessage) -> None:
+        """Presses More, if the message has that button, and waits for the others."""
+        if more := [label for row in message.rows_now for label, data in row if data == MORE]:
+            self.tap(message, more[0])
+            await self._server.until(lambda: more[0] not in message.labels_now)
+
     def vote(self, message: BotMessage, *options: int) -> Json:
         """Choose options of a poll, which count from 0."""
         answer = {
@@ -193,12 +202,15 @@ class Person:
         return [message for message in self._server.said if message.chat == self.chat]
 
     async def hears(self, words: str) -> BotMessage:
-        """The next unread message that contains `words`, in any version; all before it count as read."""
+        """The next unread message that contains `words`, in any version; all before it count as read. A
+        later edit of the last one that was read is unread too."""
 
         def found() -> BotMessage | None:
-            for at, message in enumerate(self.messages()[self._read :], start=self._read):
-                if any(words in version for version in message.versions):
-                    self._read = at + 1
+            last = max(0, self._read - 1)
+            for at, message in enumerate(self.messages()[last:], start=last):
+                unread = message.versions[self._versions_read if at < self._read else 0 :]
+                if any(words in version for version in unread):
+                    self._read, self._versions_read = at + 1, len(message.versions)
                     return message
             return None
 

@@ -79,6 +79,14 @@ class BotMessage:
     """As the Bot API shows it; empty for other messages."""
 
     @property
+    def rows_now(self) -> list[list[tuple[str, str]]]:
+        return self.rows if self.rows_left is None else self.rows_left
+
+    @property
+    def labels_now(self) -> list[str]:
+        return [label for row in self.rows_now for label, _ in row]
+
+    @property
     def labels(self) -> list[str]:
         return [label for row in self.rows for label, _ in row]
 

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import replace
 from pathlib import Path
 from string import ascii_lowercase
 
-from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, shown
+from bot.adapters.telegram.formulas import readable
+from bot.adapters.transcript import Action, Expect, Line, Press, ReplyTo, SendFiles, Step, shown
 from bot.adapters.transcript_player import Player, TranscriptFailed
 from bot.core.messages import NOTIFICATION_MARK
+from bot.core.richtext import with_formulas
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, Json
@@ -18,6 +21,19 @@ from tests.bot.telegram.server import BotApiServer
 GROUP = -1001
 """All groups of a transcript."""
 ONLY_FOR_PEOPLE = re.compile(r"amend:\w+:(files|again|published|unpublished|notify|silent)")
+
+
+class _TelegramPlayer(Player):
+    async def play(self, steps: Sequence[Step]) -> None:
+        """A transcript expects formulas as they were typed."""
+        await super().play(
+            [
+                replace(step, text=readable(with_formulas(step.text)).plain)
+                if isinstance(step, Expect)
+                else step
+                for step in steps
+            ]
+        )
 
 
 class TelegramStage:
@@ -33,7 +49,7 @@ class TelegramStage:
         self._people: dict[str, Person] = {}
         self._heard: dict[int, int] = {}
         """The number of messages by chat."""
-        self.player = Player(self, print, reply_seconds=120)
+        self.player = _TelegramPlayer(self, print, reply_seconds=120)
         chatting.assume_one_screen()
         server.privacy_mode = False
         server.on_said = self._on_said
@@ -47,9 +63,11 @@ class TelegramStage:
         for _query, notice in self._server.notices[notices:]:
             if notice:
                 self.player.receive(speaker, notice)
-        for message, versions in shown_before:
-            if len(message.versions) > versions:
-                self.player.receive(speaker, shown(message.text, _labels(message)), _data(message))
+        edited = [message for message, versions in shown_before if len(message.versions) > versions]
+        for message in (*edited, *person.messages()[self._heard.get(person.chat, 0) :]):
+            await person.unfold(message)  # a transcript expects all buttons
+        for message in edited:
+            self.player.receive(speaker, shown(message.text, _labels(message)), _data(message))
         self._hear(speaker, person)
 
     def _person(self, speaker: str) -> Person:
