@@ -14,6 +14,7 @@ _SMALL = {
     "^": dict(zip("0123456789+-−=in", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼ⁱⁿ", strict=True)),
     "_": dict(zip("0123456789+-−=ijkn", "₀₁₂₃₄₅₆₇₈₉₊₋₋₌ᵢⱼₖₙ", strict=True)),
 }
+_LATEX = re.compile(r"[\\{]")
 _INDEX = re.compile(r"([\^_])(?:(\d++(?![.,]\d)|[a-z](?![^\W_]))|\(([^()^_]+)\))")
 
 
@@ -27,7 +28,7 @@ def with_readable_formulas(reply: Reply) -> Reply:
 
 
 def readable(text: Text) -> Text:
-    """Converts the formulas that a page would typeset."""
+    """Converts formulas, also those in quotes."""
     return Text(tuple(map(_readable_span, text.spans)))
 
 
@@ -47,8 +48,10 @@ def _readable_poll(poll: Poll) -> Poll:
 def _readable_span(span: Span) -> Span:
     if span.style is Style.FORMULA:
         return replace(span, text=_converted(span.detail) or span.text)
-    if span.style is Style.QUOTE:
-        for start, end in reversed(typed_formulas(span.text)):
+    typed = typed_formulas(span.text) if span.style is Style.QUOTE else []
+    # What somebody has written stays as it is, unless one has to know LaTeX to read it.
+    if any(_LATEX.search(span.text, start, end) for start, end in typed):
+        for start, end in reversed(typed):
             if formula := _converted(span.text[start:end]):
                 span = _replaced(span, start, end, formula)
     return span

@@ -28,11 +28,12 @@ def test_a_formula_is_readable_in_a_question_and_in_a_quote(typed: str, shown: s
     [
         quote(r"$\begin{pmatrix} 1 & 0 \end{pmatrix}$ and $\mine{x}^2$"),
         quote("It costs $5 or $10, and file_1 has x^2."),
-        quote("Run `echo $a_1$`."),
+        quote(r"Run `echo $\alpha$`."),
+        quote("Anybody can read $x^2$."),
         code("$x^2$"),
     ],
 )
-def test_code_prices_and_formulas_without_an_exact_form_stay_as_typed(text: Text) -> None:
+def test_what_needs_no_conversion_or_has_no_exact_one_stays_as_typed(text: Text) -> None:
     assert readable(text) == text
 
 

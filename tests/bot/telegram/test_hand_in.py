@@ -115,7 +115,7 @@ async def test_no_call_is_refused_around_a_question_with_buttons(
     assert any(first in label for label in question.labels)
     await chatting.handled(grace.say(first))
     await server.until(lambda: question.rows_left == [])
-    edited = [call["message_id"] for call in server.called("editMessageReplyMarkup")]
+    edited = [(call["chat_id"], call["message_id"]) for call in server.called("editMessageReplyMarkup")]
     assert len(edited) == len(set(edited))
     assert server.refused == []
 

@@ -7,6 +7,8 @@ from dataclasses import replace
 import pytest
 
 from bot.adapters.telegram import last_replies
+from bot.core.declarations.understanding import Signs
+from bot.understanding import lazy_reader
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, Refusal
@@ -105,9 +107,10 @@ async def test_a_card_with_the_tutors_passage_stays(ada: Person, grace: Person) 
     assert "majority of the servers" in card.text
 
 
-async def test_a_card_with_a_helpline_stays(ada: Person) -> None:
+async def test_a_card_with_a_helpline_stays(ada: Person, monkeypatch: pytest.MonkeyPatch) -> None:
     await enter(ada, "ada")
-    ada.say("/personal I feel hopeless and I want to end my life.")
+    monkeypatch.setattr(lazy_reader, "_signs_in", lambda *_args: Signs("en", are_weak=True))
+    ada.say("/post This week is too much for me.")
     card = await ada.hears("findahelpline.com")
     ada.tap(card, "Cancel")
     await ada.hears("Cancelled")
