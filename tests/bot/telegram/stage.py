@@ -49,6 +49,8 @@ class TelegramStage:
         self._people: dict[str, Person] = {}
         self._heard: dict[int, int] = {}
         """The number of messages by chat."""
+        self._tapped: dict[int, BotMessage] = {}
+        """By chat, the message as it was at the last tap. An app can show that for a moment after an edit."""
         self.player = _TelegramPlayer(self, print, reply_seconds=120)
         chatting.assume_one_screen()
         server.privacy_mode = False
@@ -114,8 +116,9 @@ class TelegramStage:
         newest_first = [message for message in reversed(person.messages()) if message.rows or message.poll]
         if newest_first and newest_first[0].poll and press.button in ascii_lowercase:
             return person.vote(newest_first[0], ascii_lowercase.index(press.button))
-        for message in newest_first:
+        for message in filter(None, (*newest_first, self._tapped.get(person.chat))):
             if press.button in message.labels:
+                self._tapped[person.chat] = replace(message)
                 return person.tap(message, press.button)
         reply = next((message for message in newest_first if not _is_notice(message)), None)
         chosen = press.chosen(reply.labels) if reply is not None else None
