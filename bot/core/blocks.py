@@ -22,9 +22,11 @@ ALIGNED_CHARACTERS_MAX = 44
 
 
 class Tone(Enum):
-    """The colour of a badge. Its words alone must be enough."""
+    """The colour of a badge. It shows a state, and never judges points. The words alone must be enough."""
 
     NEUTRAL = "neutral"
+    SCORE = "score"
+    """Points that count, however many they are. They have no colour."""
     NEW = "new"
     GOOD = "good"
     WARNING = "warning"

@@ -26,7 +26,6 @@ from bot.core.messages import Button
 from bot.core.richtext import Content, join, quote
 from bot.replies import button
 from bot.replies.mark_lines import amounts, comment_line, place_texts, price, signed
-from protos.shared.pass_marks import passes
 
 MARK_BUTTONS_MAX = 80
 """A message in Telegram has at most 100 buttons."""
@@ -50,10 +49,8 @@ def grade_score(grade: Grade) -> str:
     return score_or_result(grade.score_hundredths, grade.maximum, grade.pass_percent)
 
 
-def grade_tone(grade: Grade) -> Tone:
-    if not passes(grade.score_hundredths, grade.maximum, grade.pass_percent):
-        return Tone.BAD
-    return Tone.GOOD if grade.score_hundredths else Tone.NEUTRAL
+def grade_badge(grade: Grade) -> Badge:
+    return Badge(grade_points(grade), Tone.NEUTRAL if grade.excused or grade.ended else Tone.SCORE)
 
 
 def out_of(score: int, maximum: int) -> str:

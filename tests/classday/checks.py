@@ -32,6 +32,7 @@ async def gradebook_differences(course: Course) -> list[str]:
         total = decimal(course.model.course_total(student.chat) or Fraction())
         expected[_TOTAL, student.chat] = Fraction(total)
         shown = (await student.do("/grades")).text.plain
+        shown += "\n" + (await student.do("/progress about=total")).text.plain
         if not shown.startswith(f"Course total: {total}% (") or decimal(_calculated(shown)) != total:
             wrong.append(f"the course total of {student.username} is {total}%, not as in: {shown}")
     for instructor in course.instructors:

@@ -16,7 +16,7 @@ from bot.core.messages import Button, Role
 from bot.core.richtext import bold, join
 from bot.replies import button
 from bot.replies.drafts import assignment_of
-from bot.replies.grade_lines import grade_points, grade_tone
+from bot.replies.grade_lines import grade_badge, grade_points
 from bot.replies.publication import state_badge
 from bot.replies.review_lines import reviews_left
 
@@ -140,18 +140,14 @@ def _more_graded(assignment: Assignment) -> str:
     return _("{count} graded", count=assignment.graded) if assignment.graded > assignment.submissions else ""
 
 
-def _grade_badge(grade: Grade) -> Badge:
-    return Badge(grade_points(grade), grade_tone(grade))
-
-
 def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
     grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
     has_draft = assignment.id in own.drafts
     details = [_("you have a draft")] if has_draft else []
     if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
-        return _grade_badge(grade), [_("best attempt"), *details]
+        return grade_badge(grade), [_("best attempt"), *details]
     if grade is not None and (newest is None or grade.id == newest.id):
-        return _grade_badge(grade), details
+        return grade_badge(grade), details
     if grade is not None:
         details.append(_("an earlier attempt graded {points}", points=grade_points(grade)))
     if assignment.submissions:
@@ -176,7 +172,7 @@ def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
 
 def _state_on_paper(chat: Chat, assignment: Assignment, own: OwnWork) -> Badge | None:
     if grade := own.grades.get(assignment.id):
-        return _grade_badge(grade)
+        return grade_badge(grade)
     return Badge(_("{count} graded", count=assignment.graded)) if chat.role is Role.INSTRUCTOR else None
 
 

@@ -1,4 +1,4 @@
-"""/grade, /feedback, /pending and /release for scripts."""
+"""/grade, /grades, /feedback, /pending and /release for scripts."""
 
 from __future__ import annotations
 
@@ -6,9 +6,11 @@ from dataclasses import replace
 from functools import wraps
 
 from bot.chat import Chat
-from bot.client import Assignment, LmsError, Submission
+from bot.client import Assignment, Grade, LmsError, Progress, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.for_scripts import scripts
+from bot.commands.gradebook.course_total import missing_work, standing, total_details
+from bot.commands.grading.grades import counting_grades
 from bot.commands.grading.grading import (
     VERSION_FOR_FEEDBACK,
     VERSION_TO_OVERWRITE,
@@ -17,6 +19,7 @@ from bot.commands.grading.grading import (
     release_button,
     row_without_name,
 )
+from bot.commands.grading.own_grades import grade_row, grades_reply, page_of_grades
 from bot.commands.grading.release import (
     VERSION_TO_RELEASE,
     choices_with_drafts,
@@ -24,14 +27,17 @@ from bot.commands.grading.release import (
     is_count_enough,
     warnings_about_work,
 )
-from bot.core.blocks import Row
+from bot.commands.routing import menu_button
+from bot.core.blocks import Listing, Row
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice, Declared
 from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.errors import BadArgument
+from bot.core.i18n import _
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.previews.effects import remember, with_digest
 from bot.core.previews.rehearsal import REHEARSING
+from bot.replies import card, nothing_matches
 
 scripts.always_ask("release", "item")
 
@@ -71,6 +77,28 @@ async def _release_without_card(chat: Chat, assignment: Assignment, count: int) 
 @scripts.instead_of(row_without_name)
 def _names_stay_in_the_list(chat: Chat, row: Row, work: Submission) -> Row:
     return row
+
+
+@scripts.instead_of(grades_reply)
+async def _grades_with_calculation(chat: Chat, page: int | None, words: str | None) -> Reply:
+    """The calculation follows the grades, and has no button. What is still to come is left out."""
+    grades = counting_grades(await chat.lms.get_all(Grade))
+    own = next(iter(await chat.lms.get_all(Progress)), None)
+    missing, calculation = (missing_work(own), total_details(own)) if own else ([], [])
+    if not grades:
+        return card(
+            _("You have no grades yet."), *missing, *calculation, buttons=[menu_button("submissions")]
+        )
+    shown = page_of_grades(grades.values(), page, words)
+    return shown.card(
+        standing(own) if own else _("My grades"),
+        *missing,
+        *shown.option_search(_("Search by title"), words),
+        *([nothing_matches(words)] if words and not shown.total else []),
+        Listing([grade_row(chat, each) for each in shown.items]),
+        *calculation,
+        buttons=[menu_button("progress")],
+    ).at("grades", words=words)
 
 
 @scripts.command("grade")

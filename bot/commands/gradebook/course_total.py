@@ -79,25 +79,30 @@ def standing(progress: Progress) -> str:
         "{points} of {points_max} points so far ({percent})",
         points=phrases.format_points(progress.score_hundredths),
         points_max=phrases.format_points(progress.maximum),
-        percent=_percent_of(progress.score_hundredths, progress.maximum),
+        percent=percent_of(progress.score_hundredths, progress.maximum),
     )
 
 
-def _percent_of(score: int, maximum: int) -> str:
+def percent_of(score: int, maximum: int) -> str:
     """Rounds halves up to hundredths of a percent, like a course total."""
     return exact_percent((2 * 100 * 100 * score + maximum) // (2 * maximum))
 
 
+def total_if_missed(progress: Progress) -> str:
+    """The total with 0 points for the missing work. Empty if no missing work could change it."""
+    if not progress.missing or (progress.total and progress.total.final_grade):
+        return ""
+    if progress.total_with_missing:
+        return total_and_letter(progress.total_with_missing)
+    score = progress.score_hundredths
+    maximum = progress.maximum + sum(part.maximum for part in progress.missing)
+    return f"{out_of(score, maximum)} ({percent_of(score, maximum)})"
+
+
 def missing_work(progress: Progress) -> list[str]:
     """Names the missing work that `standing` leaves out, and gives the total if it stays missing."""
-    if not progress.missing or (progress.total and progress.total.final_grade):
+    if not (total := total_if_missed(progress)):
         return []
-    if progress.total_with_missing:
-        total = total_and_letter(progress.total_with_missing)
-    else:
-        score = progress.score_hundredths
-        maximum = progress.maximum + sum(part.maximum for part in progress.missing)
-        total = f"{out_of(score, maximum)} ({_percent_of(score, maximum)})"
     titles = phrases.item_labels([part.assignment_id for part in progress.missing])
     lines = [
         _("Missing work, not counted yet: {assignments}", assignments=titles),

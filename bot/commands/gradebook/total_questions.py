@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -161,6 +160,12 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
     return card(str(lines[0]), *lines[1:], buttons=[menu_button("grades")])
 
 
+async def own_calculation(chat: Chat) -> Reply:
+    return await answer_about_total(
+        chat, "", TotalArgs(about="total", goal=None, on=None, score=None, also=None)
+    )
+
+
 async def _assignment_id(chat: Chat, work: str | None) -> str:
     """The id of the assignment that `on=` names, or an empty text for all open work."""
     if work == UNCLEAR:
@@ -210,11 +215,11 @@ def _part_row(part: TotalPart, group: GroupTotal, total: CourseTotal) -> Row:
     if part.earned is not None:
         badge = Badge(
             score_or_result(part.earned - part.deducted, part.maximum, part.pass_percent),
-            Tone.NEUTRAL if is_dropped else Tone.GOOD,
+            Tone.NEUTRAL if is_dropped else Tone.SCORE,
         )
         details += [_penalty(part.earned, part)] if part.deducted else []
         if part.missing:
-            badge, details = replace(badge, tone=Tone.BAD), [*details, _("missing")]
+            details.append(_("missing"))
     elif part.missing:
         badge = Badge(_("missing"), Tone.BAD)
     else:

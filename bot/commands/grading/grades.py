@@ -20,12 +20,11 @@ from bot.client import (
     NewRegrade,
     NewRegradeReply,
     NewRegradeWithdrawal,
-    Progress,
     Regrade,
     Submission,
 )
-from bot.commands.gradebook.course_total import missing_work, standing, total_details
 from bot.commands.grading import own_selection, router
+from bot.commands.grading.own_grades import grade_row, grades_reply, open_grade_button, with_title
 from bot.commands.grading.own_marks import DEDUCTION, mark_button, mark_card
 from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import grade_of
@@ -37,7 +36,7 @@ from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.listeners import with_item
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
-from bot.core.i18n import N_, _, ngettext, percentage
+from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Text, bold, lines, quote
 from bot.replies import (
@@ -50,7 +49,6 @@ from bot.replies import (
     card,
     file_card,
     files_or_buttons,
-    nothing_matches,
     paginate,
     read_page,
     saved_card,
@@ -62,12 +60,9 @@ from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.grade_lines import (
     grade_details,
     grade_points,
-    grade_score,
-    grade_tone,
     is_from_tests,
     regrade_deadline,
     release_one_button,
-    whole_feedback,
 )
 from bot.replies.late_day_lines import late_days_spent
 from bot.replies.mark_lines import about_mark
@@ -75,10 +70,6 @@ from bot.replies.people_lists import in_name_order, nobody_matches
 from bot.replies.review_lines import review_buttons
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX
 from protos.shared.name_order import name_list
-from protos.shared.name_search import fit
-
-FEEDBACK_SHOWN = 300
-"""How many characters of feedback a list shows."""
 
 LATEST_SHOWN = 3
 
@@ -111,18 +102,16 @@ class GradesArgs(own_selection.OwnConditions):
     label=N_("My grades"),
 )
 async def list_grades(chat: Chat, values: GradesArgs) -> Reply:
-    grades = await chat.lms.get_all(Grade)
-    newest = counting_grades(grades)
     wanted = values["assignment"]
-    if values["about"]:
-        return await _whether_graded(chat, wanted or "", newest)
-    if wanted:
-        return await _one_grade(chat, wanted, newest, values)
-    if not grades:
-        own = next(iter(await chat.lms.get_all(Progress)), None)
-        lines = [*missing_work(own), *total_details(own)] if own else []
-        return card(_("You have no grades yet."), *lines, buttons=[menu_button("submissions")])
-    return await _grade_list(chat, newest.values(), values)
+    if wanted or values["about"] or own_selection.typed_options(values):
+        newest = counting_grades(await chat.lms.get_all(Grade))
+        if values["about"]:
+            return await _whether_graded(chat, wanted or "", newest)
+        if wanted:
+            return await _one_grade(chat, wanted, newest, values)
+        if newest:
+            return _selected_grades(chat, own_selection.with_scores(newest.values()), values)
+    return await grades_reply(chat, values["page"], values["search"])
 
 
 async def _one_grade(chat: Chat, wanted: str, newest: Mapping[str, Grade], values: GradesArgs) -> Reply:
@@ -139,7 +128,7 @@ async def _one_grade(chat: Chat, wanted: str, newest: Mapping[str, Grade], value
 
 def _selected_grades(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
     words = values["search"]
-    titled = [each for each in grades if not words or fit(words, each.assignment_title)]
+    titled = with_title(grades, words)
     found = own_selection.selected(titled, values)
     shown = paginate(found, values["page"], "grades", *own_selection.typed_options(values), *searched(words))
     headline, *details = own_selection.summary(found, len(titled), values)
@@ -164,26 +153,6 @@ async def _no_grade(chat: Chat, assignment_id: str) -> str:
     return _("You have no grade for {assignment} yet.", assignment=label)
 
 
-async def _grade_list(chat: Chat, grades: Iterable[Grade], values: GradesArgs) -> Reply:
-    """A list with pages begins with the newest assignment, so that a new grade is not on the last one."""
-    if own_selection.typed_options(values):
-        return _selected_grades(chat, own_selection.with_scores(grades), values)
-    page, words = values["page"], values["search"]
-    found = [each for each in grades if not words or fit(words, each.assignment_title)]
-    found.sort(key=lambda grade: arguments.number_of(grade.assignment_id), reverse=len(found) > PAGE_ITEMS)
-    shown = paginate(found, page, "grades", *searched(words))
-    own = next(iter(await chat.lms.get_all(Progress)), None)
-    return shown.card(
-        standing(own) if own else _("My grades"),
-        *(missing_work(own) if own else []),
-        *shown.option_search(_("Search by title"), words),
-        *([nothing_matches(words)] if words and not found else []),
-        Listing([grade_row(chat, each) for each in shown.items]),
-        *(total_details(own) if own else []),
-        buttons=[menu_button("progress")],
-    ).at("grades", words=words)
-
-
 async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, Grade]) -> Reply:
     """`grades` are those that count, by assignment. Without an assignment the answer covers all work."""
     attempts = await chat.lms.get_all(Submission, assignment_id=assignment_id)
@@ -196,7 +165,9 @@ async def _whether_graded(chat: Chat, assignment_id: str, grades: Mapping[str, G
     if grade is not None and (attempt is None or attempt.graded):
         graded = _("{assignment} is graded: {points}", assignment=title, points=grade_points(grade))
         chat.opened_id = grade.id
-        return card(phrases.yes_or_no(True, graded), *grade_details(grade), buttons=[_open_grade(grade)])
+        return card(
+            phrases.yes_or_no(True, graded), *grade_details(grade), buttons=[open_grade_button(grade)]
+        )
     details = [] if attempt or assignment.rules.on_paper else [_("You have not handed it in yet.")]
     if grade is not None:
         details.append(
@@ -266,35 +237,6 @@ async def grade_card(chat: Chat, grade: Grade) -> Reply:
         files=files,
         document=commented_document(grade),
     )
-
-
-def grade_row(chat: Chat, grade: Grade) -> Row:
-    details = [_("withdrawn: does not count")] if grade.withdrawn else []
-    badge = Badge(grade_points(grade))
-    if not (grade.excused or grade.ended):
-        badge = Badge(grade_score(grade), Tone.NEUTRAL if grade.withdrawn else grade_tone(grade))
-    if grade.deducted_hundredths:
-        details.append(
-            _(
-                "late ({percent}): {points} − {deducted}",
-                percent=percentage(grade.late_percent),
-                points=phrases.format_points(grade.earned),
-                deducted=phrases.format_points(grade.deducted_hundredths),
-            )
-        )
-    feedback = quote(phrases.excerpt(whole_feedback(grade), FEEDBACK_SHOWN)) if grade.feedback else None
-    return Row(
-        grade.assignment_label,
-        details,
-        chat.calendar.day(grade.graded_at),
-        badge,
-        feedback,
-        _open_grade(grade),
-    )
-
-
-def _open_grade(grade: Grade) -> Button:
-    return button(grade.assignment_label, "grades", grade.assignment_id)
 
 
 async def _graded_assignments(chat: Chat, values: object) -> list[Choice]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from bot.chat import Chat
 from bot.client import Assignment, Grade, LmsError, Submission, TeamMember
-from bot.commands.grading.grades import FEEDBACK_SHOWN
+from bot.commands.grading.own_grades import FEEDBACK_SHOWN
 from bot.commands.submissions.submissions import earlier_excuses, grade_of, newest_attempts
 from bot.commands.teams.teams import member_names
 from bot.core import phrases

@@ -75,6 +75,8 @@ class PlaceView:
     sections: Sequence[SectionChoice] = ()
     groups: Sequence[Listing] = ()
     has_more: bool = False
+    related: Sequence[Button] = ()
+    """They lead to other places, and stand below the rows."""
     files: Sequence[PlaceFile] = ()
     document: Document | None = None
     outline: Outline | None = None

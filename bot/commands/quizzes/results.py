@@ -70,9 +70,9 @@ def _question_row(number: int, question: QuizQuestion, results: QuestionResults)
     if question.essay or question.opinion:
         return Row(title, [ngettext("{count} answer", "{count} answers", results.answers)], body=body)
     percent = round(100 * results.right / results.answers)
-    tone = Tone.GOOD if 2 * results.right >= results.answers else Tone.WARNING
     count = _("{number} of {count}", number=results.right, count=results.answers)
-    return Row(title, [count], badge=Badge(_("{share} right", share=percentage(percent)), tone), body=body)
+    badge = Badge(_("{share} right", share=percentage(percent)), Tone.SCORE)
+    return Row(title, [count], badge=badge, body=body)
 
 
 def _counted_answers(question: QuizQuestion, results: QuestionResults) -> list[Text | str]:

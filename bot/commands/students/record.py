@@ -20,7 +20,8 @@ from bot.client import (
     StudentList,
     Thread,
 )
-from bot.commands.grading.grades import counting_grades, grade_row
+from bot.commands.grading.grades import counting_grades
+from bot.commands.grading.own_grades import grade_row
 from bot.commands.polls import attendance
 from bot.commands.questions.thread_lists import thread_row
 from bot.core import phrases

@@ -23,7 +23,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.replies import PAGE_ITEMS, button, card
 from bot.replies.drafts import assignment_of, contents
-from bot.replies.grade_lines import grade_points, open_work_button
+from bot.replies.grade_lines import grade_badge, grade_points, open_work_button
 
 ARRIVED, TIME = "arrived", "time"
 """Only answers about ARRIVED begin with "Yes" or "No", which would be wrong after "was it late"."""
@@ -240,7 +240,7 @@ def _row(chat: Chat, work: _Work) -> Row:
         waits = _("it waits for an instructor")
         return replace(row, details=[waits], badge=Badge(_("Does not count yet"), Tone.WARNING))
     if work.settled_by:
-        return replace(row, badge=Badge(grade_points(work.settled_by), Tone.GOOD))
+        return replace(row, badge=grade_badge(work.settled_by))
     if arrived is None:
         return row
     badge = Badge(_("Handed in late"), Tone.WARNING) if arrived.late else Badge(_("Handed in"), Tone.GOOD)

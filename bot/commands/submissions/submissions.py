@@ -255,7 +255,7 @@ def _score_badge(submission: Submission, grades: Mapping[str, Grade]) -> Badge |
         dict.fromkeys(grade_points(each) if each.excused else grade_score(each) for each in own)
     )
     return (
-        Badge(points, Tone.GOOD) if all(each.released for each in own) else Badge(f"{points}, {_('draft')}")
+        Badge(points, Tone.SCORE) if all(each.released for each in own) else Badge(f"{points}, {_('draft')}")
     )
 
 

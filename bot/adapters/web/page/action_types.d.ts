@@ -138,7 +138,7 @@ export interface ArrangedPaper {
 
 export interface Badge {
   words: string;
-  tone: "neutral" | "new" | "good" | "warning" | "bad";
+  tone: "neutral" | "score" | "new" | "good" | "warning" | "bad";
 }
 
 export interface Ballot {
@@ -528,7 +528,7 @@ export interface FieldAnswer {
   words: string;
   revision: number;
   feedback: Span[] | null;
-  tone: "neutral" | "new" | "good" | "warning" | "bad" | null;
+  tone: "neutral" | "score" | "new" | "good" | "warning" | "bad" | null;
   solution: number[];
   isLate: boolean;
 }
@@ -953,6 +953,7 @@ export interface PlaceView {
   sections: SectionChoice[];
   groups: Listing[];
   hasMore: boolean;
+  related: Button[];
   files: PlaceFile[];
   document: Document | null;
   outline: Outline | null;

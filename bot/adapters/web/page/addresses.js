@@ -18,7 +18,7 @@ const PLACES = {
   assignments: "A\\d{1,9}",
   attendance: `D\\d{1,9}|${USER}`,
   course: "",
-  grades: "A\\d{1,9}",
+  grades: "A\\d{1,9}|total",
   materials: "M\\d{1,9}",
   pending: "A\\d{1,9}",
   polls: "[FL]\\d{1,9}",
@@ -111,6 +111,7 @@ export function isPlace(address) {
  */
 export function linkOf(data) {
   if (data === "settings:device=yes") return { address: DEVICE, section: "", words: "" };
+  if (data === "progress:about=total") return { address: "grades/total", section: "", words: "" };
   const column = data.match(/^gradebook:column=(A\d{1,9})$/)?.[1];
   if (column) {
     /** @type {[string, string][]} */

@@ -42,12 +42,16 @@ async def take(course):
 
 
 async def test_the_score_of_a_drawn_quiz_comes_at_the_close(course):
-    before = await said(course, "ada: /grades")
+    async def grades() -> str:
+        return (await said(course, "ada: /grades")).partition("Still to come")[0]
+
+    before = await grades()
     await publish(course, hold_scores=True)
     result = await take(course)
     assert "Scores are held back" in result
     assert "/ 16" not in result
-    assert await said(course, "ada: /grades") == before
+    assert await grades() == before
+    assert "/ 16" not in await said(course, "ada: /grades")
     assert (await said(course, "grace: /news")).count("to release") == 3  # of the other assignments
     assert "gets 2 of the 5 questions in “easy”" in await said(course, "grace: /quiz A8")
     assert "Ada gets a score that is held back" in await said(course, "grace: /release A8")

@@ -79,8 +79,11 @@ async def test_pass_or_fail_is_entered_at_the_desk_and_in_the_grid_and_decides_a
     await grace.check_screen("students-minimums")
     student = await site.open("linus")
     await student.place("Grades").click()
-    await expect(student.view).to_contain_text("1 more to pass")
+    await expect(student.view).to_contain_text("you need a pass on 1 more assignment")
     await student.check_screen("grades-minimums")
+    await student.view_button("How is this calculated?").click()
+    await expect(student.page).to_have_url(re.compile("#grades/total$"))
+    await expect(student.view).to_contain_text("1 more to pass")
 
 
 async def test_scores_are_typed_pasted_and_undone_with_the_keyboard(site) -> None:

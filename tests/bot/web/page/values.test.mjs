@@ -72,6 +72,7 @@ test("a typed time is shown in the course's zone, also while only one zone has s
 test("an address presses only the buttons that read", async () => {
   const { addressIn, pressAt, OVERVIEW } = await load("addresses.js");
   assert.equal(pressAt(addressIn("#regrades/R3")), "regrades:R3");
+  assert.equal(addressIn("#grades/total"), "grades/total");
   for (const hash of ["#logout", "#erase/ada", "#regrades/R3:accept=yes", "#constructor", "#grades/A1/x"])
     assert.equal(addressIn(hash), OVERVIEW, hash);
 });

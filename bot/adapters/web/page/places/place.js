@@ -62,7 +62,7 @@ export function Place({ address, isShown }) {
   return html`
     <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure}
       aria-label=${view?.title ?? (failure || _("Loading…"))}>
-      <div class="place-content" ref=${content} tabindex="-1">
+      <div class="place-content" data-place=${visit.place.name} ref=${content} tabindex="-1">
         ${failure && !view?.checklist && html`<p class="problem" role="alert">${problem}</p>`}
         ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
         ${view && html`<${Summary} visit=${visit} view=${view} />`}
@@ -72,6 +72,12 @@ export function Place({ address, isShown }) {
           !view.checklist &&
           html`${!view.report && html`<${Filters} visit=${visit} view=${view} />`}
             ${view.outline ? html`<${Weeks} outline=${view.outline} />` : html`<${Rows} visit=${visit} />`}`
+        }
+        ${
+          view?.related[0] &&
+          html`<div class="buttons related">
+            ${view.related.map((each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`)}
+          </div>`
         }
       </div>
     </section>`;
