@@ -92,10 +92,8 @@ def only_assignment(minimum: Minimum) -> str:
 def what_it_takes(minimum: Minimum) -> str:
     """Tells the student what they need, and what for. It stands below the name of the minimum's work."""
     rule = minimum.rule
-    if minimum.state is MinimumState.MET:
-        if rule.admits_to:
-            return _("You have enough for admission to {exam}.", exam=work_label(rule.admits_to))
-        return _("You have reached the minimum.")
+    if minimum.state is MinimumState.MET and rule.admits_to:
+        return _("You have enough for admission to {exam}.", exam=work_label(rule.admits_to))
     if minimum.state is MinimumState.UNMET:
         return _purpose(rule, _requirement(rule)) + " " + _("That is out of reach now.")
     if minimum.without_work:
