@@ -29,7 +29,18 @@ def with_readable_formulas(reply: Reply) -> Reply:
 
 def readable(text: Text) -> Text:
     """Converts formulas, also those in quotes."""
-    return Text(tuple(map(_readable_span, text.spans)))
+    typed = typed_formulas(text.plain) if any(map(_is_typed_formula, text.spans)) else []
+    spans, end = [], 0
+    for span in text.spans:
+        start, end = end, end + len(span.text)
+        # Only what stands around it tells "${a}/${b}" from a formula.
+        is_code = _is_typed_formula(span) and (start, end) not in typed
+        spans.append(span if is_code else _readable_span(span))
+    return Text(tuple(spans))
+
+
+def _is_typed_formula(span: Span) -> bool:
+    return span.style is Style.FORMULA and span.text == span.detail
 
 
 def _readable_poll(poll: Poll) -> Poll:
@@ -60,7 +71,10 @@ def _readable_span(span: Span) -> Span:
 def _converted(latex: str) -> str:
     """Empty if the formula has no exact form in ordinary characters."""
     text = formula_as_text(latex.strip("$"))
-    return "" if "\\" in text else _INDEX.sub(_small_index, text)
+    if "\\" in text:
+        return ""
+    # An escaped underscore belongs to a name, and now looks like an index.
+    return text if r"\_" in latex else _INDEX.sub(_small_index, text)
 
 
 def _small_index(found: re.Match[str]) -> str:

@@ -17,6 +17,7 @@ from tests.bot.telegram.running import Listener
         (r"Is $x^2 \le 2^{n+1}$?", "Is x² ≤ 2ⁿ⁺¹?"),
         (r"$$\sum_{i=1}^{n} a_i = \frac{n+1}{2}$$", "∑ᵢ₌₁ⁿ aᵢ = (n+1)/2"),
         (r"$e^{x^2}$, $x^{2.5}$ and $x_{max}$", "e^(x²), x^2.5 and x_(max)"),
+        (r"$\texttt{node\_1} \ne 0$", "node_1 ≠ 0"),
     ],
 )
 def test_a_formula_is_readable_in_a_question_and_in_a_quote(typed: str, shown: str) -> None:
@@ -31,6 +32,8 @@ def test_a_formula_is_readable_in_a_question_and_in_a_quote(typed: str, shown: s
         quote(r"Run `echo $\alpha$`."),
         quote("Anybody can read $x^2$."),
         code("$x^2$"),
+        with_formulas("What do cp ${from}/${name} . and echo $(date)$(pwd) do?"),
+        with_formulas("Why does `echo $a-$?` print 1-0?"),
     ],
 )
 def test_what_needs_no_conversion_or_has_no_exact_one_stays_as_typed(text: Text) -> None:
