@@ -4,6 +4,7 @@ these. Also changes their buttons, and closes polls."""
 from __future__ import annotations
 
 import asyncio
+from collections import ChainMap
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
 
@@ -35,11 +36,19 @@ class ShownMessages:
     def __init__(self, bot: Bot, calls: ChatCalls, background: BackgroundTasks) -> None:
         self._bot = bot
         self._calls = calls
-        self._shown = LRUCache[tuple[str, str], _Shown](MESSAGES_MAX)
+        self._unfolded = LRUCache[tuple[str, str], _Shown](MESSAGES_MAX)
+        self._folded = LRUCache[tuple[str, str], _Shown](MESSAGES_MAX)
+        """Those with *More*. They are apart, so that a class's notifications do not push them out."""
+        self._shown = ChainMap(self._unfolded, self._folded)
         self._background = background
 
     def keep(self, chat: str, message: str, text: Text, buttons: Keyboard) -> None:
-        self._shown[chat, message] = _Shown(hash(text), buttons)
+        self._note(chat, message, _Shown(hash(text), buttons))
+
+    def _note(self, chat: str, message: str, shown: _Shown) -> None:
+        for cache in (self._unfolded, self._folded):
+            cache.pop((chat, message), None)
+        (self._folded if shown.buttons.hidden else self._unfolded)[chat, message] = shown
 
     def knows(self, chat: str, message: str) -> bool:
         return (chat, message) in self._shown
@@ -53,10 +62,11 @@ class ShownMessages:
 
     def keep_buttons(self, chat: str, message: str, buttons: Keyboard) -> None:
         """Notes the buttons of an otherwise unknown message."""
-        self._shown.setdefault((chat, message), _Shown(0, buttons))
+        if not self.knows(chat, message):
+            self._note(chat, message, _Shown(0, buttons))
 
     def deleted(self, chat: str, message: str) -> None:
-        self._shown[chat, message] = _Shown()
+        self._note(chat, message, _Shown())
 
     def remove_buttons(self, chat: str, message: str, data: Sequence[str]) -> None:
         """Removes the buttons whose data starts with one of `data`, or all if they are unknown."""
@@ -65,7 +75,7 @@ class ShownMessages:
 
     def change_buttons(self, chat: str, message: str, buttons: Keyboard) -> None:
         shown = self._shown.get((chat, message))
-        self._shown[chat, message] = _Shown(shown.text_hash if shown else 0, buttons)
+        self._note(chat, message, _Shown(shown.text_hash if shown else 0, buttons))
         if shown is None or shown.buttons.markup != buttons.markup:
             key = ("buttons", chat, message)
             earlier = self._background.latest.get(key)

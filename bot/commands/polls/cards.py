@@ -44,7 +44,7 @@ def projector_button(*room: str) -> Button:
 def poll_card(chat: Chat, poll: LivePoll, *, is_new: bool = False) -> Reply:
     """A message outlasts the poll, so it never says that the poll is open. A page shows the place instead."""
     steps = steps_of(poll).items() if poll.lecture_id else ()
-    buttons = [button(label, "polls", f"{PAGE.name}=1", poll.id, step) for step, label in steps]
+    buttons = [button(label, "polls", f"{PAGE.name}=1", poll.id, step).as_choice for step, label in steps]
     if poll.open:
         buttons.append(button(_("Count the votes"), "polls", f"{PAGE.name}=1", poll.id))
     if page_address(chat):

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
-from bot.adapters.telegram import rate_limits
+from bot.adapters.telegram import rate_limits, shown_messages
+from bot.client import LivePoll, QuizQuestion
+from bot.commands.polls import cards
 from bot.core.blocks import Listing, Row
 from bot.core.messages import Button, Delivery, Incoming, Reply
 from bot.core.richtext import plain
@@ -68,6 +72,23 @@ async def test_these_replies_show_all_buttons(listener: Listener, ada: Person, r
     assert (await show(listener, ada, reply)).labels == LABELS[: len(reply.buttons)]
 
 
+async def test_a_lecturer_sees_all_steps_of_a_poll(
+    listener: Listener, ada: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(cards, "page_address", lambda _chat: "https://course.example/")
+    closed = LivePoll(
+        id="L1",
+        question=QuizQuestion(text="Who leads?", choices=("One", "All")),
+        lecture_id="D1",
+        closes_at=datetime(2027, 1, 4, tzinfo=UTC),
+        has_code=True,
+        hides_answer=True,
+        next_question=2,
+    )
+    message = await show(listener, ada, cards.poll_card(Mock(), closed))
+    assert message.labels == ["Projector view", *cards.steps_of(closed).values()]
+
+
 async def test_after_a_restart_more_is_an_old_button_and_the_others_stay(
     server: BotApiServer, ada: Person, tmp_path: Path
 ) -> None:
@@ -78,6 +99,18 @@ async def test_after_a_restart_more_is_an_old_button_and_the_others_stay(
         ada.tap(message, "More…")
         await ada.hears("heard unfold:")
         await server.until(lambda: message.labels_now == LABELS[:3])
+
+
+async def test_more_outlasts_many_notifications(
+    server: BotApiServer, ada: Person, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(shown_messages, "MESSAGES_MAX", 1)
+    listener = Listener(adapter_for(server, tmp_path))
+    async with running(listener.adapter.run(listener.handle), server):
+        message = await show(listener, ada, ESSAY)
+        await show(listener, ada, card("🔔 News"))
+        await ada.unfold(message)
+    assert message.labels == LABELS
 
 
 async def test_a_finished_reply_stays_unfolded(listener: Listener, ada: Person) -> None:
