@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from pathlib import Path
 from string import ascii_lowercase
 
+import pytest
+
 from bot.adapters.telegram.formulas import readable
 from bot.adapters.transcript import Action, Expect, Line, Press, ReplyTo, SendFiles, Step, shown
 from bot.adapters.transcript_player import Player, TranscriptFailed
-from bot.core.messages import NOTIFICATION_MARK
+from bot.core.messages import NOTIFICATION_MARK, Incoming
 from bot.core.richtext import with_formulas
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
@@ -20,7 +21,11 @@ from tests.bot.telegram.server import BotApiServer
 
 GROUP = -1001
 """All groups of a transcript."""
-ONLY_FOR_PEOPLE = re.compile(r"amend:\w+:(files|again|published|unpublished|notify|silent)")
+
+
+def answer_as_to_a_script(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For a transcript that was recorded as a script, which lacks some of the cards and buttons of people."""
+    monkeypatch.setattr(Incoming, "may_be_program", True)
 
 
 class _TelegramPlayer(Player):
@@ -69,7 +74,7 @@ class TelegramStage:
         for message in (*edited, *person.messages()[self._heard.get(person.chat, 0) :]):
             await person.unfold(message)  # a transcript expects all buttons
         for message in edited:
-            self.player.receive(speaker, shown(message.text, _labels(message)), _data(message))
+            self.player.receive(speaker, shown(message.text, message.labels), _data(message))
         self._hear(speaker, person)
 
     def _person(self, speaker: str) -> Person:
@@ -141,7 +146,7 @@ class TelegramStage:
                 replies.append([message])
         for reply in replies:
             files = [message.file_name for message in reply if message.file_name]
-            self.player.receive(speaker, shown(reply[0].text, _labels(reply[0]), files), _data(reply[0]))
+            self.player.receive(speaker, shown(reply[0].text, reply[0].labels, files), _data(reply[0]))
 
     def _on_said(self, message: BotMessage) -> None:
         """A notice comes whenever it comes."""
@@ -153,12 +158,6 @@ class TelegramStage:
 
 def _is_notice(message: BotMessage) -> bool:
     return message.text.startswith(NOTIFICATION_MARK)
-
-
-def _labels(message: BotMessage) -> list[str]:
-    """A transcript is a script, which does not get the buttons that change a card."""
-    changing = {label for row in message.rows for label, data in row if ONLY_FOR_PEOPLE.fullmatch(data)}
-    return [each for each in message.labels if each not in changing]
 
 
 def _data(message: BotMessage) -> list[str]:
