@@ -15429,7 +15429,7 @@ class WriteReport(_message.Message):
     """The write has changed nothing, and notifies nobody."""
     @_builtins.property
     def restores(self) -> _containers.RepeatedCompositeFieldContainer[Global___Text]:
-        """What an undo of this write restores; for NewUndo, what it restores itself. The first 10 sentences, and the number of all."""
+        """In a preview, what an undo of this write would restore; for NewUndo, what it restores itself. The first 10 sentences, and the number of all."""
 
     @_builtins.property
     def final(self) -> Global___Text:

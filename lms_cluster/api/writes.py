@@ -113,8 +113,7 @@ class Writes:
         if mode is not PostMode.SAVE:
             report.undo_id = ""
         # Only a preview that has run the undo has checked whose writes these are.
-        undone = () if mode is PostMode.FIND_EFFECTS else request.undo.undo_ids
-        if undo_ids := [report.undo_id] if report.undo_id else list(undone):
+        if mode is not PostMode.FIND_EFFECTS and (undo_ids := list(request.undo.undo_ids)):
             with suppress(LmsError):  # the write is stored, and must not look refused
                 report.MergeFrom(await self.reader.read(partial(restored_by, undo_ids)))
 

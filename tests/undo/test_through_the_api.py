@@ -27,7 +27,7 @@ async def test_a_disabled_student_signs_in_with_her_password_after_the_undo(
     undo_preview = await root.post("n2", undo=undo, preview=True, preview_effects=True)
     await refusal(cluster.login("ada"))
     undone = await root.post("n3", undo=undo)
-    for response in (written, undo_preview, undone):
+    for response in (undo_preview, undone):
         assert sentences(response) == ["Ada can sign in again."]
     assert await cluster.login("ada")
     assert (await refusal(ada.get(kind=lms.KIND_ACCOUNT))).reason == "SESSION_ENDED"
