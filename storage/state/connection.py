@@ -236,7 +236,7 @@ class CompiledSelect(CompiledStatement, Generic[Row]):
             reader = self._query._get_cursor_wrapper(cursor)
             reader.initialize()
             reader.cursor = None  # an unfinished one would keep its snapshot
-            self._row_of = reader.process_row
+            self._row_of = _row_maker(reader, self._query.model)
         return map(self._row_of, cursor)
 
     def row(self, *values: object) -> Row | None:
@@ -247,6 +247,23 @@ class CompiledSelect(CompiledStatement, Generic[Row]):
         """The cursor with the values as SQLite stores them."""
         plain = [json.dumps(value) if isinstance(value, list) else value for value in values]
         return bound_database().execute_sql(self._sql, plain)
+
+
+def _row_maker(reader: Any, model: type[Row]) -> Callable[[Any], Row]:
+    """Peewee sets each field of a row through its descriptor, which takes longer than the statement."""
+    make: Callable[[Any], Row] = reader.process_row
+    if getattr(reader, "constructor", None) is not model:
+        return make
+    if not model._meta.fields.keys() >= set(reader.unique_columns):
+        return make
+    values_of = super(type(reader), reader).process_row
+
+    def with_own_fields(values: Any) -> Row:
+        row = model(__no_default__=1)
+        row.__data__.update(values_of(values))
+        return row
+
+    return with_own_fields
 
 
 class ConnectionPool:

@@ -27,11 +27,11 @@ from tests.solo.classroom import SoloClassroom, seated
 pytestmark = pytest.mark.slow
 
 RUN_AND_BUILT = {
-    "announcement": (23, 0),
-    "hand-in": (66, 0),
-    "quiz answer": (37, 0),
-    "last quiz answer": (72, 0),
-    "grade": (55, 0),
+    "announcement": (26, 0),
+    "hand-in": (70, 0),
+    "quiz answer": (41, 0),
+    "last quiz answer": (76, 0),
+    "grade": (58, 0),
 }
 
 

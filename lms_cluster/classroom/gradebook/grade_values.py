@@ -18,7 +18,7 @@ from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import FeedbackFile, MissingWorkZero, RubricScore
 from storage.state.models.submissions import Submission
-from storage.state.sets import grouped, rows_by_key
+from storage.state.sets import grouped
 
 Place = tuple[int, str, int]
 """The number of an assignment, a username, and the attempt. Attempt 0 need not exist yet."""
@@ -28,6 +28,11 @@ _attempts_of = CompiledSelect(
         Submission.assignment.in_(LIST_PARAMETER),
         Submission.student.in_(LIST_PARAMETER),
         without_index(Submission.attempt) >= 0,
+    )
+)
+_maximums_of = CompiledSelect(
+    Assignment.select(Assignment.number, 100 * Assignment.points + Assignment.hundredths).where(
+        Assignment.number.in_(LIST_PARAMETER)
     )
 )
 _zeros_among = CompiledSelect(
@@ -136,7 +141,7 @@ class Histories:
 
 def grade_values(places: Sequence[Place]) -> dict[Place, GradeValue]:
     histories = Histories(places)
-    assignments = rows_by_key(Assignment, {place[0] for place in places})
+    maximums = dict(_maximums_of.tuples(sorted({place[0] for place in places})))
     missing = {number for (number,) in _zeros_among.tuples(list(histories.submissions.values()))}
     found = {}
     for place, number in histories.submissions.items():
@@ -146,7 +151,7 @@ def grade_values(places: Sequence[Place]) -> dict[Place, GradeValue]:
                 histories.decision(versions[-1]),
                 versions[-1].released_ms is not None,
                 histories.decision(released[-1]) if released else None,
-                assignments[place[0]].maximum,
+                maximums[place[0]],
                 number in missing,
             )
     return found
