@@ -211,7 +211,12 @@ class CourseTotal:
         model = self._course.model
         ids = {each.title: id_ for id_, each in model.assignments.items() if not each.withdrawn}
         project = ids.pop("project")
-        model.groups = (Group("Homework", 70, 1, list(ids.values())), Group("Project", 30, 0, [project]))
-        line = f"/weights Homework 70 drop 1: {', '.join(ids.values())}; Project 30: {project}"
+        share = 30 if model.groups else 40  # the same weights again would notify nobody
+        model.groups = (
+            Group("Homework", 100 - share, 1, list(ids.values())),
+            Group("Project", share, 0, [project]),
+        )
+        homework = ", ".join(ids.values())
+        line = f"/weights Homework {100 - share} drop 1: {homework}; Project {share}: {project}"
         await self._course.instructors[1].do(line)
         model.notify(model.students, ("weights", "course total"))
