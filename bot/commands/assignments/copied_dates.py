@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -56,12 +57,20 @@ def section_lines(chat: Chat, original: Assignment, due: datetime) -> list[str]:
     ]
 
 
-async def copy_section_dates(chat: Chat, original: Assignment, copy: Assignment) -> None:
+def encoded_section_dates(chat: Chat, original: Assignment, due: datetime) -> str:
+    """For the card, so that its button stores the dates that it has shown."""
+    dates = _section_dates(chat.calendar, original, due) if chat.roles & MAY_EXTEND else []
+    rows = [(each.section, each.due.isoformat(), each.cutoff and each.cutoff.isoformat()) for each in dates]
+    return json.dumps(rows)
+
+
+async def copy_section_dates(chat: Chat, encoded: str, copy: Assignment) -> None:
     """Each has its own request id, so a retry sets only the missing ones."""
-    dates = _section_dates(chat.calendar, original, copy.everybodys_due) if chat.roles & MAY_EXTEND else []
-    for place, each in enumerate(dates):
-        request_id = f"{chat.request_id}-section-{place}"
-        await chat.lms.post(
-            request_id,
-            NewSectionDue(assignment_id=copy.id, sections=[each.section], due=each.due, cutoff=each.cutoff),
+    for place, (section, due, cutoff) in enumerate(json.loads(encoded or "[]")):
+        dates = NewSectionDue(
+            assignment_id=copy.id,
+            sections=[section],
+            due=datetime.fromisoformat(due),
+            cutoff=cutoff and datetime.fromisoformat(cutoff),
         )
+        await chat.lms.post(f"{chat.request_id}-section-{place}", dates)

@@ -28,7 +28,12 @@ from bot.client.teams import team_change
 from bot.commands.assignments import router
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import ASSIGNMENT, assignment_choices, find_assignment, team_size
-from bot.commands.assignments.copied_dates import copy_section_dates, moved_rules, section_lines
+from bot.commands.assignments.copied_dates import (
+    copy_section_dates,
+    encoded_section_dates,
+    moved_rules,
+    section_lines,
+)
 from bot.commands.assignments.first_state import (
     IN_WEEK,
     PUBLISHED,
@@ -203,7 +208,8 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     if values["resit"] is not None:
         shown = shown.with_line(await resit_line(chat, template, values["resit"]))
     content = default_penalty.for_request(content, await default_penalty.read(chat.lms))
-    return Card(shown, encoded_assignment(content, quiz))
+    section_dates = encoded_section_dates(chat, template, content.due)
+    return Card(shown, f"{encoded_assignment(content, quiz)}\n{section_dates}")
 
 
 @router.command(
@@ -229,7 +235,8 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     template = await find_assignment(chat, values["assignment"])
     tests = await _copied_tests(chat, template)
     # The card of an earlier release has prepared nothing.
-    copy = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
+    prepared = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
+    copy, _break, section_dates = prepared.partition("\n")
     receipt = await chat.lms.add_copy(chat.request_id, template.id, copy)
     if tests is not None:
         await chat.lms.post(
@@ -239,7 +246,7 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
         change = team_change(receipt.item.id, (), template.team_max)
         await chat.lms.set_teams(f"{chat.request_id}-teams", change)
         receipt = replace(receipt, item=replace(receipt.item, team_max=template.team_max))
-    await copy_section_dates(chat, template, receipt.item)
+    await copy_section_dates(chat, section_dates, receipt.item)
     most = values["resit"]
     in_total = None if most is None else await add_resit_rule(chat, template, receipt.item, most)
     reply = await _published(chat, receipt, in_total)
