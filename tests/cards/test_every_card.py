@@ -60,11 +60,24 @@ def without_version_numbers(change):
     )
 
 
-def without_dealt_work(change):
+def without_column(change, table_name, column):
     return Counter(
-        (table, key, *(cell for cell in cells if (table, cell[0]) != ("PeerReview", "piece")))
+        (table, key, *(cell for cell in cells if (table, cell[0]) != (table_name, column)))
         for table, key, *cells in change.elements()
     )
+
+
+def as_drafts(change):
+    """A new version that is a draft is the same, whether the one before it has been released or not."""
+    return Counter(
+        (table, key, *(cell for cell in cells if (cell[0], cell[-1]) != ("released_ms", None)))
+        for table, key, *cells in change.elements()
+    )
+
+
+def without_place_in_week(change):
+    """Keeps only how many items a week gets."""
+    return Counter(row[:1] if row[0] == "WeekItem" else row for row in change.elements() if row[0] != "Week")
 
 
 async def shown_change(name):
@@ -103,10 +116,16 @@ async def test_a_press_stores_the_shown_change_or_nothing(name, seed):
             change, expected = people_and_work(change), people_and_work(expected)
         if name == "excuse":
             # It keeps a colleague's newer feedback, so the same change can have a later number.
-            change, expected = without_version_numbers(change), without_version_numbers(expected)
+            change, expected = (as_drafts(without_version_numbers(each)) for each in (change, expected))
         if name == "review":
             # Its card names no work. Which of the least reviewed pieces is dealt is drawn at the press.
-            change, expected = without_dealt_work(change), without_dealt_work(expected)
+            change, expected = (without_column(each, "PeerReview", "piece") for each in (change, expected))
+        if name == "ratinggrades":
+            # Its card names no date. The new column is due when its assignment is.
+            change, expected = (without_column(each, "Assignment", "due_ms") for each in (change, expected))
+        if name == "week" and any("/week 1" in script for script in others):
+            # The colleague has made the week, and the file comes after theirs.
+            change, expected = without_place_in_week(change), without_place_in_week(expected)
         assert change in (expected, {}), (others, change - expected, expected - change)
 
 
