@@ -45,6 +45,9 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
         await tab.button(label).click()
     await tab.shows("4 photos")
     await expect(sheet).to_have_attribute("aria-busy", "false")
+    for thumbnail in await sheet.locator(".thumbnail").all():
+        await thumbnail.scroll_into_view_if_needed()  # it is loaded only then
+        await expect(thumbnail.locator("img")).to_be_attached()
     await expect(sheet.locator("li img")).to_have_count(4)
     await expect(sheet.locator("li").nth(1).locator("img")).to_have_css("rotate", "90deg")
     await tab.check_screen("sheet")
