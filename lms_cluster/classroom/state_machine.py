@@ -84,7 +84,7 @@ def _in_context(
     if command.refused_request_id and kind == "submit":
         context.pressed_ms, context.is_last_press = refused_press(command, context)
     with (
-        utc_offset_changes(command.utc_offset_changes),
+        utc_offset_changes(lambda: command.utc_offset_changes),
         names_by_rules(command.version),
         fixed_unicode.enabled(command.version >= FIXED_UNICODE_VERSION),
         exact_until(exact_until_ms() if command.version >= WHOLE_MINUTES_VERSION else FOREVER_MS),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextvars import ContextVar
 from datetime import UTC, datetime
 from functools import lru_cache
@@ -21,7 +21,8 @@ _DAY_S = 24 * 3_600
 _YEARS_S = 3 * 366 * _DAY_S
 _YEAR_9999_ENDS_S = 253_402_300_799
 
-_changes: ContextVar[Sequence[UtcOffsetChange]] = ContextVar("utc_offset_changes", default=())
+FindChanges = Callable[[], Sequence[UtcOffsetChange]]
+_changes: ContextVar[FindChanges] = ContextVar("utc_offset_changes", default=tuple)
 
 
 def timestamp(ms: int) -> Timestamp:
@@ -43,15 +44,16 @@ def written(ms: int) -> str:
     return f"{utc(ms):%Y-%m-%d %H:%M UTC}"
 
 
-def utc_offset_changes(changes: Sequence[UtcOffsetChange]) -> ContextValue[Sequence[UtcOffsetChange]]:
-    """Inside, `days_between_ms` takes these changes into account."""
+def utc_offset_changes(changes: FindChanges) -> ContextValue[FindChanges]:
+    """Inside, `days_between_ms` takes these changes into account. Most reads never need them."""
     return ContextValue(_changes, changes)
 
 
 def days_between_ms(start_ms: int, end_ms: int) -> int:
     """The time from start to end, for counting days. When summer time ends, a day has 25 hours and counts as
     24. When it begins, nobody loses an hour."""
-    changed_ms = sum(change.difference_ms for change in _changes.get() if start_ms < change.time_ms <= end_ms)
+    changes = _changes.get()()
+    changed_ms = sum(change.difference_ms for change in changes if start_ms < change.time_ms <= end_ms)
     return end_ms - start_ms + min(0, changed_ms)
 
 

@@ -14,6 +14,7 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from typing import TypeVar
 from zoneinfo import ZoneInfo
 
@@ -270,7 +271,7 @@ class Reader:
         """Calls `view` on this thread, for short reads."""
         with (
             self._classroom.reading(),
-            utc_offset_changes(clock_changes(self.configured_zone, self.now_ms())),
+            utc_offset_changes(cache(lambda: clock_changes(self.configured_zone, self.now_ms()))),
             exact_until(exact_until_ms()),
         ):
             return view()

@@ -28,9 +28,9 @@ pytestmark = pytest.mark.slow
 
 RUN_AND_BUILT = {
     "announcement": (26, 0),
-    "hand-in": (70, 0),
-    "quiz answer": (41, 0),
-    "last quiz answer": (76, 0),
+    "hand-in": (69, 0),
+    "quiz answer": (40, 0),
+    "last quiz answer": (75, 0),
     "grade": (58, 0),
 }
 

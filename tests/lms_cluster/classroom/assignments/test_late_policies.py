@@ -102,7 +102,7 @@ def test_grades_follow_a_plain_calculation(course: Course, seed: int) -> None:
 
 def test_a_step_of_whole_days_follows_the_clock_when_summer_time_ends() -> None:
     policy, due_ms = LatePolicy(50, DAY_MS, steps=[(0, 10), (120, 20), (DAY, 50)]), SUMMER_ENDS_MS - HOUR_MS
-    with utc_offset_changes(changes_in(BERLIN, SUMMER_ENDS_MS + DAY_MS)):
+    with utc_offset_changes(lambda: changes_in(BERLIN, SUMMER_ENDS_MS + DAY_MS)):
         lost = [policy.percent_lost(due_ms + hours * HOUR_MS, due_ms) for hours in (1, 2, 3, 25, 26)]
     assert lost == [10, 10, 20, 20, 50]
 
