@@ -101,7 +101,7 @@ async def _example(chat: Chat, old_zone: str, new_zone: str) -> str:
     if chat.roles & INSTRUCTORS:
         with current_term():
             assignments = await chat.lms.get_all(Assignment)
-    coming = [each for each in assignments if not each.withdrawn and each.everybodys_due > now]
+    coming = [each for each in assignments if not (each.withdrawn or each.past_due)]
     first = min(coming, key=lambda each: each.everybodys_due, default=None)
 
     def shown(zone: str) -> str:
