@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
+from itertools import permutations
 from typing import TypedDict
 from urllib.parse import urlsplit
 
@@ -214,9 +215,16 @@ def usage(command: Command) -> str:
 def usage_line(command: str, args: Sequence[Arg]) -> str:
     """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line."""
     words = [f"/{command}"]
+    # An argument and an option that replace each other are two kinds of value for one place.
+    instead = {
+        arg.name: option.name
+        for arg, option in permutations(args, 2)
+        if not arg.named and option.name in arg.replaced_by and arg.name in option.replaced_by
+    }
     for arg in args:
-        if not isinstance(arg, PasswordArg):
+        if not isinstance(arg, PasswordArg) and arg.name not in instead.values():
             name = f"{arg.name}=" if arg.named else _argument_name(arg)
+            name += f"|{instead[arg.name]}" if arg.name in instead else ""
             words.append(f"<{name}>" if arg.required else f"[{name}]")
     return " ".join(words)
 

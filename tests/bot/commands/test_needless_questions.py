@@ -67,6 +67,15 @@ async def test_scripts_keep_their_questions(say, monkeypatch):
     assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
 
 
+@pytest.mark.parametrize("question", ["Q1", "question=Q1"])
+async def test_publish_still_takes_a_question_from_a_script(say, monkeypatch, question):
+    await say("ada: /ask instructor Is there a reading week?\ngrace: /answer Q1 Yes, in May.")
+    monkeypatch.setattr(Incoming, "may_be_program", True)
+    assert "/publish <item|question> [faq=]" in await say("grace: /help publish")
+    await say(f"grace: /publish {question} | [confirm:]")
+    assert "reading week" in await say("linus: /faq")
+
+
 async def test_only_people_get_a_button_that_restores_a_withdrawn_material(classroom, monkeypatch):
     course = Course(classroom, lambda: datetime.now(UTC))
     await course.play("grace: raft.md /upload Raft notify=no | newer.md /upload replaces=M1 notify=no")
