@@ -123,7 +123,15 @@ async def test_a_file_cut_fine_is_stored_all_the_same(grace: Person, ada: Person
 
 
 async def test_a_file_cut_into_single_bytes_is_refused_soon(ada: Person) -> None:
-    refused = await refusal(ada.upload(noise(1_500), cut=1))
+    """The client sends nothing after the chunk that is too many, because gRPC reports a write to a refused
+    call as INTERNAL."""
+    content = noise(1_500)
+    header = UploadHeader(name="notes.txt", size=len(content), sha256=hashlib.sha256(content).hexdigest())
+    call = ada.cluster.lms("n1").Upload(timeout=60, metadata=ada.metadata)
+    await call.write(UploadRequest(header=header))
+    for at in range(1_001):
+        await call.write(UploadRequest(chunk=content[at : at + 1]))
+    refused = await refusal(call)
     assert (refused.code, refused.violations) == (
         "INVALID_ARGUMENT",
         {"chunk": "must be at least 4,096 bytes, except for 1,000 smaller ones"},
