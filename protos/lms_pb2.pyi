@@ -5516,6 +5516,7 @@ class Team(_message.Message):
     FIXED_FIELD_NUMBER: _builtins.int
     INVITED_FIELD_NUMBER: _builtins.int
     EFFECTS_DIGEST_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     assignment_title: _builtins.str
     fixed: _builtins.bool
@@ -5524,6 +5525,8 @@ class Team(_message.Message):
     """The caller is invited."""
     effects_digest: _builtins.int
     """For an invited caller who would leave no other team: PostRequest.effects_digest for joining these members."""
+    name: _builtins.str
+    """Given by an instructor; may be empty."""
     @_builtins.property
     def members(self) -> _containers.RepeatedCompositeFieldContainer[Global___TeamMember]: ...
     def __init__(
@@ -5535,10 +5538,11 @@ class Team(_message.Message):
         fixed: _builtins.bool = ...,
         invited: _builtins.bool = ...,
         effects_digest: _builtins.int = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "effects_digest", b"effects_digest", "fixed", b"fixed", "invited", b"invited", "members", b"members"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "effects_digest", b"effects_digest", "fixed", b"fixed", "invited", b"invited", "members", b"members", "name", b"name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10107,8 +10111,11 @@ class RatedTeam(_message.Message):
 
     MEMBERS_FIELD_NUMBER: _builtins.int
     IS_FINAL_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
     is_final: _builtins.bool
     """A grade with a factor was released, so the ratings can no longer change."""
+    name: _builtins.str
+    """For staff: Team.name, if all members are in teams with this name."""
     @_builtins.property
     def members(self) -> _containers.RepeatedCompositeFieldContainer[Global___RatedMember]: ...
     def __init__(
@@ -10116,10 +10123,11 @@ class RatedTeam(_message.Message):
         *,
         members: _abc.Iterable[Global___RatedMember] | None = ...,
         is_final: _builtins.bool = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["is_final", b"is_final", "members", b"members"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["is_final", b"is_final", "members", b"members", "name", b"name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -10294,6 +10302,9 @@ class NewTeam(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     MEMBERS_FIELD_NUMBER: _builtins.int
+    NAME_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """Empty: the team gets the name of an earlier team if it has most of that team's members."""
     @_builtins.property
     def members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Usernames."""
@@ -10302,10 +10313,11 @@ class NewTeam(_message.Message):
         self,
         *,
         members: _abc.Iterable[_builtins.str] | None = ...,
+        name: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["members", b"members"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["members", b"members", "name", b"name"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

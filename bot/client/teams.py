@@ -11,12 +11,17 @@ from bot.client.types import Receipt, to_text
 from protos import lms_pb2
 
 
-def team_change(assignment_id: str, teams: Sequence[Sequence[str]], team_max: int | None) -> str:
+def team_change(
+    assignment_id: str, teams: Sequence[Sequence[str]], team_max: int | None, names: Sequence[str] = ()
+) -> str:
     """A request for `set_teams`, as a text that a dialog can store. `teams` have usernames. `team_max`: the
-    size up to which students can form teams, or None to keep it."""
+    size up to which students can form teams, or None to keep it. `names`: one for each team, or none."""
     new = lms_pb2.NewTeams(
         assignment_id=assignment_id,
-        teams=[lms_pb2.NewTeam(members=members) for members in teams],
+        teams=[
+            lms_pb2.NewTeam(members=members, name=name)
+            for members, name in zip(teams, names or [""] * len(teams), strict=True)
+        ],
         team_max=team_max,
     )
     return to_text(new)

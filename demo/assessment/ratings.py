@@ -40,7 +40,8 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
         due = (now() + timedelta(days=2)).replace(hour=23, minute=59, second=0, microsecond=0)
         rules = AssignmentRules(ratings_due=due + timedelta(days=7), rating_criteria="Effort, Reliability")
         project = (await staff.add_assignment("demo-ratings-add", TITLE, _TASK, 20, due, rules)).item
-    await staff.set_teams("demo-ratings-teams", team_change(project.id, [team for team, *_ in _TEAMS], None))
+    teams = team_change(project.id, [team for team, *_ in _TEAMS], None, ("Quorum", "Heartbeat"))
+    await staff.set_teams("demo-ratings-teams", teams)
     for members, text, points in _TEAMS:
         raters = {name: await sign_in(name) for name in members if name in _SCORES}
         work = (await raters[members[0]].submit("demo-ratings-submit", project.id, text, ())).item

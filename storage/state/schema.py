@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="935fab00080941da6d4ae0abb38218173d2c5be8cae01d6c4735578359d21674",
+    digest="bb062fcf9e4fcb2fb619fd7c6b214a805f18731c01992d301a5f82a216a853eb",
 )

@@ -63,6 +63,7 @@ class RatedPoints:
 class RatedTeam:
     members: tuple[RatedMember, ...] = ()
     is_final: bool = False
+    name: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -83,6 +84,7 @@ class TeamFields:
     fixed: bool = False
     invited: bool = False
     effects_digest: int = 0
+    name: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -6,7 +6,7 @@ import asyncio
 import re
 import unicodedata
 from collections.abc import Sequence, Set
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from random import SystemRandom
 from typing import TypedDict
@@ -65,7 +65,12 @@ from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
 from bot.replies.publication import unless_unpublished
-from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEXT_CHARACTERS_MAX
+from protos.limits import (
+    DISPLAY_NAME_CHARACTERS_MAX,
+    QUESTION_CHARACTERS_MAX,
+    TEAM_SIZE_MAX,
+    TEXT_CHARACTERS_MAX,
+)
 from protos.shared.name_order import by_family_name, name_list
 from protos.shared.name_search import fit
 from protos.shared.team_ratings import OTHER_RATERS_MIN
@@ -116,7 +121,7 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
     of = [wanted] if wanted else []
     if words:
         found = [
-            team for team in await chat.lms.get_all(Team, assignment_id=wanted) if _has_member(team, words)
+            team for team in await chat.lms.get_all(Team, assignment_id=wanted) if _has_name(team, words)
         ]
         found.sort(
             key=lambda team: (
@@ -178,8 +183,9 @@ def _joined_by_name(team: Team) -> list[TeamMember]:
     return sorted(team.joined, key=_by_name)
 
 
-def _has_member(team: Team, words: str) -> bool:
-    return any(fit(words, name) for each in team.members for name in (each.display_name, each.username))
+def _has_name(team: Team, words: str) -> bool:
+    names = (name for each in team.members for name in (each.display_name, each.username))
+    return any(fit(words, name) for name in (team.name, *names))
 
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
@@ -258,14 +264,23 @@ class SetTeamsArgs(Prepared):
     file: tuple[FileRef, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class _Wanted:
+    """The members of each team, or the size up to which students can form teams."""
+
+    teams: Sequence[Sequence[str]] = ()
+    team_max: int | None = None
+    names: Sequence[str] = ()
+
+
 async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
     assignment = await find_changeable(chat, values["assignment"])
     sheet = None
     if values["file"]:
         sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
-    teams, team_max = await _read_teams(chat, values, sheet)
-    team_max = values["size"] or team_max
-    prepared = team_change(assignment.id, teams, team_max)
+    wanted = await _read_teams(chat, values, sheet)
+    teams, team_max = wanted.teams, values["size"] or wanted.team_max
+    prepared = team_change(assignment.id, teams, team_max, wanted.names)
     changed = (await _send_teams(chat, chat.lms.previewing, values, prepared)).item
     title = assignment.label
     buttons: list[Button] = []
@@ -394,11 +409,8 @@ async def _send_teams(
         return await lms.set_teams(chat.request_id, change)
 
 
-async def _read_teams(
-    chat: Chat, values: SetTeamsArgs, sheet: ImportedTable | None
-) -> tuple[Sequence[Sequence[str]], int | None]:
-    """The members of each team, or the size up to which students can form teams. Raises LmsError, so that
-    the bot asks for the teams again, and BadFiles."""
+async def _read_teams(chat: Chat, values: SetTeamsArgs, sheet: ImportedTable | None) -> _Wanted:
+    """Raises LmsError, so that the bot asks for the teams again, and BadFiles."""
     wanted = values["all"]
     if values["random"] and (wanted is not None or values["like"] or sheet or values["teams"]):
         raise BadValue(_("Either draw the teams at random or name them, but not both."))
@@ -408,23 +420,23 @@ async def _read_teams(
         columns = find_columns(sheet.columns, PERSON_COLUMNS)
         users = await users_in_rows(chat.lms, sheet.rows, columns)
         students = [user for user in users if user.role == Role.STUDENT.value]
-        return _teams_from_file(sheet, StudentRows(columns, students)), None
+        return _teams_from_file(sheet, StudentRows(columns, students))
     words = (values["teams"] or "").strip()
     if not words:
         return await _teams_in_form(chat, values)
     if words.lower() in _ALONE_WORDS:
-        return (), 1
+        return _Wanted(team_max=1)
     if not arguments.is_item_id(assignment_id := arguments.plain_id(words), "A"):
         assignment_id = id_of(words, await chat.lms.get_all(Assignment, without_counts=True))
     if assignment_id:
         return await _teams_of_assignment(chat, assignment_id, "teams")
     # After the titles, because "Lab 2" also looks like a size.
     if size := _SIZE.fullmatch(words):
-        return (), int(size[1])
+        return _Wanted(team_max=int(size[1]))
     teams = _typed_teams(words)
     names = await student_names(chat.lms, [each for team in teams for each in team])
     with arguments.blaming("teams"):
-        return [list(dict.fromkeys(require_student(names, each) for each in team)) for team in teams], None
+        return _Wanted([list(dict.fromkeys(require_student(names, each) for each in team)) for team in teams])
 
 
 async def _drawn_teams(chat: Chat, size: int) -> list[list[str]]:
@@ -436,35 +448,34 @@ async def _drawn_teams(chat: Chat, size: int) -> list[list[str]]:
     return draw_teams(students, size, SystemRandom())
 
 
-async def _teams_in_form(chat: Chat, values: SetTeamsArgs) -> tuple[Sequence[Sequence[str]], int | None]:
+async def _teams_in_form(chat: Chat, values: SetTeamsArgs) -> _Wanted:
     assignment_id, wanted, size = values["assignment"], values["all"], values["size"]
     if values["random"]:
-        return await _drawn_teams(chat, values["random"]), None
+        return _Wanted(await _drawn_teams(chat, values["random"]))
     if values["like"]:
         return await _teams_of_assignment(chat, values["like"], "like")
     if size == 1:  # this ends all teams, so the rows are set again
-        return await stored_teams(chat, assignment_id) if wanted is None else wanted, size
+        return _Wanted(await stored_teams(chat, assignment_id) if wanted is None else wanted, size)
     if wanted is None and not size:
         raise BadFiles(_("Please type the teams, or send a CSV file."))
     changed = [] if wanted is None else await changed_teams(chat, assignment_id, wanted)
     if not (changed or size):
         raise BadArgument("all", _("You have changed nothing."))
-    return changed, size
+    return _Wanted(changed, size)
 
 
-async def _teams_of_assignment(
-    chat: Chat, assignment_id: str, argument: str
-) -> tuple[Sequence[Sequence[str]], int | None]:
+async def _teams_of_assignment(chat: Chat, assignment_id: str, argument: str) -> _Wanted:
     """The teams of another assignment or, if there are none, the size that students can form."""
     teams = await chat.lms.get_all(Team, assignment_id=assignment_id)
     if teams := [team for team in teams if len(team.joined) > 1]:
-        return [[member.username for member in team.joined] for team in teams], None
+        members = [[member.username for member in team.joined] for team in teams]
+        return _Wanted(members, names=[team.name for team in teams])
     other = await find_assignment(chat, assignment_id)
     if other.team_max < 2:
         raise BadArgument(
             argument, _("{assignment} has no teams.", assignment=phrases.item_label(assignment_id))
         )
-    return (), other.team_max
+    return _Wanted(team_max=other.team_max)
 
 
 async def _left_without_team(chat: Chat, assignment_id: str, changed: Sequence[Team]) -> list[str]:
@@ -524,12 +535,13 @@ def _members(words: str) -> list[str]:
     return words.replace("+", " ").lower().split()
 
 
-def _teams_from_file(sheet: ImportedTable, students: StudentRows) -> list[list[str]]:
+def _teams_from_file(sheet: ImportedTable, students: StudentRows) -> _Wanted:
     """Raises BadFiles, and BadSheet with all errors."""
     team = find_columns(sheet.columns, {"team": _TEAM_COLUMNS}).get("team")
     if team is None or not students.columns:
         raise BadFiles(_("The file needs the columns team and username."))
     teams: dict[str, list[str]] = {}
+    names: dict[str, str] = {}
     problems = []
     for row in sheet.rows:
         name = unicodedata.normalize("NFKC", row.cells[team]).casefold().rstrip(".")
@@ -545,11 +557,12 @@ def _teams_from_file(sheet: ImportedTable, students: StudentRows) -> list[list[s
             problems.append(Problem(row.line, str(bad)))
         else:
             teams.setdefault(name, []).append(username)
+            names.setdefault(name, " ".join(row.cells[team].split())[:DISPLAY_NAME_CHARACTERS_MAX])
     if problems:
         raise BadSheet(problems)
     if not teams:
         raise BadFiles(_("No student in the file has a team."))
-    return list(teams.values())
+    return _Wanted(list(teams.values()), names=list(names.values()))
 
 
 def team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
@@ -567,9 +580,13 @@ def team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
     )
 
 
+def _named_row(team: Team, members: Sequence[TeamMember]) -> Row:
+    return Row(team.name, [member_names(members)]) if team.name else Row(member_names(members))
+
+
 def _describe(teams: Sequence[Team]) -> list[Content]:
     """The members, and who gets work that was handed in before."""
-    shown: list[Content] = [Listing([Row(member_names(team.members)) for team in teams[:TEAMS_SHOWN]])]
+    shown: list[Content] = [Listing([_named_row(team, team.members) for team in teams[:TEAMS_SHOWN]])]
     shown += phrases.and_more(len(teams) - TEAMS_SHOWN)
     given = [member.display_name for team in teams for member in team.members if member.submission_id]
     if given:

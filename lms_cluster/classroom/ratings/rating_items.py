@@ -29,6 +29,7 @@ from protos.shared.name_order import by_family_name
 from protos.shared.team_ratings import criteria_in
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.team_ratings import TeamComment
+from storage.state.models.teams import Team, TeamMember
 from storage.state.sets import among, tuples, values
 
 
@@ -90,7 +91,10 @@ def _add_for_staff(data: lms.TeamRatings, assignment: Assignment, search: Search
     if not search.filter.student:
         others = set(values(class_list(assignment.past_term))).difference(students)
         data.without_team = len(others - exempt_from(assignment))
+    team_names = _team_names(assignment)
     for team, shown in zip(teams, _add_teams(data, assignment, teams), strict=True):
+        first, *others = {team_names.get(member, "") for member in team.members}
+        shown.name = "" if others else first
         for member in shown.members:
             name = member.username
             member.has_rated, member.has_comment = team.has_rated(name), name in comments
@@ -100,6 +104,12 @@ def _add_for_staff(data: lms.TeamRatings, assignment: Assignment, search: Search
             if search.filter.student:
                 member.comment = comments.get(name, "")
                 _add_scores(member, team)
+
+
+def _team_names(assignment: Assignment) -> dict[str, str]:
+    """By the usernames of the members."""
+    rows = TeamMember.select(TeamMember.student, Team.name).join(Team)
+    return dict(tuples(rows.where(Team.assignment == assignment.number, TeamMember.joined)))
 
 
 def _add_teams(

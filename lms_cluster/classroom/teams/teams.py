@@ -6,7 +6,7 @@ everybody who has that work is in the team.
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache
 from types import MappingProxyType
@@ -47,7 +47,7 @@ from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.limits import QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEAMS_MAX
+from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEAMS_MAX
 from protos.shared import fixed_unicode
 from protos.shared.name_search import Fit
 from protos.shared.person_names import people_called
@@ -202,6 +202,7 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
     label="teams are set",
     correctable=True,
     since=8,
+    new_fields={"NewTeam.name": 15},
 )
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     """Teams that exist already do not change."""
@@ -210,7 +211,7 @@ def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     _check_teams(data)
     if data.HasField("team_max"):
         _set_team_max(assignment, data.team_max, context)
-    items = _set_teams(assignment, [sorted(new.members) for new in data.teams], context)
+    items = _set_teams(assignment, data.teams, context)
     details = [ids.ASSIGNMENT.id(assignment.number)]
     details += [f"team_max={data.team_max}"] if data.HasField("team_max") else []
     details += [username for new in data.teams for username in new.members]
@@ -229,24 +230,29 @@ def _set_team_max(assignment: Assignment, team_max: int, context: ApplyContext) 
         notify_class(lms.EVENT_KIND_TEAM_SIZE_CHANGED, assignment, context)
 
 
-def _set_teams(assignment: Assignment, wanted: Sequence[list[str]], context: ApplyContext) -> list[lms.Item]:
-    """`wanted`: sorted usernames, each in one team. The members get the newest work of the others, unless
+def _set_teams(
+    assignment: Assignment, wanted: Sequence[lms.NewTeam], context: ApplyContext
+) -> list[lms.Item]:
+    """Each student is in one of `wanted` at most. The members get the newest work of the others, unless
     they have handed in something."""
     old = _OldTeams(assignment)
     first = next_number(Team)
     new: dict[int, list[str]] = {}
     teams, events = [], []
-    for usernames in wanted:
-        number = old.fixed_team_of(usernames)
+    for team in wanted:
+        usernames = sorted(team.members)
+        name = team.name or old.name_for(usernames)
+        number = old.fixed_team_of(usernames, name)
         if number is None:
             number = first + len(new)
             new[number] = usernames
             events += old.remove(usernames)
             events += [(ids.TEAM.id(number), username) for username in usernames]
-        teams.append(Team(number=number, assignment=assignment, fixed=True))
+        teams.append(Team(number=number, assignment=assignment, fixed=True, name=name))
     delete_rows((TeamMember.team, TeamMember.student), old.removed)
     insert_rows(
-        (Team.number, Team.assignment, Team.fixed), [(number, assignment.number, True) for number in new]
+        (Team.number, Team.assignment, Team.fixed, Team.name),
+        [(team.number, assignment.number, True, team.name) for team in teams if team.number in new],
     )
     insert_rows(
         (TeamMember.team, TeamMember.student, TeamMember.joined, TeamMember.since_ms),
@@ -282,22 +288,31 @@ class _OldTeams:
         """The teams that each student has joined or is invited to."""
         self._members: dict[int, list[str]] = defaultdict(list)
         """The sorted usernames of each team's members who have joined and are in the class."""
-        self._fixed: set[int] = set()
+        self._fixed: dict[int, str] = {}
+        """The names of the teams that an instructor has set."""
         is_member = TeamMember.joined & is_in_class()
-        rows = TeamMember.select(TeamMember.team, TeamMember.student, is_member, Team.fixed)
+        rows = TeamMember.select(TeamMember.team, TeamMember.student, is_member, Team.fixed, Team.name)
         rows = rows.join(User).join_from(TeamMember, Team).where(Team.assignment == assignment.number)
-        for team, student, counts, fixed in sorted(tuples(rows)):
+        for team, student, counts, fixed, name in sorted(tuples(rows)):
             self._teams[student].append(team)
             if counts:
                 self._members[team].append(student)
             if fixed:
-                self._fixed.add(team)
+                self._fixed[team] = name
+        self._sizes = {team: len(members) for team, members in self._members.items()}
 
-    def fixed_team_of(self, usernames: list[str]) -> int | None:
-        """The team that an instructor has set with exactly these members."""
+    def name_for(self, usernames: Sequence[str]) -> str:
+        """The name of the team that gives most of its members, so that a change of one member keeps it."""
+        given = Counter(team for each in usernames for team in self._teams[each] if self._fixed.get(team))
+        named = (self._fixed[team] for team, count in given.most_common() if 2 * count > self._sizes[team])
+        return next(named, "")
+
+    def fixed_team_of(self, usernames: list[str], name: str) -> int | None:
+        """The team that an instructor has set with exactly these members and this name."""
         teams = self._teams[usernames[0]]
         return next(
-            (team for team in teams if team in self._fixed and self._members[team] == usernames), None
+            (team for team in teams if self._fixed.get(team) == name and self._members[team] == usernames),
+            None,
         )
 
     def remove(self, usernames: Sequence[str]) -> list[tuple[str, str]]:
@@ -324,6 +339,7 @@ def _check_teams(data: lms.NewTeams) -> None:
     for place, team in enumerate(data.teams):
         field = f"teams[{place}]"
         fields.between(field, len(team.members), 1, TEAM_SIZE_MAX)
+        fields.line(f"{field}.name", team.name, DISPLAY_NAME_CHARACTERS_MAX, optional=True)
         for username in team.members:
             if username not in students:
                 fields.wrong(field, "NO_SUCH_STUDENT", student=username)
@@ -496,6 +512,7 @@ def _team_items(
             assignment_id=ids.ASSIGNMENT.id(team.assignment_id),
             assignment_title=team.assignment.title,
             fixed=team.fixed,
+            name=team.name,
         )
         items[team.number] = lms.Item(id=ids.TEAM.id(team.number), team=data)
     for number, student, joined in rows:

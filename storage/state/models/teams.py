@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField
+from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
-from storage.state.personal import Fate, Owned
+from storage.state.personal import Fate, Owned, written
 
 
 class Team(BaseModel):
@@ -19,6 +19,8 @@ class Team(BaseModel):
     assignment_id: int
     fixed = BooleanField()
     """Set by an instructor: students cannot change it."""
+    name = since(14, written(TextField(default="")))
+    """It never changes: another name makes another team, so that an undo restores the earlier one."""
 
     class Meta:
         since = 7

@@ -112,6 +112,25 @@ async def test_teams_come_from_a_csv_file(chat: Chats, clock: Clock) -> None:
         await card(grace, "setteams", assignment=assignment, file=(grace.attach("a.csv", b"a,b\n1,2\n"),))
 
 
+async def test_a_team_keeps_its_name_from_the_file(chat: Chats, clock: Clock) -> None:
+    first, second, grace = await assign(chat, clock), await assign(chat, clock), await chat("grace")
+
+    async def names(assignment: str) -> list[tuple[str, int]]:
+        found = await grace.lms.get_all(Team, assignment_id=assignment)
+        return [(team.name, len(team.members)) for team in found]
+
+    for name in ("Blue", "Red Kites"):
+        file = grace.attach("teams.csv", f"team,username\n{name},ada\n{name.lower()},linus\n".encode())
+        shown = await card(grace, "setteams", assignment=first, file=(file,))
+        await grace.run("setteams", assignment=first, **{PREPARED: shown.prepared})
+        assert await names(first) == [(name, 2)]
+    assert "Red Kites" in await set_teams(chat, first, "ada linus edsger")
+    await set_teams(chat, second, first)
+    assert await names(first) == await names(second) == [("Red Kites", 3)]
+    await set_teams(chat, first, "edsger")
+    assert await names(first) == [("Red Kites", 2)]
+
+
 async def test_a_repeated_grade_of_a_team_is_saved_once(chat: Chats, clock: Clock) -> None:
     assignment, grace = await assign(chat, clock), await chat("grace")
     await set_teams(chat, assignment, "ada linus")
