@@ -7,6 +7,7 @@ from __future__ import annotations
 import re
 from collections.abc import Reversible
 
+from bot.adapters.former_labels import present_labels
 from bot.core.messages import Button
 
 _ID = r"[AMNQRS]\d+"
@@ -38,13 +39,6 @@ _RENAMED = {
     "PDF": r"materials:file=yes:M\d+",
 }
 """A pattern for the data of the recent button that has taken the place of each label."""
-_RELABELLED = {
-    "Send under my name": "Add my name",
-    "Send without my name": "Remove my name",
-    "Unter meinem Namen senden": "Meinen Namen hinzufügen",
-    "Ohne meinen Namen senden": "Meinen Namen entfernen",
-}
-"""The data of these buttons does not tell them apart."""
 _CALLS = {
     "(Open|All of|Next:|Weiter:|Closest section:|Nächster Abschnitt:) {id}(, .+)?": "{list}:{id}",
     "{id}(, .+)? (öffnen|ganz)": "{list}:{id}",
@@ -68,8 +62,9 @@ _CALLS = {
 
 
 def former_button(label: str, recent: Reversible[Button]) -> Button | None:
-    if label in _RELABELLED:
-        return next((each for each in reversed(recent) if each.label == _RELABELLED[label]), None)
+    present = [_words(each) for each in (label, *present_labels(label))]
+    if reworded := next((each for each in reversed(recent) if _words(each.label) in present), None):
+        return reworded
     if _fits("Join the team for {id}|Ins Team für {id}", label):  # the data names only the team
         teams = {each.data.split(":")[1]: each for each in recent if re.match(r"team:\w+:join", each.data)}
         return teams.popitem()[1] if len(teams) == 1 else None
@@ -83,3 +78,8 @@ def former_button(label: str, recent: Reversible[Button]) -> Button | None:
 
 def _fits(former: str, label: str) -> bool:
     return re.fullmatch(former.format(id=_ID), label) is not None
+
+
+def _words(label: str) -> list[str]:
+    """The same for "Gupta, Priya's Essay" and "Priya Gupta · Essay", whose names are written differently."""
+    return sorted(label.replace("'s ", " ").replace(",", "").replace(";", "").replace(" · ", " ").split())

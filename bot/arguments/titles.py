@@ -44,7 +44,7 @@ QUOTED = re.compile(r'["“„”]([^"“„”]+)["“”]')
 
 
 def work_label(submission_id: str, students: str, assignment: str) -> str:
-    """ "Ada's Clocks". `assignment` is its label."""
+    """ "Ada · Clocks". `assignment` is its label."""
     return references.reference(submission_id, _work_of(students, assignment))
 
 
@@ -53,7 +53,7 @@ def submission_label(submission: Submission, *, for_staff: bool) -> str:
 
 
 def _submission_title(submission: Submission, for_staff: bool) -> str:
-    """ "Ada's Clocks", from the second attempt on with its number. Students read "Clocks (attempt 1)"."""
+    """ "Ada · Clocks", from the second attempt on with its number. Students read "Clocks (attempt 1)"."""
     title = phrases.item_label(submission.assignment_id)
     if for_staff:
         names = [member.display_name for member in submission.team] or [submission.student_name]
@@ -64,7 +64,7 @@ def _submission_title(submission: Submission, for_staff: bool) -> str:
 
 
 def _work_of(students: str, assignment: str) -> str:
-    return _("{student}'s {assignment}", student=students, assignment=assignment)
+    return _("{student} · {assignment}", student=students, assignment=assignment)
 
 
 async def with_titles(reply: Reply, lms: LmsClient, role: Role) -> Reply:

@@ -19,12 +19,13 @@ from google.protobuf.timestamp_pb2 import Timestamp
 
 from bot.client import derived, values
 from bot.client.values import File, TestRun
-from bot.core.i18n import AnyText, LazyText
+from bot.core.i18n import AnyText, LazyText, StoredName
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
 from protos import lms_pb2
+from protos.shared.words import words_of
 from protos.texts import TEXTS, WORDS
 
 T = TypeVar("T")
@@ -246,7 +247,19 @@ def _reader(field: _Field, message: Any) -> Callable[[Any], object] | None:
 def _conversion(field: _Field, descriptor: Any) -> Callable[[Any], object]:
     if descriptor.enum_type is not None:
         return _enum_conversion(field, descriptor)
+    if field.type is str and _is_name_of_person(descriptor):
+        return _stored_name
     return _CONVERSIONS.get(field.type) or _nested(field.type) or _unchanged
+
+
+def _is_name_of_person(descriptor: Any) -> bool:
+    if descriptor.name == "name":
+        return "username" in descriptor.containing_type.fields_by_name
+    return descriptor.name in _NAMES_OF_PEOPLE
+
+
+def _stored_name(name: str) -> str:
+    return StoredName(name) if "," in name or "，" in name else name
 
 
 def _nested(kind: Any) -> Callable[[Any], object] | None:
@@ -258,6 +271,11 @@ def _unchanged(value: object) -> object:
     return value
 
 
+_NAMES_OF_PEOPLE = words_of(
+    "author author_names claimed_by decided_by display_name distinct_name endorsed_by grader graders "
+    "handed_in_by_name other_graders own_name paused_by reviewer_name student_name"
+)
+"""The fields of the contract that hold a full name."""
 _CONVERSIONS: Mapping[type, Callable[[Any], object]] = {
     datetime: lambda value: value.ToDatetime(UTC),
     timedelta: lambda value: timedelta(seconds=value),

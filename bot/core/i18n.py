@@ -22,6 +22,7 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po
 
 from bot.core.context import using
+from protos.shared.name_order import as_spoken
 
 DOMAIN = "homeroom"
 LOCALE = Path(__file__).parents[1] / "locale"
@@ -69,9 +70,21 @@ N_ = LazyText
 AnyText = str | LazyText
 
 
+class StoredName(str):
+    """A person's name that is stored as "Gupta, Priya". As the value of a placeholder it reads "Priya Gupta".
+    Elsewhere, as in a sorted list or an export, it is an ordinary string. The client makes these."""
+
+    __slots__ = ()
+
+
 def _(message: str, **values: object) -> str:
     """The translation of `message`, its placeholders filled."""
-    return translation(message).format(**values)
+    return _filled(translation(message), values)
+
+
+def _filled(text: str, values: dict[str, object]) -> str:
+    spoken = {key: as_spoken(value) for key, value in values.items() if isinstance(value, StoredName)}
+    return text.format_map(values | spoken)
 
 
 def translation(message: str) -> str:
@@ -84,7 +97,7 @@ def ngettext(singular: str, plural: str, count: float, **values: object) -> str:
     plural."""
     whole = int(count)
     form, shown = (whole, whole) if whole == count else (2, decimal(str(count)))
-    return _catalog(_language.get()).ngettext(singular, plural, form).format(count=shown, **values)
+    return _filled(_catalog(_language.get()).ngettext(singular, plural, form), values | {"count": shown})
 
 
 def unless_zero(singular: str, plural: str, count: int, **values: object) -> list[str]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from bot.core.i18n import N_, AnyText, _, decimal, ngettext
+from bot.core.i18n import N_, AnyText, StoredName, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
 from documents.formulas import FORMULA
-from protos.shared.name_order import name_list
+from protos.shared.name_order import as_spoken
 
 BEGINNING_CHARACTERS_MAX = 44
 _WITHOUT_TITLES = frozenset("QNJ")
@@ -61,9 +61,12 @@ def beginning(text: str) -> str:
 
 def names_together(names: Sequence[str]) -> str:
     """ "Ada, Edsger and Linus"."""
-    if len(names) < 2 or any("," in each for each in names):
-        return name_list(names)
-    return _("{names} and {last}", names=", ".join(names[:-1]), last=names[-1])
+    spoken = [as_spoken(each) if isinstance(each, StoredName) else each for each in names]
+    if len(spoken) < 2:
+        return "".join(spoken)
+    if any("," in each for each in spoken):
+        return "; ".join(spoken)
+    return _("{names} and {last}", names=", ".join(spoken[:-1]), last=spoken[-1])
 
 
 def quoted(title: str) -> str:

@@ -19,6 +19,7 @@ _PARTICLES = words_of(
 )
 _ASIDE = re.compile(r'\([^()]*\)|"[^"]*"|“[^“”]*”')
 """A nickname, pronouns, or the username that the nodes add to a namesake."""
+_LAST_ASIDE = re.compile(r" \([^()]*\)$")
 _ARTICLE = re.compile("^[ae]l-")
 _LETTERS_OR_DIGITS = fixed_unicode.Pattern(r"[^\W_]+")
 _NUMBER = re.compile("[0-9]+")
@@ -100,16 +101,20 @@ def _is_addition(word: _Word) -> bool:
 
 
 def as_spoken(name: str) -> str:
-    """For a greeting: "García Márquez, Gabriel" is Gabriel García Márquez. A name with an aside stays."""
-    if _ASIDE.search(name):
+    """For a sentence or a title: "García Márquez, Gabriel" is Gabriel García Márquez. An aside at the end,
+    such as a namesake's username, stays there. A name with any other aside is not changed."""
+    aside = found[0] if (found := _LAST_ASIDE.search(name)) else ""
+    bare = name.removesuffix(aside)
+    family, *others = (part.strip() for part in re.split("[,，]", bare))
+    if len(others) != 1 or not family or _ASIDE.search(bare):
         return name
-    family, *others = (part.strip() for part in re.split("[,，]", name))
-    if len(others) != 1 or not family or all(word.plain in _SUFFIXES for word in _words(others[0])):
+    if all(word.plain in _SUFFIXES for word in _words(others[0])):
         return name
-    return f"{family}{others[0]}" if fixed_unicode.is_wide(family[0]) else f"{others[0]} {family}"
+    return (f"{family}{others[0]}" if fixed_unicode.is_wide(family[0]) else f"{others[0]} {family}") + aside
 
 
 def name_list(names: Iterable[str]) -> str:
-    """Joins the names with commas, or with semicolons if one has a comma: "Lark, Ivo; Wren, Ada"."""
-    listed = list(names)
+    """Joins the names as they are spoken. If one still has a comma, it uses semicolons: "Ada Wren; Al King,
+    Jr."."""
+    listed = [as_spoken(each) for each in names]
     return ("; " if any("," in each for each in listed) else ", ").join(listed)

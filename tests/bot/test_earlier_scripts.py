@@ -128,8 +128,8 @@ async def test_a_script_that_only_chooses_to_notify_publishes_no_solution(run):
             f"{HANDED_IN} | :as ada | {ESSAY} /submit A1 | :press Done | :press Confirm",
             "Handed in Essay, attempt 2",
         ),
-        (f"{HANDED_IN} | /pending | :press Open S1 | :press Grade S1 | 18", "Graded Ada's Essay: 18 / 20"),
-        (f"{HANDED_IN} | /pending A1 | :press Grade in a row | 18", "Graded Ada's Essay: 18 / 20"),
+        (f"{HANDED_IN} | /pending | :press Open S1 | :press Grade S1 | 18", "Graded Ada · Essay: 18 / 20"),
+        (f"{HANDED_IN} | /pending A1 | :press Grade in a row | 18", "Graded Ada · Essay: 18 / 20"),
         (f"{GRADED} | /pending | :press Release 1 grade of A1", "Released 1 grade"),
         (f"{CONTESTED} | /regrades | :press 1 | :press Answer | Where?", "Answered the request"),
         (ANSWERED, "Sent your answer"),
@@ -255,7 +255,17 @@ async def test_a_grade_is_changed_criterion_by_criterion(run, answer):
 async def test_a_number_after_a_changed_total_is_for_the_next_student(run):
     script = f"{HANDED_IN} | {SECOND} | /gradenext A1 | 17 | :press Change the grade of Ada | 18 | 12"
     replies = await run(f"{script} | :press 1")
-    assert "Graded Ada's Essay: 18 / 20" in replies and "Graded Linus's Essay: 12 / 20" in replies
+    assert "Graded Ada · Essay: 18 / 20" in replies and "Graded Linus · Essay: 12 / 20" in replies
+
+
+async def test_a_name_reads_as_it_is_spoken_and_its_former_label_is_pressed(run):
+    renamed = (
+        f"{HANDED_IN} | :as root | /login root | correct horse root | /rename ada Gupta, Priya | :press 1"
+        " | :as grace"
+    )
+    replies = await run(f"{renamed} | /pending | :press Gupta, Priya's Essay | /grade S1 17 | /release S1")
+    assert "Graded Priya Gupta · Essay: 17 / 20" in replies
+    assert "Release it to Priya Gupta" in replies
 
 
 def test_the_button_that_releases_all_grades_keeps_its_former_label():

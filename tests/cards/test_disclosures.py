@@ -127,7 +127,7 @@ grace: /grade S6 clarity:5,proof:5
         await course.play("grace: /cancel | /grade S7 clarity:10,proof:10")
         for item in ("A2", "S7", "A2 count=2"):
             card = (await course.play(f"grace: /cancel | /release {item}"))[-1].text.plain
-            assert "after its solution, so check it first: Ada's Proofs (attempt 2)\n" in f"{card}\n"
+            assert "after its solution, so check it first: Ada · Proofs (attempt 2)\n" in f"{card}\n"
             assert "last saved" not in card
         released = (await course.play("grace: /cancel | /release S7 | [Release] | /release A2"))[
             -1

@@ -71,7 +71,7 @@ async def test_the_card_of_a_sentence_shows_the_new_grade_and_the_colleagues():
 
         (card,) = await course.play("grace: /grade S6 5 replaces=v1\nalan: [Save 2]")
         assert "This grade is now 5 / 5, by Grace" in card.text.plain
-        assert "Graded Ada's Diary: 2 / 5" in (await course.play("alan: yes"))[-1].text.plain
+        assert "Graded Ada · Diary: 2 / 5" in (await course.play("alan: yes"))[-1].text.plain
 
 
 @pytest.mark.parametrize("line", ["no", "5", "hmm", "no, 3 points", "final.txt yes", "/pending | yes"])
@@ -87,7 +87,7 @@ async def test_that_card_can_be_corrected():
     async with mid_term() as course:
         await course.play(GRADED)
         (reply,) = await course.play("alan: give ada 2 points for Diary | no, 3 points | [Save 3]")
-        assert "Graded Ada's Diary: 3 / 5" in reply.text.plain
+        assert "Graded Ada · Diary: 3 / 5" in reply.text.plain
 
 
 @pytest.mark.parametrize("word", ["yes", "no"])

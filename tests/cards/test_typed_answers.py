@@ -14,13 +14,13 @@ async def test_a_typed_answer_overwrites_only_the_grade_that_was_shown(word):
     async with mid_term() as course:
         await course.play("grace: /grade S5 1\ngrace.2: /grade S5 2 replaces=v2")
         assert "This grade is now 2 / 5" in (await course.play(f"grace: {word}"))[-1].text.plain
-        assert "Graded Ada's Once: 1 / 5" in (await course.play(f"grace: {word}"))[-1].text.plain
+        assert "Graded Ada · Once: 1 / 5" in (await course.play(f"grace: {word}"))[-1].text.plain
 
 
 async def test_a_yes_below_another_reply_overwrites_nothing():
     async with mid_term() as course:
         assert "Overwrite it?" in (await course.play("grace: /grade S5 1 | /pending | yes"))[-1].text.plain
-        assert "Graded Ada's Once: 1 / 5" in (await course.play("grace: yes"))[-1].text.plain
+        assert "Graded Ada · Once: 1 / 5" in (await course.play("grace: yes"))[-1].text.plain
 
 
 @pytest.mark.parametrize(

@@ -326,7 +326,7 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
         cursor = await _continue_last_chat(chat, session)
     chat.sign_in(chat_state.Session.of(user, session.token, cursor))
     return card(
-        _("Welcome, {name}", name=as_spoken(user.display_name)),
+        _("Welcome, {name}", name=user.display_name),
         _signed_in_as(user),
         *describe_place(user),
         *([_LEFT_CLASS] if user.left else []),
@@ -523,7 +523,7 @@ async def whoami(chat: Chat, values: WhoamiArgs) -> Reply:
     chat.change_role(user)
     password = menu_button("password") if user.without_password else button(_("Change password"), "password")
     return card(
-        user.display_name,
+        as_spoken(user.display_name),
         _signed_in_as(user),
         facts(
             (_("Sections") if len(user.sections) > 1 else _("Section"), listed(user.sections)),

@@ -459,7 +459,7 @@ def _waiting_row(chat: Chat, work: Submission) -> Row:
     if work.claimed_by and not work.own_claim:
         details.append(_("{grader} is grading it", grader=work.claimed_by))
     return Row(
-        phrases.names_together(names),
+        phrases.names_together(names) if names[1:] else names[0],
         details,
         chat.calendar.day(work.submitted_at),
         Badge(_("Late"), Tone.WARNING) if work.late else None,

@@ -21,7 +21,6 @@ from bot.core.messages import Reply
 from bot.core.richtext import lines
 from bot.replies import button, card, in_rows
 from protos.limits import INTRODUCTION_CHARACTERS_MAX
-from protos.shared.name_order import as_spoken
 
 REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")
 _LINK_CHARACTERS_MAX = 200
@@ -88,4 +87,4 @@ def approved(user: User, ways: SignInWays) -> Notice:
     if ways.passwords and not user.connected:
         details.append(_("To sign in on another device later, choose a password."))
         buttons.insert(0, menu_button("password"))
-    return Notice(_("Welcome, {name}", name=as_spoken(user.display_name)), lines(*details), in_rows(buttons))
+    return Notice(_("Welcome, {name}", name=user.display_name), lines(*details), in_rows(buttons))

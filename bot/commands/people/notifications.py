@@ -12,7 +12,7 @@ from protos import lms_pb2 as lms
 
 @router.notification(User, lms.EVENT_KIND_USER_RENAMED)
 def renamed(event: Event, user: User, calendar: Calendar) -> Notice:
-    headline = _("Your name in this course is now {name}", name=user.display_name)
+    headline = _("Your name in this course is now {name}", name=str(user.display_name))  # as stored
     details = _("Your user name is {username}. Use it when you sign in.", username=user.username)
     return Notice(headline, details)
 

@@ -50,6 +50,7 @@ from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
 from bot.replies.review_lines import hand_in_notes, metadata_warnings
 from protos.limits import FILES_MAX, PHOTOS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
+from protos.shared.name_order import as_spoken
 from protos.shared.name_search import Fit, fit
 from protos.shared.names import Item, Spelling, ids_meant, is_of_kind, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS
@@ -273,12 +274,11 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
 
 def _only_for(team: Team, names: str) -> Team:
     """The team as at the time from which the work counts. `names` lists the members who get the work."""
-    return replace(
-        team,
-        members=tuple(
-            replace(each, closed=f", {each.display_name}, " not in f", {names}, ") for each in team.members
-        ),
+    listed = f", {names.replace('; ', ', ')}, "
+    members = (
+        replace(each, closed=f", {as_spoken(each.display_name)}, " not in listed) for each in team.members
     )
+    return replace(team, members=tuple(members))
 
 
 def _lateness(preview: Preview) -> Lateness:

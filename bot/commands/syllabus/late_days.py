@@ -28,6 +28,7 @@ from bot.replies.setting_buttons import change_buttons
 from bot.settings.course import LATE_WORK
 from bot.settings.setting import means_none
 from protos.limits import LATE_DAYS_MAX
+from protos.shared.name_order import as_spoken
 
 EXAMPLE = "/latedays 5 max=2"
 STUDENTS_SHOWN = 15
@@ -117,7 +118,9 @@ async def late_days(chat: Chat, values: LateDaysArgs) -> Reply:
         granted = await chat.lms.post(
             chat.request_id, NewExtraLateDays(student=values["student"], days=extra)
         )
-        return saved_card(granted, granted.item.student_name, *_balance(granted.item), buttons=buttons)
+        return saved_card(
+            granted, as_spoken(granted.item.student_name), *_balance(granted.item), buttons=buttons
+        )
     receipt = await set_rules(chat, chat.lms, LATE_WORK, values)
     budget, headline = receipt.item.rules.late_days, _("Saved the rules for late work")
     if _changes_budget(values):
@@ -170,7 +173,7 @@ async def _show(chat: Chat, values: LateDaysArgs) -> Reply:
     if values["student"]:
         require_instructor(chat, values["student"], "/latedays")
         days = await _days_of_student(chat, values["student"])
-        return card(days.student_name, *_balance(days), buttons=buttons)
+        return card(as_spoken(days.student_name), *_balance(days), buttons=buttons)
     balances = await chat.lms.get_all(LateDays)
     if chat.role is Role.STUDENT:
         return card(*_balance(balances[0]), *budget_lines(budget), buttons=buttons)

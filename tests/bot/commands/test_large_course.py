@@ -89,7 +89,7 @@ async def test_the_newest_of_very_many_submissions_are_listed_first(
         await client.as_user(ada.token).submit(f"attempt-{number:04}", "A1", "Ticks.", ())
     listed = await grace.run("submissions")
     assert f"{ATTEMPTS} submissions" in listed.text.plain
-    assert labels(listed)[0] == f"Ada's Clocks (attempt {ATTEMPTS})"
+    assert labels(listed)[0] == f"Ada · Clocks (attempt {ATTEMPTS})"
 
 
 async def test_a_gradebook_before_the_first_assignment_says_so_and_lists_nobody(

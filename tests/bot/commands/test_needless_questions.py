@@ -94,8 +94,8 @@ async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_
     assert "9 / 10 → 8.83 / 10" in await say(f"grace: {change}")
     monkeypatch.setattr(Incoming, "may_be_program", True)
     refusal = await say(f"grace: /cancel | {change}")
-    assert "must have at least 4 points for clarity, because Linus's Leap already has 4 there" in refusal
-    assert "first give Linus's Leap fewer points with /grade" in refusal
+    assert "must have at least 4 points for clarity, because Linus · Leap already has 4 there" in refusal
+    assert "first give Linus · Leap fewer points with /grade" in refusal
 
 
 async def test_the_first_answer_about_a_file_works_with_the_most_roles_and_tests_are_among_them(say):

@@ -90,7 +90,13 @@ def test_a_further_column_does_not_spoil_a_complete_name(head: str, row: str, na
 
 @pytest.mark.parametrize(
     ("name", "spoken"),
-    [("García López, José", "José García López"), ("王, 伟", "王伟"), ("Al King, Jr.", "Al King, Jr.")],
+    [
+        ("García López, José", "José García López"),
+        ("王, 伟", "王伟"),
+        ("Al King, Jr.", "Al King, Jr."),
+        ("Gupta, Priya (pgupta)", "Priya Gupta (pgupta)"),
+        ("Al King (he, him)", "Al King (he, him)"),
+    ],
 )
 def test_a_greeting_has_the_name_as_it_is_spoken(name: str, spoken: str) -> None:
     assert as_spoken(name) == spoken

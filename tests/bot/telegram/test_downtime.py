@@ -206,7 +206,7 @@ async def test_work_that_was_sent_in_time_is_late_until_an_instructor_accepts_it
         await bot.handled(ada.say("/submissions accept=S1"))
         await ada.hears("Only instructors")
         assert (await client.as_user(token).get(Submission, "S1")).late_percent == 10
-        await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept Ada's Essay as in time"))
+        await bot.handled(grace.tap(await grace.hears("Sent in time"), "Accept Ada · Essay as in time"))
         await ada.hears("counts as handed in when it was sent")
     accepted = await client.as_user(token).get(Submission, "S1")
     assert (accepted.late, accepted.late_percent) == (False, 0)
@@ -234,10 +234,10 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         grace.say("/submissions")
         grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
         grace.tap(
-            await grace.hears("Ada's Essay · Tue 3 Nov 12:01 UTC · sent in time"),
-            "Accept Ada's Essay as in time",
+            await grace.hears("Ada · Essay · Tue 3 Nov 12:01 UTC · sent in time"),
+            "Accept Ada · Essay as in time",
         )
-        await grace.hears("Accepted Ada's Essay")
+        await grace.hears("Accepted Ada · Essay")
     assert len(await submissions(client)) == 1
 
 
@@ -255,7 +255,7 @@ async def test_an_instructor_is_warned_of_a_possible_solution_and_sees_the_arriv
         assert "Sent in time" in card.text
         assert "solution" not in card.text
         warning = await grace.hears("That may have shown a solution")
-        await bot.handled(grace.tap(warning, "Accept Ada's Essay as in time"))
+        await bot.handled(grace.tap(warning, "Accept Ada · Essay as in time"))
         grace.say("/submissions S1")
         await grace.hears("It reached the course servers 180 min later")
 

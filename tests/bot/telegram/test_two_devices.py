@@ -21,8 +21,8 @@ GRADE = "7/20: The proof is missing."
 @pytest.mark.parametrize(
     ("button", "line", "question", "answer"),
     [
-        ("Skip", "", HELD, "For Linus's Elections"),
-        ("", "skip", HELD, "For Linus's Elections"),
+        ("Skip", "", HELD, "For Linus · Elections"),
+        ("", "skip", HELD, "For Linus · Elections"),
         ("Save 20 / 20", "", "Not saved yet", "Give 7 / 20"),
         ("", "12", "Not saved yet", "Give 7 / 20"),
     ],
@@ -34,14 +34,14 @@ async def test_a_grade_for_the_next_student_needs_a_tap_or_a_reply(
         await set_assignment(grace)
         await hand_in(client)
         grace.say("/gradenext A1")
-        card = await grace.hears("Ada's Elections: 20 / 20")
+        card = await grace.hears("Ada · Elections: 20 / 20")
         await bot.handled(grace.tap(card, button) if button else grace.say(line))
         world.ahead += 300
         await bot.handled(grace.say(GRADE))
         assert "linus" not in await points(client)
         await bot.handled(grace.tap(await grace.hears(question), answer))
         await bot.handled(grace.say("-1 A comment needs no question."))
-        await bot.handled(grace.say("9", await grace.hears("Edsger's Elections: 19 / 20")))
+        await bot.handled(grace.say("9", await grace.hears("Edsger · Elections: 19 / 20")))
         assert (await points(client)).items() >= {"linus": 7, "edsger": 9}.items()
 
 
@@ -73,7 +73,7 @@ async def test_after_a_finished_question_points_for_the_next_student_need_a_tap_
         await bot.handled(grace.say("7", await grace.hears("How many points") if as_reply else None))
         if not as_reply:
             assert await points(client) == {"ada": 12}
-            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus's Elections"))
+            await bot.handled(grace.tap(await grace.hears(HELD), "For Linus · Elections"))
         assert await points(client) == {"ada": 12, "linus": 7}
 
 

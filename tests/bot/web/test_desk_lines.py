@@ -59,21 +59,21 @@ async def desk(room: Room) -> Desk:
 async def test_a_pile_is_graded_without_a_message_and_a_repeated_save_counts_once(
     room: Room, desk: Desk
 ) -> None:
-    assert desk.state["title"] == "Ada's Essay"
+    assert desk.state["title"] == "Ada · Essay"
     await desk.send(comment='3 "tests" fail -1 save=2', points="-2")
     assert [(each["words"], each["points"]) for each in desk.work["comments"]] == [
         ('3 "tests" fail -1 save=2', -200)
     ]
     for line in [desk.saving] * 2:
         result = await desk.send(line)
-        assert (result["note"], desk.state["title"]) == ("Graded Ada's Essay: 8 / 10", "Linus's Essay")
+        assert (result["note"], desk.state["title"]) == ("Graded Ada · Essay: 8 / 10", "Linus · Essay")
     await desk.send(add="C1")
     await desk.send(desk.saving)
     await desk.send(desk.saving)
     assert (desk.work, desk.state["buttons"][0]["label"]) == (None, "Release 3 grades of Essay")
     assert await points(room.classroom.client) == {"ada": 8, "linus": 8, "edsger": 10}
     await desk.page.load()
-    assert text_of(desk.page.last).startswith("Ada's Essay")
+    assert text_of(desk.page.last).startswith("Ada · Essay")
 
 
 async def test_a_save_is_refused_in_place_if_it_has_unseen_words(room: Room, desk: Desk) -> None:

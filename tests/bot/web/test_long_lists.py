@@ -46,7 +46,7 @@ async def test_long_lists_can_be_searched_and_begin_with_what_matters(tmp_path) 
                 found = await page.say(f"/{field['call'].replace(':', ' ')} {value}", blocks=True)
                 assert len(titles(found)) == count, command
         assert titles(await student.say("/grades"))[0] == "Sheet 8: Clocks"
-        assert titles(await grace.say("/regrades search=adeyemi")) == ["Wei Adeyemi's Essay 1"]
+        assert titles(await grace.say("/regrades search=adeyemi")) == ["Wei Adeyemi · Essay 1"]
         overview = await grace.request("GET", "api/overview")
         assert text_of(overview).count("to release") == 1
         assert "Quiz" in titles(overview), "complete assignments have displaced one that is not handed in"

@@ -47,13 +47,13 @@ async def grace(room: Room) -> Page:
 @pytest.mark.parametrize(
     ("seen", "other_tab", "choices", "graded"),
     [
-        ("/gradenext A1", "skip", ["For Ada's Essay", "For Linus's Essay"], "ada"),
-        ("/gradenext A1", "stop", ["For Ada's Essay", AS_NEW], "ada"),
-        ("/gradenext A1", "/grade A1 linus", ["For Ada's Essay", "For Linus's Essay"], "ada"),
-        ("/gradenext A1", "/announce", ["For Ada's Essay", "Announcement"], "ada"),
-        ("/grade S1", "/grade S2", ["For Linus's Essay"], "linus"),
-        ("/grade S2", "/gradenext A1", ["For Ada's Essay"], "ada"),
-        ("/whoami", "/gradenext A1", [AS_NEW, "For Ada's Essay"], ""),
+        ("/gradenext A1", "skip", ["For Ada · Essay", "For Linus · Essay"], "ada"),
+        ("/gradenext A1", "stop", ["For Ada · Essay", AS_NEW], "ada"),
+        ("/gradenext A1", "/grade A1 linus", ["For Ada · Essay", "For Linus · Essay"], "ada"),
+        ("/gradenext A1", "/announce", ["For Ada · Essay", "Announcement"], "ada"),
+        ("/grade S1", "/grade S2", ["For Linus · Essay"], "linus"),
+        ("/grade S2", "/gradenext A1", ["For Ada · Essay"], "ada"),
+        ("/whoami", "/gradenext A1", [AS_NEW, "For Ada · Essay"], ""),
     ],
 )
 async def test_a_grade_reaches_only_the_student_whom_its_writer_chooses(
@@ -111,7 +111,7 @@ async def test_a_grade_that_was_begun_before_its_piece_appeared_names_the_studen
     await grace.say("/gradenext A1")
     writer = Writer(grace)
     await writer.send("7")
-    assert "Linus's Essay" in text_of(await writer.send(line))
+    assert "Linus · Essay" in text_of(await writer.send(line))
     assert await points(room.classroom.client) == {"ada": 7}
     await room.restart()
     await grace.press("Give 8 / 10")
@@ -201,7 +201,7 @@ async def test_a_file_reaches_the_draft_that_it_was_attached_for(room: Room, gra
     assert all(words in card for words in ("Essay", "a.txt", "My text."))
 
 
-@pytest.mark.parametrize(("line", "button"), [("5", "Change the grade of Ada"), ("skip", "Open Ada's Essay")])
+@pytest.mark.parametrize(("line", "button"), [("5", "Change the grade of Ada"), ("skip", "Open Ada · Essay")])
 async def test_back_leads_to_the_piece_before(room: Room, grace: Page, line: str, button: str) -> None:
     await grace.say("/gradenext A1")
     await grace.say(line)
@@ -227,8 +227,8 @@ async def test_an_essay_waits_for_no_button(room: Room, grace: Page, seen: str, 
 @pytest.mark.parametrize(
     ("command", "name", "days"),
     [
-        ("/gradenext A1", "Grade for Ada's Essay", 0),
-        ("/grade S1", "Grade for Ada's Essay", 0),
+        ("/gradenext A1", "Grade for Ada · Essay", 0),
+        ("/grade S1", "Grade for Ada · Essay", 0),
         ("/announce", "Announcement", 0.01),
     ],
 )

@@ -136,7 +136,7 @@ async def test_work_without_a_score_waits_and_both_sides_are_told(lab: Lab, chat
     told = (await lab.told(lab.ada)).text.plain
     assert "not tested yet" in told and "zebra" not in told
     blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
-    assert labels(blocked) == ["Report: Ada's Sort", "Tests"]
+    assert labels(blocked) == ["Report: Ada · Sort", "Tests"]
     assert "zebra" in (await lab.grace.run("submissions", submission="S1", about="tests")).text.plain
     await lab.hand_in(exceeded=lms.RUN_LIMIT_TIME, output="Stopped in test_big.")
     assert "loop that never ends.\nStopped in test_big." in (await lab.told(lab.ada)).text.plain

@@ -30,7 +30,7 @@ async def course(tmp_path: Path) -> AsyncIterator[Course]:
 
 async def test_the_part_is_resumed_and_the_whole_asks_about_unread_parts(course: Course) -> None:
     await course.say("/gradenext Majority part=proof", "-3 Gap.", "[Save 9 / 12]", "stop")
-    assert "Linus's Majority, proof: 12 / 12" in await course.say("/gradenext")
+    assert "Linus · Majority, proof: 12 / 12" in await course.say("/gradenext")
     whole = await course.say("stop", "/gradenext Majority part=all", "[Grade whole submissions]")
     assert "Not graded yet: clarity." in whole
     assert "nobody has graded them: clarity." in await course.say("[Save 17 / 20]")
@@ -41,13 +41,13 @@ async def test_the_part_is_resumed_and_the_whole_asks_about_unread_parts(course:
 async def test_chosen_sections_are_resumed_until_they_are_graded_or_replaced(course: Course) -> None:
     await course.say("/sections Lab add=linus", "yes")
     await course.say("/gradenext Majority section=Lab part=proof", "stop")
-    assert "Ada's Majority, proof" in await course.say("/gradenext section=all")
+    assert "Ada · Majority, proof" in await course.say("/gradenext section=all")
     await course.say("/gradenext section=Lab", "stop")
-    assert "Linus's Majority, proof" in await course.say("/gradenext")
-    assert "Linus's Majority, clarity" in await course.say("[Save]", "/gradenext")
-    assert "Ada's Majority, clarity" in await course.say("[Save]", "/gradenext")
+    assert "Linus · Majority, proof" in await course.say("/gradenext")
+    assert "Linus · Majority, clarity" in await course.say("[Save]", "/gradenext")
+    assert "Ada · Majority, clarity" in await course.say("[Save]", "/gradenext")
 
 
 async def test_a_withdrawn_assignment_is_not_resumed(course: Course) -> None:
     await course.say("/gradenext Majority part=proof", "stop", "/withdrawassignment A2", "[Withdraw]")
-    assert "Ada's Clocks" in await course.say("/gradenext")
+    assert "Ada · Clocks" in await course.say("/gradenext")

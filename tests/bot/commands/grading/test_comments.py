@@ -293,7 +293,7 @@ async def test_a_grader_keeps_their_part_through_questions_and_hidden_names(cour
     await course.say('/gradenext submission=S1 comment="No base case" points=-1')
     assert "Student: 15 → 16 / 20" in await course.say("[For everybody]")
     assert "Submission 1, proof: 10 / 12" in await course.say("[As saved]")
-    assert "Ada's Loaves, proof: 10 / 12" in await course.say("/gradenext names=shown")
+    assert "Ada · Loaves, proof: 10 / 12" in await course.say("/gradenext names=shown")
 
 
 async def test_words_for_one_student_are_not_offered_for_others(course: Course) -> None:

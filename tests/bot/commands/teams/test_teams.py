@@ -139,7 +139,7 @@ async def test_a_repeated_grade_of_a_team_is_saved_once(chat: Chats, clock: Cloc
     submission = pending.buttons[0][0].data.split(":")[1]
     grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
     first = await grace.run("grade", **grade)
-    assert "Ada and Linus's Clocks: 8 / 10" in first.text.plain
+    assert "Ada and Linus · Clocks: 8 / 10" in first.text.plain
     assert (await grace.run_again("grade", **grade)).text.plain == first.text.plain
 
 
@@ -151,7 +151,7 @@ async def test_a_disabled_member_does_not_hinder_the_grade_of_the_team(chat: Cha
     await root.run("disable", username="linus")
     try:
         grade = {"submission": submission, "points": grace.command("grade").args[1].parse("8")}
-        assert "Ada and Linus's Clocks: 8 / 10" in (await grace.run("grade", **grade)).text.plain
+        assert "Ada and Linus · Clocks: 8 / 10" in (await grace.run("grade", **grade)).text.plain
     finally:
         await root.run("enable", username="linus")
 
@@ -208,7 +208,7 @@ async def test_the_card_says_which_work_counts_for_those_who_have_handed_in_alon
     await hand_in(ada, assignment)
     await hand_in(linus, assignment)
     shown = await set_teams(chat, assignment, "ada edsger linus")
-    assert "Ada's Clocks counts for Ada\nLinus's Clocks counts for Edsger and Linus" in shown
+    assert "Ada · Clocks counts for Ada\nLinus · Clocks counts for Edsger and Linus" in shown
     (team,) = await linus.lms.get_all(Team, assignment_id=assignment)
     assert [member.separate_submission_id for member in team.members] == ["", "", "S2"]
     await hand_in(ada, assignment)

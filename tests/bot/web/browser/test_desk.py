@@ -348,7 +348,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
     await tab.desk_shows("S1")
     await tab.page.keyboard.type("1\n")
     await tab.check_screen("desk-refused")
-    await read_dialog(tab, "Not saved: Ada's Sorting")
+    await read_dialog(tab, "Not saved: Ada · Sorting")
     await expect(tab.page.locator("#desk-feedback")).to_have_value("Well argued.")
     await keys(tab, "", 15)
     assert await points(site.client) == {}
@@ -363,7 +363,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
     await tab.page.keyboard.type("1")
     await alan.say("/gradenext A1")
     await saving.continue_()
-    await read_dialog(tab, "Edsger's Sorting, is no longer free")
+    await read_dialog(tab, "Edsger · Sorting, is no longer free")
     await expect(tab.page.locator(".desk-end")).to_be_visible()
     await alan.press("Save 20 / 20")
     assert await points(site.client) == {"ada": 15, "linus": 19, "edsger": 20}
@@ -390,9 +390,9 @@ async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> N
     await alan.say("/deductions A1 comment=C1 points=-5")
     await alan.press("Confirm")
     await tab.page.reload()
-    await expect(tab.page.get_by_role("dialog")).to_contain_text("Not saved: Linus's Sorting")
+    await expect(tab.page.get_by_role("dialog")).to_contain_text("Not saved: Linus · Sorting")
     await tab.page.go_back()
-    await tab.page.locator(".banner", has_text="Linus's Sorting").get_by_role("button", name="Open").click()
+    await tab.page.locator(".banner", has_text="Linus · Sorting").get_by_role("button", name="Open").click()
     await read_dialog(tab, "the comments or points have changed")
     await tab.desk_shows("S2")
 

@@ -371,8 +371,8 @@ async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(si
     await ada.press("Hand in", "Sent in time")
     await grace.load()
     await grace.say("/submissions waiting=yes")
-    await grace.press("Accept Ada's Essay as in time")
-    await grace.shows("Accepted Ada's Essay")
+    await grace.press("Accept Ada · Essay as in time")
+    await grace.shows("Accepted Ada · Essay")
 
 
 @pytest.mark.long

@@ -39,7 +39,7 @@ async def test_a_line_reaches_no_other_student_unasked_after_a_reload(site: Site
     await tab.press("Send", "I have not used")
     await tab.check_screen("held-line")
     assert await points(site.client) == {}
-    await tab.press("For Linus's Essay", "Graded Linus's Essay")
+    await tab.press("For Linus · Essay", "Graded Linus · Essay")
     assert await points(site.client) == {"linus": 7}
 
 
@@ -50,18 +50,18 @@ async def test_typing_over_a_line_begins_another(site: Site) -> None:
     await move_on_in_another_tab(tab)
     await tab.box.select_text()
     await tab.page.keyboard.type("9\n")
-    await tab.shows("Graded Linus's Essay")
+    await tab.shows("Graded Linus · Essay")
 
 
 async def test_one_tab_may_be_ahead_of_the_bot(site: Site) -> None:
     tab = await grader(site)
     await tab.say("/grade", "Which submission?")
     await tab.box.fill("4")
-    await tab.press("Linus's Essay", "How many points")
-    await tab.press("Send", "Graded Linus's Essay")
+    await tab.press("Linus · Essay", "How many points")
+    await tab.press("Send", "Graded Linus · Essay")
     requests = await tab.hold("api/messages")
     await tab.box.press_sequentially("/grade S3\n5\n/grade S1\n7")
     await (await requests.get()).continue_()
     await expect(tab.replies("How many points")).to_have_count(3)
-    await tab.press("Send", "Graded Ada's Essay")
+    await tab.press("Send", "Graded Ada · Essay")
     assert await points(site.client) == {"ada": 7, "linus": 4, "edsger": 5}
