@@ -77,6 +77,7 @@ class Device:
         keys = encoded(_point_of(self.key)), encoded(self.auth_secret), server_key
         self.subscription = BrowserSubscription(f"{origin}/send/{secrets.token_hex(8)}", *keys, WEB_HOST)
         self.status = 201
+        self.urgencies: list[str] = []
         self.messages = asyncio.Queue[bytes]()
 
     async def next_message(self) -> dict[str, str]:
@@ -112,6 +113,7 @@ class PushService:
             self.faults.append(fault)
             return web.Response(status=403)
         if (status := device.status) == 201:
+            device.urgencies.append(headers["Urgency"])
             device.messages.put_nowait(message)
         await self.answers.wait()
         return web.Response(status=status, headers={"Location": f"{self.origin}/elsewhere"})

@@ -46,6 +46,10 @@ server {{
             proxy_pass http://{chat};
             error_log /dev/null;
         }}
+        location {path}download/ {{
+            proxy_pass http://{chat};
+            error_log /dev/null;
+        }}
     }}
     # Hangs up. The calling nginx would count a 502 to a POST as a success, and not use the standby.
     location @down {{

@@ -39,6 +39,8 @@ class Push:
     message: bytes
     kept_seconds: int
     """How long the service keeps it for a device that is offline."""
+    is_urgent: bool
+    """A phone that saves its battery gets other messages only when it next wakes up."""
     position: PushPosition
     """That of the subscription when the message is sent."""
 
@@ -114,7 +116,8 @@ class DuePushes:
             self._settled[subscription.number] = position
             return None
         message = message_of(news, course_title(self._configured_title), settings.language)
-        return Push(subscription, message, self._kept_seconds(settings, now_ms), position)
+        is_urgent = any(_is_urgent(event, item) for event, item in news)
+        return Push(subscription, message, self._kept_seconds(settings, now_ms), is_urgent, position)
 
     def _waits_until(self, at_ms: int, now_ms: int) -> bool:
         """Whether the time is still to come. If so, it is noted for the next look."""

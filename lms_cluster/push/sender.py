@@ -65,6 +65,7 @@ class Sender:
             "Content-Encoding": "aes128gcm",
             "Content-Type": "application/octet-stream",
             "TTL": str(push.kept_seconds),
+            "Urgency": "high" if push.is_urgent else "normal",
         }
         return service, endpoint, {"content": body, "headers": headers}
 

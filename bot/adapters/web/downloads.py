@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import os
-from collections.abc import AsyncGenerator, Callable
+import re
+from collections.abc import AsyncGenerator, Callable, Mapping
 from contextlib import aclosing
 from dataclasses import replace
 from typing import IO
@@ -27,6 +28,7 @@ from protos.shared.logs import Logger
 log = Logger(__name__)
 
 PIECE_BYTES = 128 * 1024
+MESSAGE_FILE = re.compile(r"api/messages/(?P<message>[0-9]{1,18})/files/(?P<number>[0-9]{1,3})")
 
 
 def add_routes(routes: web.RouteTableDef) -> None:
@@ -46,7 +48,11 @@ async def _own_upload(request: web.Request) -> web.StreamResponse:
 
 
 async def _download(request: web.Request) -> web.StreamResponse:
-    message, number = int(request.match_info["message"]), int(request.match_info["number"])
+    return await send_message_file(request, request.match_info)
+
+
+async def send_message_file(request: web.Request, place: Mapping[str, str]) -> web.StreamResponse:
+    message, number = int(place["message"]), int(place["number"])
     file = await message_file(request.app[ADAPTER], signed_in(request), message, number)
     return await send_file(request, file)
 
@@ -145,7 +151,7 @@ async def _send(
         response.headers["X-Accel-Buffering"] = "no"
         try:
             await response.prepare(request)
-            while piece is not None:
+            while piece is not None and request.method != "HEAD":
                 for start in range(0, len(piece), PIECE_BYTES):
                     async with asyncio.timeout(limits.STALL_SECONDS):
                         await response.write(piece[start : start + PIECE_BYTES])

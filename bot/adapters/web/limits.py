@@ -33,6 +33,11 @@ WRONG_PASSWORDS_MAX = 500
 NEW_BROWSERS_MAX = 5_000
 VISITOR_POSTS_MAX = 6_000
 
+LINK_SECONDS = 300.0
+"""So long a link for a download works. Telegram first asks the user, and may ask for the file twice."""
+LINKS_MAX = 100
+"""Within WINDOW_SECONDS, for one user."""
+
 # At the same time.
 REQUESTS_MAX = 5_000
 VISITOR_REQUESTS_MAX = 1_500

@@ -16,6 +16,7 @@ from yarl import URL
 
 from bot.adapters.web import (
     app_routes,
+    download_links,
     downloads,
     limits,
     mini_app_routes,
@@ -127,12 +128,14 @@ def application(adapter: WebAdapter) -> web.Application:
     downloads.add_routes(routes)
     ManualRoutes(adapter.settings).add_to(routes)
     provider_routes.add_routes(routes)
-    PanelRoutes().add_to(routes)
+    panel = PanelRoutes()
+    panel.add_to(routes)
+    download_links.DownloadLinks(adapter, panel.send_item_file).add_to(routes)
     CalendarRoutes(adapter).add_to(routes)
     unsubscribe_routes.add_routes(routes)
     app = web.Application(middlewares=[_guard(adapter)], client_max_size=BODY_BYTES_MAX)
     app[ADAPTER] = adapter
-    app.on_response_prepare.append(_add_headers)
+    app.on_response_prepare.extend([_add_headers, download_links.add_headers])
     for prefix, is_for_telegram in page_prefixes(adapter.settings).items():
         table = mini_app_routes.routes_from(routes) if is_for_telegram else routes
         app.add_routes(

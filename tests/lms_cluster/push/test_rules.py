@@ -138,6 +138,13 @@ def test_only_work_that_is_due_within_a_day_passes_a_digest(leader: Leader, cour
     assert not leader.send(24 * HOUR)
 
 
+def test_only_work_that_is_due_within_a_day_wakes_a_phone(leader: Leader, course: Course) -> None:
+    course.assignment(due_ms=course.now_ms + 3 * DAY_MS)
+    assert [push.is_urgent for push in leader.find(60)] == [False]
+    course.assignment(due_ms=course.now_ms + DAY_MS // 2)
+    assert [push.is_urgent for push in leader.find(60)] == [True]
+
+
 def test_the_longest_message_fits_into_one_record(leader: Leader, course: Course) -> None:
     for number in range(5):
         course.material(str(number).ljust(TITLE_CHARACTERS_MAX, "𠀀"))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 import zlib
+from collections.abc import Mapping
 from contextlib import AbstractAsyncContextManager
 from dataclasses import replace
 from typing import Any
@@ -105,7 +106,10 @@ class PanelRoutes:
         return await send_from_disk(request, headers, waiting)
 
     async def download(self, request: web.Request) -> web.StreamResponse:
-        chat, query = signed_in(request), dict(request.query)
+        return await self.send_item_file(request, request.query)
+
+    async def send_item_file(self, request: web.Request, arguments: Mapping[str, str]) -> web.StreamResponse:
+        chat, query = signed_in(request), dict(arguments)
         item_id, sha256 = _matching(_ID, query, "item"), _matching(_SHA256, query, "sha256")
         if "comments" in query:
             return await self._download_commented(request, chat, item_id)

@@ -42,6 +42,13 @@ COPIES = """async () => {
   const read = copies().map(({ encrypted }) => encrypted && decryptJson(chat.state, encrypted));
   return JSON.stringify(await Promise.all(read));
 }"""
+HOME_SCREEN = """
+  navigator.standalone = true;
+  navigator.canShare = () => true;
+  navigator.share = async ({ files: [file] }) => {
+    if (!window.isRecentTap) throw new DOMException("", "NotAllowedError");
+    window.shared = [file.name, await file.text()];
+  };"""
 WARNING = "Keep this page open"
 
 
@@ -171,3 +178,20 @@ async def test_a_file_that_was_unticked_stays_so(site: Site) -> None:
     await tab.press("Update preview", "Make 2 changes?")
     await tab.button("Confirm").click()
     await tab.page.wait_for_function("() => !Object.keys(localStorage).some((key) => key.includes('unsent'))")
+
+
+async def test_the_app_on_the_home_screen_hands_a_download_to_the_share_sheet(site: Site) -> None:
+    grace = await site.other("grace")
+    await grace.say("/upload Clocks notify=no", files=[await grace.upload("clocks.md", b"Clocks drift.")])
+    ada = await site.open("ada", **PHONE)
+    await ada.page.add_init_script(HOME_SCREEN)
+    await ada.page.goto("about:blank")
+    async with ada.page.expect_response("**/share_sheet.js"):
+        await ada.page.goto(f"{ada.url}#materials/M1")
+    await ada.page.get_by_role("link", name="Download clocks.md").click()
+    await expect(ada.button("Save or share")).to_be_visible()
+    await ada.check_screen("share-sheet")
+    await ada.page.evaluate("isRecentTap = true")
+    await ada.button("Save or share").click()
+    await expect(ada.page.get_by_text("The file is ready.")).to_have_count(0)
+    assert await ada.page.evaluate("shared") == ["clocks.md", "Clocks drift."]

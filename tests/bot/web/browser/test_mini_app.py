@@ -26,6 +26,16 @@ from tests.bot.web.test_calendar_feed import carry_out
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 OWN_APP = "told = {}; TelegramWebviewProxy = {postEvent: (type, json) => told[type] = JSON.parse(json)}"
+SANDBOX = (
+    "allow-scripts allow-same-origin allow-popups allow-forms allow-modals "
+    "allow-storage-access-by-user-activation"
+)
+"""That of Telegram's web clients. It allows no downloads."""
+WEB_CLIENT = """<script>
+  told = {};
+  onmessage = ({data}) => told[JSON.parse(data).eventType] = JSON.parse(data).eventData;
+  answer = (eventType, eventData) => frames[0].postMessage(JSON.stringify({eventType, eventData}), "*");
+</script>"""
 
 
 async def button_url(person: Person, line: str, words: str, label: str) -> str:
@@ -113,8 +123,9 @@ async def test_a_student_hands_in_inside_the_app(site: Site, tmp_path: Path) -> 
 
 async def test_the_reader_opens_in_a_frame_of_another_site(site: Site, tmp_path: Path, monkeypatch) -> None:
     async def web_client(request: web.BaseRequest) -> web.Response:
-        frame = f'<iframe width=420 height=700 src="{escape(site.served.url + pressed(url, ada))}"></iframe>'
-        return web.Response(text=frame, content_type="text/html")
+        address = escape(site.served.url + pressed(url, ada))
+        frame = f'<iframe width=420 height=700 sandbox="{SANDBOX}" src="{address}"></iframe>'
+        return web.Response(text=WEB_CLIENT + frame, content_type="text/html")
 
     grace = await site.other("grace")
     await grace.say(
@@ -132,6 +143,18 @@ async def test_the_reader_opens_in_a_frame_of_another_site(site: Site, tmp_path:
         await expect(frame.get_by_text("Clocks drift.")).to_be_visible()
         (cookie,) = await page.context.cookies()
         assert (cookie["expires"], cookie["partitionKey"]) == (-1, "http://localhost")
+
+        await frame.get_by_role("link", name="Download clocks.md").click()
+        await page.wait_for_function("told.web_app_request_file_download")
+        asked = await page.evaluate("told.web_app_request_file_download")
+        content = await page.evaluate("async (url) => (await fetch(url)).text()", asked["url"])
+        assert (asked["file_name"], content) == ("clocks.md", "# Clocks\n\nClocks drift.")
+        await page.evaluate("answer('file_download_requested', {status: 'downloading'})")
+        await expect(frame.get_by_text("If Telegram does not save")).to_have_count(0)
+        await frame.get_by_role("link", name="Download clocks.md").click()  # an old app does not answer
+        await frame.get_by_role("button", name="Open in the browser").click()
+        await page.wait_for_function("told.web_app_open_link?.url === told.web_app_request_file_download.url")
+
         ada.say("/logout")
         await expect(frame.locator(".titles")).to_contain_text("Not signed in")
         await expect(frame.get_by_text("Clocks drift.")).to_have_count(0)

@@ -111,6 +111,7 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
     (device,) = service.devices
     await deliver(page, await asyncio.wait_for(device.messages.get(), SECONDS_MAX))
     assert await eventually(lambda: worker.evaluate(_SHOWN)) == ["An announcement"]
+    assert device.urgencies == ["normal"]
 
     device.status = 410
     await grace.post(str(uuid4()), NewAnnouncement(text="Bring a pen."))
@@ -120,6 +121,17 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
     await worker.evaluate(_TAP)
     await expect(tab.replies().last).to_contain_text("We meet in room 4.")
     await expect(tab.replies().last).to_be_visible()
+
+    # An iPhone starts the app, and then tells the worker.
+    await page.goto("about:blank")
+    held = asyncio.Queue()
+    await page.route("**/api/chat*", held.put, times=1)
+    await page.goto(tab.url)
+    first_request = await asyncio.wait_for(held.get(), SECONDS_MAX)
+    await worker.evaluate(_TAP)
+    await first_request.continue_()
+    await expect(page).to_have_url(f"{tab.url}#chat")
+    await eventually(lambda: worker.evaluate("waitingTap === undefined"))
 
     await tab.resize({"width": 1366, "height": 768})
     await page.goto(f"{tab.url}#device")

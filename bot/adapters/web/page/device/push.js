@@ -19,9 +19,13 @@ export const push = new Store({
 export const canPush = () => canKeep() && "PushManager" in window && "Notification" in window;
 
 if (canPush()) {
-  navigator.serviceWorker.addEventListener("message", ({ data }) => {
-    if (data?.place) location.hash = data.place;
+  navigator.serviceWorker.addEventListener("message", ({ data, source }) => {
+    if (!data?.place) return;
+    location.hash = data.place;
+    source?.postMessage({ tap: "followed" });
   });
+  // A tap on a notification may have started this page.
+  void ownRegistration().then((registration) => registration?.active?.postMessage({ tap: "wanted" }));
   device.subscribe((before) => {
     if (before.isOwn && !device.state.isOwn && push.state.status === "on") push.set({ status: "off" });
   });

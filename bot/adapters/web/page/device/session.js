@@ -1,5 +1,6 @@
 // Ties what the device keeps to the user who is signed in.
 
+import { importInTurn } from "../api.js";
 import { chat } from "../chat.js";
 import { isTouch } from "../focus.js";
 import { isSignOut, outbox } from "../outbox.js";
@@ -25,6 +26,7 @@ export function followDevice() {
   addEventListener("storage", readChoice);
   addEventListener("beforeinstallprompt", (offer) => device.set({ offer }));
   clearIfLeftEarly();
+  if (Reflect.get(navigator, "standalone")) importInTurn(() => import("./share_sheet.js")).catch(() => {});
 }
 
 /** The reply to a sign-out can be a question, so the device waits for it, unless the user leaves first. */

@@ -22,12 +22,14 @@ export function tellTelegram(eventType, eventData = {}) {
   else if (isFramed) parent.postMessage(JSON.stringify({ eventType, eventData }), WEB_CLIENT);
 }
 
-/** @param {(eventType: string) => void} receiveEvent */
+/** @param {(eventType: string, eventData?: {status?: string}) => void} receiveEvent */
 export function listenToTelegram(receiveEvent) {
   // Telegram's apps call one of these.
   Object.assign(window, { Telegram: { WebView: { receiveEvent } }, TelegramGameProxy: { receiveEvent } });
   addEventListener("message", ({ origin, data }) => {
-    if (origin === WEB_CLIENT && typeof data === "string") receiveEvent(JSON.parse(data).eventType);
+    if (origin !== WEB_CLIENT || typeof data !== "string") return;
+    const { eventType, eventData } = JSON.parse(data);
+    receiveEvent(eventType, eventData);
   });
 }
 

@@ -1,8 +1,11 @@
 // What the page does only inside Telegram. The server adds this module there.
 
 import "../app.js";
+import { request } from "../api.js";
 import { chat } from "../chat.js";
 import { choose, navigation } from "../navigation.js";
+import { endSaving, saveFilesBy } from "../saving.js";
+import { _ } from "../texts.js";
 import { HAND_IN_KEY, listenToTelegram, openLinksOutside, tellTelegram } from "./bridge.js";
 
 const firstAddress = navigation.state.address;
@@ -26,7 +29,22 @@ function offerBack() {
   });
 }
 
-listenToTelegram((eventType) => {
+// Telegram's window has no downloads of its own. An old app ignores the request, and any app can refuse it.
+saveFilesBy(async ({ address, name, signal, show }) => {
+  const { url } = await request("api/download-link", { body: { address }, signal });
+  tellTelegram("web_app_request_file_download", { url, file_name: name });
+  show({
+    text: _("If Telegram does not save the file, your browser can."),
+    label: _("Open in the browser"),
+    onPress() {
+      tellTelegram("web_app_open_link", { url });
+      endSaving();
+    },
+  });
+});
+
+listenToTelegram((eventType, eventData) => {
+  if (eventType === "file_download_requested" && eventData?.status === "downloading") endSaving();
   if (eventType === "back_button_pressed") history.back();
 });
 // A swipe scrolls a document or moves a photo, and must not fold the window away.

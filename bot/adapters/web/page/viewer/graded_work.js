@@ -38,7 +38,7 @@ function CommentList({ item, comments: { marks, sum, feedback, note }, onShow })
         <dl>${sum.map(([label, amount]) => html`<dt>${label}</dt><dd>${amount}</dd>`)}</dl>
       </div>
     </details>
-    <a class="button" href="api/view/download?item=${item}&comments=yes" download=""
+    <a class="button" href="api/view/download?item=${item}&comments=yes" download="${item}.pdf"
       aria-label=${_("PDF with comments")} title=${_("PDF with comments")}>${icon("download")}PDF</a>
   </div>`;
 }

@@ -1,11 +1,36 @@
 // Shows pushed notifications, and opens their places.
 // `lms_cluster/push/message.py` writes them.
 
+/** So long a tap waits for a page that is still starting. */
+const TAP_SECONDS = 60;
+
+/** @type {{place: string, end: () => void} | undefined} the last tap, until a page has followed it */
+let waitingTap;
+
 worker.addEventListener("push", (event) => event.waitUntil(showPushed(event.data)));
 worker.addEventListener("notificationclick", (event) => {
   event.notification.close();
+  event.waitUntil(keepTap(event.notification.data));
   event.waitUntil(openPushedPlace(event.notification.data));
 });
+worker.addEventListener("message", ({ data, source }) => {
+  if (data?.tap === "wanted" && waitingTap) source?.postMessage({ place: waitingTap.place });
+  if (data?.tap === "followed") waitingTap?.end();
+});
+
+/**
+ * An iPhone starts the app first, so the worker can find a window that does not listen yet.
+ * @param {string} place
+ */
+async function keepTap(place) {
+  const tap = { place, end() {} };
+  waitingTap = tap;
+  await new Promise((resolve) => {
+    tap.end = () => resolve(undefined);
+    setTimeout(tap.end, TAP_SECONDS * 1000);
+  });
+  if (waitingTap === tap) waitingTap = undefined;
+}
 
 /**
  * Safari ends a subscription whose messages show nothing. So only the nodes leave out what the user has seen.

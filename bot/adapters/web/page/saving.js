@@ -1,0 +1,54 @@
+// Saves files in the windows where a link with `download` does not work. The dialog says how it goes.
+
+import { Store, useStore } from "./store.js";
+import { _ } from "./texts.js";
+import { html, render, useLayoutEffect, useRef } from "./ui.js";
+
+/** @typedef {{text: string, label?: string, onPress?: () => void}} Step */
+/** @typedef {{address: string, name: string, signal: AbortSignal, show: (step: Step) => void}} Saving */
+
+const shown = new Store({ name: "", step: /** @type {Step | null} */ (null) });
+let current = new AbortController();
+
+export function endSaving() {
+  current.abort();
+  shown.set({ step: null });
+}
+
+/** @param {(saving: Saving) => Promise<void>} save The user reads the message of an error that it throws. */
+export function saveFilesBy(save) {
+  /** @type {HTMLElement | undefined} */
+  let root;
+  addEventListener("click", (event) => {
+    const link = event.target instanceof Element && event.target.closest("a[download]");
+    if (!(link instanceof HTMLAnchorElement)) return;
+    event.preventDefault();
+    root ??= document.body.appendChild(document.createElement("div"));
+    render(html`<${Dialog} />`, root);
+    current.abort();
+    current = new AbortController();
+    const { signal } = current;
+    const name = link.download;
+    /** @param {Step} step */
+    const show = (step) => signal.aborted || shown.set({ name, step });
+    show({ text: _("Downloading…") });
+    const address = link.getAttribute("href") ?? "";
+    save({ address, name, signal, show }).catch((error) => show({ text: error.message }));
+  });
+}
+
+function Dialog() {
+  const { name, step } = useStore(shown);
+  const dialog = useRef(/** @type {HTMLDialogElement | null} */ (null));
+  useLayoutEffect(() => dialog.current?.showModal(), [Boolean(step)]);
+  if (!step) return null;
+  return html`
+    <dialog class="card" ref=${dialog} aria-labelledby="saving-title" onClose=${endSaving}>
+      <h2 id="saving-title">${name}</h2>
+      <p role="status" key=${step.text}>${step.text}</p>
+      <div class="buttons">
+        ${step.label && html`<button type="button" class="button primary" onClick=${step.onPress}>${step.label}</button>`}
+        <button type="button" class="button" onClick=${() => dialog.current?.close()}>${_("Close")}</button>
+      </div>
+    </dialog>`;
+}
