@@ -27,6 +27,8 @@ class Tone(Enum):
     NEUTRAL = "neutral"
     SCORE = "score"
     """Points that count, however many they are. They have no colour."""
+    DRAFT = "draft"
+    """Students do not see it yet."""
     NEW = "new"
     GOOD = "good"
     WARNING = "warning"
@@ -58,6 +60,31 @@ class When:
         return f"{own} ({self.course_time})" if self.course_time else own
 
 
+class Narrow(Enum):
+    """Where a cell goes if the table has no room for its columns."""
+
+    BELOW = "below"
+    """Into one line below the row's title, where it must be clear without its column's label."""
+    BESIDE = "beside"
+    HIDDEN = "hidden"
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    label: str
+    is_number: bool = False
+    narrow: Narrow = Narrow.BELOW
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    text: str = ""
+    when: When | None = None
+    badge: Badge | None = None
+    share: float | None = None
+    """From 0 to 1. It is drawn as a bar before the text."""
+
+
 @dataclass(frozen=True, slots=True)
 class Row:
     """An item of a list. In a page, a tap on it presses `button`."""
@@ -74,6 +101,12 @@ class Row:
     """At most two further buttons."""
     action_label: str = ""
     """A page shows this instead of the label of the first action, which has to name the item elsewhere."""
+    cells: Sequence[Cell] = ()
+    """One for each column after the first. A page shows them instead of `details`, `when` and `badge`."""
+    menu: Sequence[Button] = ()
+    """Shortcuts that only the page of a place offers."""
+    picture: str = ""
+    """The name of an icon in `page/icons.js`, or "avatar" for the initials of the title."""
 
     @property
     def text(self) -> Text:
@@ -88,10 +121,15 @@ class Listing(Block):
 
     rows: Sequence[Row]
     heading: str = ""
+    columns: Sequence[Column] = ()
+    """With them, a page draws a table. The first one has the titles."""
+    note: str = ""
+    """A few words after the heading."""
 
     @property
     def text(self) -> Text:
-        heading = [bold(self.heading)] if self.heading and self.rows else []
+        noted = join((bold(self.heading), SEPARATOR + self.note)) if self.note else bold(self.heading)
+        heading = [noted] if self.heading and self.rows else []
         return lines(*heading, *(row.text for row in self.rows))
 
     @property

@@ -40,6 +40,9 @@ class PlaceRequest:
     """Empty for the user's own sections."""
     part: Annotated[int, range(PAGES_MAX)] = 0
     """A list that grows with the class is read in parts, as the user scrolls."""
+    tab: str = ""
+    chip: str = ""
+    """The values of the chosen `ViewOption`s. Empty until the user chooses."""
 
     def rows(self) -> ListSlice:
         return ListSlice(self.part * PART_ROWS, PART_ROWS, by_family_name=True)
@@ -61,19 +64,46 @@ class SectionChoice:
 
 
 @dataclass(frozen=True, slots=True)
+class ViewOption:
+    """A tab, or a chip that filters the rows."""
+
+    value: str
+    label: str
+    is_chosen: bool
+    count: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Empty:
+    """What stands in place of the rows while there are none."""
+
+    title: str
+    text: str = ""
+    button: Button | None = None
+    """The next step."""
+
+
+@dataclass(frozen=True, slots=True)
 class PlaceView:
     """Of a later part, the page uses only `groups` and `has_more`."""
 
     title: str
     details: Blocks = field(default_factory=details)
     buttons: Sequence[Button] = ()
+    """The header shows the primary one and the first two plain ones. The others are in its menu."""
     parent: Button | None = None
     """Leads to the list that has this item."""
     badge: Badge | None = None
+    facts: Sequence[str] = ()
+    """A few words each, in one line below the title."""
+    tabs: Sequence[ViewOption] = ()
+    chips: Sequence[ViewOption] = ()
+    empty: Empty | None = None
     search: str = ""
     """The label of the search field. Empty if there is none."""
     sections: Sequence[SectionChoice] = ()
     groups: Sequence[Listing] = ()
+    """If the first one has columns, all form one table."""
     has_more: bool = False
     related: Sequence[Button] = ()
     """They lead to other places, and stand below the rows."""

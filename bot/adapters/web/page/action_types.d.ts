@@ -138,7 +138,7 @@ export interface ArrangedPaper {
 
 export interface Badge {
   words: string;
-  tone: "neutral" | "score" | "new" | "good" | "warning" | "bad";
+  tone: "neutral" | "score" | "draft" | "new" | "good" | "warning" | "bad";
 }
 
 export interface Ballot {
@@ -175,6 +175,13 @@ export interface CastVote {
   choice?: number | null;
   words?: string;
   code?: string;
+}
+
+export interface Cell {
+  text: string;
+  when: When | null;
+  badge: Badge | null;
+  share: number | null;
 }
 
 export interface CellEdit {
@@ -266,6 +273,12 @@ export interface ChosenWork {
   assignment: string;
   text: string;
   files: ChosenFile[];
+}
+
+export interface Column {
+  label: string;
+  isNumber: boolean;
+  narrow: "below" | "beside" | "hidden";
 }
 
 export interface ColumnEdit {
@@ -524,11 +537,17 @@ export interface EditorProblem {
   text: string;
 }
 
+export interface Empty {
+  title: string;
+  text: string;
+  button: Button | null;
+}
+
 export interface FieldAnswer {
   words: string;
   revision: number;
   feedback: Span[] | null;
-  tone: "neutral" | "score" | "new" | "good" | "warning" | "bad" | null;
+  tone: "neutral" | "score" | "draft" | "new" | "good" | "warning" | "bad" | null;
   solution: number[];
   isLate: boolean;
 }
@@ -699,6 +718,8 @@ export interface ListedThread {
 export interface Listing {
   rows: Row[];
   heading: string;
+  columns: Column[];
+  note: string;
 }
 
 export interface Look {
@@ -941,6 +962,8 @@ export interface PlaceRequest {
   words?: string;
   section?: string;
   part?: number;
+  tab?: string;
+  chip?: string;
 }
 
 export interface PlaceView {
@@ -949,6 +972,10 @@ export interface PlaceView {
   buttons: Button[];
   parent: Button | null;
   badge: Badge | null;
+  facts: string[];
+  tabs: ViewOption[];
+  chips: ViewOption[];
+  empty: Empty | null;
   search: string;
   sections: SectionChoice[];
   groups: Listing[];
@@ -1187,6 +1214,9 @@ export interface Row {
   button: Button | null;
   actions: Button[];
   actionLabel: string;
+  cells: Cell[];
+  menu: Button[];
+  picture: string;
 }
 
 export interface SaveAnswer {
@@ -1491,6 +1521,13 @@ export interface UnsentPost {
 export interface UploadedWork {
   work: ChosenWork;
   uploads: string[];
+}
+
+export interface ViewOption {
+  value: string;
+  label: string;
+  isChosen: boolean;
+  count: number | null;
 }
 
 export interface WantedPages {

@@ -1,6 +1,9 @@
 // The blocks of a reply: text, lists, facts and tables. Those with fields load their own module.
 
 import { importInTurn } from "./api.js";
+import { Avatar, Progress, StateLabel } from "./components/labels.js";
+import { Menu } from "./components/menu.js";
+import { DataTable } from "./components/table.js";
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
 import { Spans, table, tappable } from "./spans.js";
@@ -8,7 +11,7 @@ import { _ } from "./texts.js";
 import { whenText } from "./times.js";
 import { html, useEffect, useState } from "./ui.js";
 
-/** @import { Block, Button, Fact, Row, Span } from "./protocol.js" */
+/** @import { Block, Button, Cell, Column, Fact, Row, Span } from "./protocol.js" */
 
 /**
  * What a block can do in the place where it is shown.
@@ -110,42 +113,85 @@ export function buttonsIn(value) {
   return Object.values(value).flatMap(buttonsIn);
 }
 
+/** @typedef {{rows: Row[], heading: string, note?: string, columns?: Column[]}} Group */
+
 /**
  * The rows of a live list keep their elements, and with them the focus.
- * @param {{block: {rows: Row[], heading: string}, controls: Controls, isLive?: boolean}} props
+ * @param {{block: Group, controls: Controls, isLive?: boolean}} props
  */
-export function Listing({ block: { rows, heading }, controls, isLive }) {
+export function Listing({ block, controls, isLive }) {
+  const { rows, heading, note, columns } = block;
   if (rows.length === 0) return null;
+  if (columns?.length) return html`<${ListingTable} groups=${[block]} controls=${controls} />`;
   return html`
     <div class="listing">
-      ${heading && html`<h3 key=${heading}>${heading}</h3>`}
+      ${heading && html`<h3 key=${heading}>${heading}${note && html` <span class="group-note">${note}</span>`}</h3>`}
       <ul>${rows.map((row, at) => html`<${ListRow} key=${isLive ? JSON.stringify(row.actions) : at + JSON.stringify(row)} row=${row} controls=${controls} />`)}</ul>
     </div>`;
 }
 
-/** @param {{row: Row, controls: Controls}} props */
-function ListRow({ row: { title, details, when, badge, body, button, actions, actionLabel }, controls }) {
+/**
+ * Listings with the same columns, as one table.
+ * @param {{groups: (Group & {ref?: unknown})[], controls: Controls}} props
+ */
+export function ListingTable({ groups, controls }) {
+  /** @param {Row} row */
+  const drawn = (row) => ({ ...rowParts(row, controls), cells: (row.cells ?? []).map(cellContent) });
+  return html`<${DataTable} columns=${groups[0].columns ?? []}
+    groups=${groups.map((group) => ({ ...group, rows: group.rows.map(drawn) }))} />`;
+}
+
+/** @param {Cell} cell */
+function cellContent({ text, when, badge, share }) {
+  const words = [when && whenText(when), text].filter(Boolean).join(" ");
+  if (share !== null) return html`<${Progress} share=${share}>${words}<//>`;
+  return badge ? html`${words && `${words} `}<${StateLabel} ...${badge} />` : words;
+}
+
+/**
+ * What a row has in a list and in a table.
+ * @param {Row} row
+ * @param {Controls} controls
+ */
+function rowParts({ title, body, button, actions, actionLabel, menu = [], picture }, controls) {
   const target = button && controls.offers(button) && { label: title, data: button.data };
-  const below = [when && whenText(when), ...details].filter(Boolean);
   const offered = actions.filter(controls.offers);
+  const name = /** @type {import("./icons.js").IconName} */ (picture);
   /** @param {Button} action */
   function actionButton(action) {
     const text = (action === actions[0] && actionLabel) || "";
     const label = action.label.includes(text) ? action.label : `${text}: ${title}`;
     return html`<${ReplyButton} button=${{ ...action, label }} controls=${controls} text=${text} />`;
   }
+  return {
+    name: title,
+    opens: Boolean(target),
+    picture: picture === "avatar" ? html`<${Avatar} name=${title} />` : picture && icon(name),
+    title: target
+      ? html`<${ReplyButton} class="row-target" button=${target} controls=${controls} />`
+      : tappable(title, controls.onCommand),
+    body: body && html`<${Spans} spans=${body} />`,
+    actions: offered.length > 0 && offered.map(actionButton),
+    menu: menu.length > 0 && menu.map((each) => html`<${ReplyButton} button=${each} controls=${controls} />`),
+  };
+}
+
+/** @param {{row: Row, controls: Controls}} props */
+function ListRow({ row, controls }) {
+  const { opens, picture, title, body, actions, menu } = rowParts(row, controls);
+  const below = [row.when && whenText(row.when), ...row.details].filter(Boolean);
   return html`
-    <li class="row ${target ? "opens" : ""}">
+    <li class="row ${opens ? "opens" : ""}">
+      ${picture && html`<span class="row-picture">${picture}</span>`}
       <div class="row-text">
-        <div class="row-title">
-          ${target ? html`<${ReplyButton} class="row-target" button=${target} controls=${controls} />` : tappable(title, controls.onCommand)}
-        </div>
+        <div class="row-title">${title}</div>
         ${below.length > 0 && html`<div class="row-details">${below.map((each) => html`<bdi>${each}</bdi>`)}</div>`}
       </div>
-      ${badge && html`<span class="badge ${badge.tone}">${badge.words}</span>`}
-      ${offered.length > 0 && html`<div class="row-actions">${offered.map(actionButton)}</div>`}
-      ${target && offered.length === 0 && icon("next")}
-      ${body && html`<div class="row-body"><${Spans} spans=${body} /></div>`}
+      ${row.badge && html`<${StateLabel} ...${row.badge} />`}
+      ${actions && html`<div class="row-actions">${actions}</div>`}
+      ${menu && html`<${Menu} label=${_("More about {title}", { title: row.title })}>${menu}<//>`}
+      ${opens && !actions && !menu && icon("next")}
+      ${body && html`<div class="row-body">${body}</div>`}
     </li>`;
 }
 

@@ -12,6 +12,8 @@ const PATHS = {
   check: "m5 13 4 4L19 7",
   clock: "M21 12a9 9 0 1 1-18 0 9 9 0 0 1 18 0M12 7v5l3 2",
   close: "m6 6 12 12M18 6 6 18",
+  code: "m9 8-4 4 4 4M15 8l4 4-4 4",
+  dots: "M4.5 12a.75.75 0 1 0 1.5 0 .75.75 0 1 0-1.5 0M11.25 12a.75.75 0 1 0 1.5 0 .75.75 0 1 0-1.5 0M18 12a.75.75 0 1 0 1.5 0 .75.75 0 1 0-1.5 0",
   down: "m6 9 6 6 6-6",
   up: "m6 15 6-6 6 6",
   download: "M12 4v11m-5-4 5 5 5-5M5 20h14",
@@ -24,6 +26,7 @@ const PATHS = {
   inbox: "M4 13l2-8h12l2 8v6H4zh5l1 2.5h4l1-2.5h5",
   key: "M12 16a4 4 0 1 1-8 0 4 4 0 0 1 8 0M11 13l9-9M17 7l3 3M14 10l2 2",
   less: "M6 12h12",
+  list: "M9 7h11M9 12h11M9 17h11M4.5 7v.01M4.5 12v.01M4.5 17v.01",
   lock: "M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3",
   more: "M6 12h12M12 6v12",
   next: "m9 6 6 6-6 6",
@@ -41,6 +44,8 @@ const PATHS = {
   tasks: "M5 5h14v16H5zM9 3h6v4H9zM9 14l2 2 4-4.5",
   signOut: "M10 4H5v16h5M10 12h11m-4-4 4 4-4 4",
 };
+
+/** @typedef {keyof typeof PATHS} IconName */
 
 /**
  * For decoration: the text beside it, or the button's label, has the meaning.

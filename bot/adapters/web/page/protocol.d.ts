@@ -38,6 +38,23 @@ export interface Row {
   button: Button | null;
   actions: Button[];
   actionLabel: string;
+  /** A message of an earlier release lacks these three. */
+  cells?: Cell[];
+  menu?: Button[];
+  picture?: string;
+}
+
+export interface Column {
+  label: string;
+  isNumber?: boolean;
+  narrow?: "below" | "beside" | "hidden";
+}
+
+export interface Cell {
+  text: string;
+  when: When | null;
+  badge: Row["badge"];
+  share: number | null;
 }
 
 export interface Fact {

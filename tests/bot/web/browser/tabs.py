@@ -138,6 +138,21 @@ class Tab:
         """The only one in the open place. A notification in the chat can have the same label."""
         return self.view.get_by_role("button", name=label, exact=True)
 
+    async def action(self, label: str) -> Locator:
+        """The button of the open place. Opens the header's menu unless the button is in sight."""
+        wanted = self.view_button(label)
+        closed = self.view.locator(".page-actions > .menu > [aria-expanded=false]")
+        open_menu = "(openers) => openers.forEach((each) => each.click())"
+        while not await wanted.count():
+            await expect(wanted.or_(closed).first).to_be_visible()
+            if not await wanted.count():
+                await closed.evaluate_all(open_menu)
+        return wanted
+
+    async def choose(self, label: str) -> None:
+        """Presses an action of the open place, wherever its header has it."""
+        await (await self.action(label)).click()
+
     def place(self, label: str) -> Locator:
         """An entry of the bar."""
         return self.page.locator(".bar a", has_text=label)

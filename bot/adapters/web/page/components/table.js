@@ -1,0 +1,115 @@
+// A table, whose cells move below each row's title where the columns have no room.
+
+import { _ } from "../texts.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui.js";
+import { Menu } from "./menu.js";
+
+const TITLE_REM = 14;
+const COLUMN_REM = 7;
+
+/** @import { Column } from "../protocol.js" */
+
+/**
+ * @typedef {object} TableRow
+ * @property {string} name the title as text
+ * @property {string} [key]
+ * @property {unknown} [title] if it is more than the name. A click on the row goes to its `.row-target`
+ * @property {boolean} [opens] whether it has one
+ * @property {unknown[]} cells for the columns after the first
+ * @property {unknown} [picture] an icon or an `Avatar`
+ * @property {unknown} [body] a line below the title
+ * @property {unknown} [actions] buttons in sight
+ * @property {unknown} [menu] buttons behind the three dots
+ */
+
+/** @typedef {{heading?: string, note?: string, rows: TableRow[], ref?: any}} TableGroup */
+
+/** @param {{columns: Column[], groups?: TableGroup[], rows?: TableRow[], label?: string}} props */
+export function DataTable({ columns, rows = [], groups = [{ rows }], label }) {
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const isNarrow = useNarrow(frame, TITLE_REM + COLUMN_REM * (columns.length - 1));
+  const hasEnd = groups.some((group) => group.rows.some((row) => row.actions || row.menu));
+  const span = (isNarrow ? 2 : columns.length) + Number(hasEnd);
+  return html`
+    <div class="data-table ${isNarrow ? "narrow" : ""}" ref=${frame}>
+      <table aria-label=${label}>
+        ${
+          !isNarrow &&
+          html`<thead><tr>
+            ${columns.map((each) => html`<th scope="col" class=${each.isNumber ? "number" : ""}>${each.label}</th>`)}
+            ${hasEnd && html`<td />`}
+          </tr></thead>`
+        }
+        ${groups.map(
+          ({ heading, note, rows, ref }, at) => html`
+            <tbody key=${at} ref=${ref}>
+              ${
+                heading &&
+                rows.length > 0 &&
+                html`<tr class="table-group"><th scope="rowgroup" colspan=${span}>
+                  <h3 key=${heading}>${heading}</h3>${note && html` <span class="group-note">${note}</span>`}
+                </th></tr>`
+              }
+              ${rows.map((row, at) => html`<${Line} key=${row.key ?? at + row.name} row=${row} columns=${columns} isNarrow=${isNarrow} hasEnd=${hasEnd} />`)}
+            </tbody>`,
+        )}
+      </table>
+    </div>`;
+}
+
+/**
+ * @param {{current: HTMLElement | null}} frame
+ * @param {number} neededRem
+ */
+function useNarrow(frame, neededRem) {
+  const [isNarrow, setNarrow] = useState(false);
+  useLayoutEffect(() => {
+    const element = /** @type {HTMLElement} */ (frame.current);
+    const rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+    const measure = () => element.clientWidth && setNarrow(element.clientWidth < neededRem * rem);
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(element);
+    measure();
+    return () => observer.disconnect();
+  }, [neededRem]);
+  return isNarrow;
+}
+
+/** @param {MouseEvent & {target: HTMLElement, currentTarget: HTMLElement}} event */
+function openRow({ target, currentTarget }) {
+  if (target.closest("a, button, input, select, label, .menu") || !getSelection()?.isCollapsed) return;
+  const button = /** @type {HTMLElement | null} */ (currentTarget.querySelector(".row-target"));
+  button?.focus({ preventScroll: true });
+  button?.click();
+}
+
+/** @param {{row: TableRow, columns: Column[], isNarrow: boolean, hasEnd: boolean}} props */
+function Line({ row, columns: [, ...columns], isNarrow, hasEnd }) {
+  /** @param {Column["narrow"]} where */
+  const moved = (where) => row.cells.filter((cell, at) => cell && (columns[at].narrow ?? "below") === where);
+  const below = isNarrow ? moved("below") : [];
+  const cells = isNarrow
+    ? html`<td class="beside">${moved("beside").map((cell) => html`<div>${cell}</div>`)}</td>`
+    : columns.map(({ isNumber }, at) => html`<td class=${isNumber ? "number" : ""}>${row.cells[at]}</td>`);
+  return html`
+    <tr class="row ${row.opens ? "opens" : ""}" onClick=${openRow}>
+      <th scope="row">
+        <div class="row-head">
+          ${row.picture && html`<span class="row-picture">${row.picture}</span>`}
+          <div class="row-text">
+            <div class="row-title">${row.title ?? row.name}</div>
+            ${below.length > 0 && html`<div class="row-details">${below.map((cell) => html`<bdi>${cell}</bdi>`)}</div>`}
+            ${row.body && html`<div class="row-body">${row.body}</div>`}
+          </div>
+        </div>
+      </th>
+      ${cells}
+      ${
+        hasEnd &&
+        html`<td key="end" class="row-end"><div class="row-actions">
+          ${row.actions}
+          ${row.menu && html`<${Menu} label=${_("More about {title}", { title: row.name })}>${row.menu}<//>`}
+        </div></td>`
+      }
+    </tr>`;
+}
