@@ -76,6 +76,16 @@ async def test_a_phone_reads_offline_and_keeps_unsent_work_over_a_new_release(si
     await expect(page.locator(".titles")).to_contain_text("Not signed in")
 
 
+async def test_a_page_that_is_never_idle_gets_the_new_release(site, monkeypatch) -> None:
+    ada = await site.open("ada", **OWN_PHONE)
+    await until_stored(ada, lambda stored: "worker activated" in stored)
+    await ada.page.add_init_script("setInterval(() => fetch('manifest.json').catch(() => {}), 100)")
+    monkeypatch.setattr("bot.adapters.web.static.page_version", lambda: "newer")
+    await ada.page.reload()
+    newer = ["homeroom-device:/class/:page:newer"]
+    await until_stored(ada, lambda stored: [name for name in stored if ":page:" in name] == newer)
+
+
 async def test_a_cancelled_sign_out_removes_nothing_and_an_unanswered_one_everything(site) -> None:
     course = Course(site.client)
     await course.assign()

@@ -12,7 +12,7 @@ const FILE_SECONDS = 60;
 /** The browser has six connections, which the page needs too. */
 const DOWNLOADS_AT_ONCE = 3;
 
-worker.addEventListener("install", (event) => event.waitUntil(storePage()));
+worker.addEventListener("install", (event) => event.waitUntil(Promise.all([standAside(event), storePage()])));
 worker.addEventListener("activate", (event) => event.waitUntil(deleteOtherReleases()));
 worker.addEventListener("fetch", (event) => {
   const { request } = event;
@@ -24,6 +24,20 @@ worker.addEventListener("fetch", (event) => {
     if (["", "?offline", "?online"].includes(search)) event.respondWith(openPage(request, search));
   }
 });
+
+/**
+ * Sends the ordinary page's requests past this worker, in browsers that can. Chromium looks for a new release
+ * and activates it only while the worker is idle, which an open page would otherwise put off for minutes.
+ * @param {ExtendableEvent & {addRoutes?: (routes: object[]) => Promise<void>}} event
+ */
+async function standAside(event) {
+  const routes = [
+    { condition: { urlPattern: "stored/*" }, source: "fetch-event" },
+    { condition: { requestMode: "navigate" }, source: "fetch-event" },
+    { condition: { urlPattern: "/*" }, source: "network" },
+  ];
+  await event.addRoutes?.(routes).catch(() => {}); // without routes, all requests reach the fetch event
+}
 
 /** If it fails, the earlier release stays whole, and the browser tries again at the next visit. */
 async function storePage() {
