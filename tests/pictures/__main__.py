@@ -4,8 +4,8 @@
 live-view.png from `messages.txt`.
 
 `tutor` plays the messages with the demo course on three nodes, with the tutor and its models, and with the
-Telegram bot on the Bot API server of the tests. It needs Chromium, and uses the fonts Roboto and Noto Color
-Emoji if they are installed.
+Telegram bot on the Bot API server of the tests. It needs Chromium and the font Inter or Roboto, and uses
+Noto Color Emoji if that is installed.
 """
 
 from __future__ import annotations
@@ -45,6 +45,7 @@ from tests.bot.web.serving import serving
 from tests.docs.pages import DOCS
 from tests.pictures.chat import RecordingServer, chat_page
 from tests.pictures.roles import role_pictures
+from tests.pictures.screens import use_interface_font
 from tests.waiting import eventually
 
 MESSAGES = Path(__file__).with_name("messages.txt")
@@ -166,6 +167,7 @@ def main() -> None:
     if not BROWSER:
         raise SystemExit(MISSING)
     with TemporaryDirectory(prefix="pictures-") as name:
+        use_interface_font(Path(name))
         if only != "tutor":
             asyncio.run(make_role_pictures(Path(name)))
         if only != "roles":
