@@ -217,7 +217,7 @@ def version_word(grade: Grade) -> str:
 
 def release_one_button(grade: Grade, students: str) -> Button:
     """The button carries the version, so that it never releases a later grade."""
-    label = phrases.shorten(_("Release it to {student}", student=students))
+    label = phrases.shorten(_("Release to {student}", student=students))
     return button(label, "release", grade.id, f"version={version_word(grade)}")
 
 

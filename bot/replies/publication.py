@@ -53,7 +53,7 @@ def unpublish_button(item_id: str) -> Button:
 
 
 def withdraw_button(item_id: str) -> Button:
-    return button(_("Withdraw it"), _WITHDRAWING[item_id[0]], item_id).dangerous
+    return button(_("Withdraw"), _WITHDRAWING[item_id[0]], item_id).dangerous
 
 
 @Replaceable

@@ -21,5 +21,5 @@ def change_buttons(chat: Chat, group: SettingGroup) -> list[Button]:
         return []
     first, *others = group.table.names
     if others:
-        return [button(_("Change"), "course", group.command).outside_page]
-    return [change_button(_("Change"), group.command, first).outside_page]
+        return [button(_("Edit"), "course", group.command).outside_page]
+    return [change_button(_("Edit"), group.command, first).outside_page]

@@ -265,7 +265,7 @@ async def test_a_name_reads_as_it_is_spoken_and_its_former_label_is_pressed(run)
     )
     replies = await run(f"{renamed} | /pending | :press Gupta, Priya's Essay | /grade S1 17 | /release S1")
     assert "Graded Priya Gupta · Essay: 17 / 20" in replies
-    assert "Release it to Priya Gupta" in replies
+    assert "Release to Priya Gupta" in replies
 
 
 def test_the_button_that_releases_all_grades_keeps_its_former_label():

@@ -103,7 +103,7 @@ class Corrections:
         self._model.notify({asker.chat}, ("answered", name))
         card = await instructor.say(f"/publish {question_id}")
         self._course.expect(card, f"The question names {partner.name}")
-        await instructor.press(card, "Change the question")
+        await instructor.press(card, "Edit the question")
         await instructor.do(f"My partner {partner.name} -> My partner")
         self._secrets.published.add(mark)
         shown = await reader.do(f"/faq {question_id}")

@@ -147,7 +147,7 @@ def _state(announcement: Announcement) -> PublicationState:
 
 
 def _edit_button(announcement: Announcement) -> Button:
-    return button(_("Correct it"), "edit", announcement.id)
+    return button(_("Edit"), "edit", announcement.id)
 
 
 def _excerpt_of(announcement: Announcement) -> str:

@@ -479,9 +479,9 @@ def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
 
 def _change_buttons(assignment: Assignment) -> list[Button]:
     if not assignment.questions:
-        return [button(_("Change"), "changeassignment", assignment.id)]
+        return [button(_("Edit"), "changeassignment", assignment.id)]
     return [
-        button(_("Change"), "changequiz", assignment.id),
+        button(_("Edit"), "changequiz", assignment.id),
         button(_("Dates and rules"), "changeassignment", assignment.id),
     ]
 

@@ -43,7 +43,7 @@ def rating_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
 
 
 def draw_button(assignment_id: str, size: int = OFFERED_TEAM_SIZE) -> Button:
-    return button(_("Draw random teams of {size}", size=size), "setteams", assignment_id, f"random={size}")
+    return button(_("Create random teams of {size}", size=size), "setteams", assignment_id, f"random={size}")
 
 
 def no_teams_row(assignment_id: str) -> Row:

@@ -33,7 +33,7 @@ _TUTOR_DETAILS = {
 _TUTOR_BUTTONS = {
     TutorPolicy.QUOTE: N_("Let it quote"),
     TutorPolicy.HINT: N_("Hints only"),
-    TutorPolicy.OFF: N_("Turn it off"),
+    TutorPolicy.OFF: N_("Turn off"),
 }
 
 

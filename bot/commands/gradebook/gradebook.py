@@ -273,7 +273,7 @@ async def _picture(headline: str, book: Gradebook, students: Sequence[Progress])
 
 
 def _for_canvas(book: Gradebook, now: datetime, *, with_drafts: bool) -> Reply:
-    whole = [button(_("One file, with gaps"), "gradebook", CSV)] if with_drafts else []
+    whole = [button(_("One file, with empty cells"), "gradebook", CSV)] if with_drafts else []
     buttons = [*whole, button(_("Gradebook"), "gradebook")]
     tables = canvas_tables(book)
     if not tables:
@@ -301,7 +301,7 @@ def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool | None, who
         return card(_("There are no scores yet."), buttons=buttons)
     if len(tables) > 1:
         choice = [] if with_drafts is None else ["drafts=yes" if with_drafts else "drafts=no"]
-        buttons.insert(0, button(_("One file, with gaps"), "gradebook", MOODLE_WHOLE, *choice))
+        buttons.insert(0, button(_("One file, with empty cells"), "gradebook", MOODLE_WHOLE, *choice))
     return card(
         ngettext("{count} file for Moodle", "{count} files for Moodle", len(tables)),
         _about_scores(with_drafts=with_drafts is not False),

@@ -186,7 +186,7 @@ async def _work_with(chat: Chat, assignment: Assignment, comment: Comment, page:
         grades = in_name_order(grades, lambda each: (each.student_name, each.student))
     shown = paginate(grades, page, *call)
     edits = [
-        button(_("Reword"), *call, "change=text"),
+        button(_("Edit the text"), *call, "change=text"),
         button(_("Change the points"), *call, "change=points"),
     ]
     if not page:  # A page has the form instead.

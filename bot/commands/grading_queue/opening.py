@@ -136,7 +136,7 @@ async def open_in_chat(
         if error.reason not in GONE:
             raise
         lost = lost_work(work, error)
-        buttons = [*lost.buttons, button(_("Type the points"), "grade", submission.id)]
+        buttons = [*lost.buttons, button(_("Enter the points"), "grade", submission.id)]
         return replace(lost, notes=(), buttons=buttons)
 
 

@@ -58,7 +58,7 @@ async def work_card(chat: Chat, piece: Piece, work: Work) -> Reply:
         files = await with_cover(chat, submission, [*files, *preview.shown])
         buttons = [work.button(each.label, f"file={number}") for number, each in enumerate(buttons, start=1)]
     else:
-        buttons += [button(_("Get the files"), "submissions", submission.id)] if preview.shown else []
+        buttons += [button(_("Download the files"), "submissions", submission.id)] if preview.shown else []
         buttons += runs.card_buttons(run)
     return card(
         label,

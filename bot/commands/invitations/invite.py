@@ -127,12 +127,12 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
             if invitation.off
             else _("The invitation expired on {when}", when=until)
         )
-        buttons += [button(_("Turn it on"), "invite", "on")] if may_change else []
+        buttons += [button(_("Turn on"), "invite", "on")] if may_change else []
         return card(state, _("Nobody can ask to join."), facts(*counts), buttons=buttons)
     if may_change and invitation.admission is Admission.APPROVAL:
         buttons.append(button(_("Let everybody in without approval"), "invite", "approval=no"))
     if may_change:
-        buttons.append(button(_("Turn it off"), "invite", "off"))
+        buttons.append(button(_("Turn off"), "invite", "off"))
     links = show_links(chat, start_code(invitation.code), "invitation")
     how = (
         _("Students scan the QR code, open the link, or send me:")

@@ -219,8 +219,8 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
         )
         buttons = [
             now,
-            button(_("Change the time"), "publishweek", id_),
-            button(_("Remove the time"), "publishweek", id_, "no"),
+            button(_("Reschedule"), "publishweek", id_),
+            button(_("Unschedule"), "publishweek", id_, "no"),
             *unpublishing,
         ]
         badge = Badge(_("Scheduled"), Tone.NEW)

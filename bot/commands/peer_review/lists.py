@@ -116,9 +116,9 @@ async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
     buttons = next_review_button(assignment)
     for number, review in enumerate((each for each in reviews if each.own and each.sent), start=1):
         title = ", ".join(review.author_names) or _("Review {number}", number=number)
-        change = button(_("Change review {number}", number=number), "review", review.id)
+        change = button(_("Edit review {number}", number=number), "review", review.id)
         row = replace(
-            _row(title, review), actions=[change] if review.editable else [], action_label=_("Change")
+            _row(title, review), actions=[change] if review.editable else [], action_label=_("Edit")
         )
         rows.append((_("Written by you"), row))
     if unfinished := next((each for each in reviews if each.editable and not each.sent), None):

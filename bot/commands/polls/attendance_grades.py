@@ -154,7 +154,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         is_prominent=True,
     ),
     confirm=Confirmation(_preview),
-    label=N_("Put into the gradebook"),
+    label=N_("Add to the gradebook"),
 )
 async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     register = await find_register(chat, values["register"] or FIRST_ID)

@@ -26,7 +26,7 @@ def steps_of(poll: LivePoll) -> dict[Step, str]:
     if poll.next_question and not poll.open:
         steps["next"] = _("Next question")
     if poll.has_code:
-        steps["nocode"] = _("Do without the code")
+        steps["nocode"] = _("Turn off the room code")
     elif poll.open:
         steps["code"] = _("Require a room code")
     return steps

@@ -397,7 +397,7 @@ def _explanation(thread: Thread) -> str:
 
 
 def rephrase_button(thread: Thread) -> Button:
-    return button(_("Change the question"), "rephrase", thread.id)
+    return button(_("Edit the question"), "rephrase", thread.id)
 
 
 async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:

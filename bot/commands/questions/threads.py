@@ -168,8 +168,8 @@ async def faq_entry(chat: Chat, thread: Thread) -> tuple[list[Text], list[Button
     is_same = texts == [each.text for each in thread.posts if each.endorsed or not each.number]
     shown = [italic(_("In the FAQ, also for later classes:")), *map(typed_text, texts)]
     return [] if is_same else shown, [
-        button(_("Change the FAQ's question"), "rephrase", thread.id),
-        button(_("Change the FAQ's answer"), "rephrase", thread.id, "part=answer"),
+        button(_("Edit the FAQ question"), "rephrase", thread.id),
+        button(_("Edit the FAQ answer"), "rephrase", thread.id, "part=answer"),
     ]
 
 
@@ -343,11 +343,11 @@ def _review_buttons(thread: Thread) -> list[Button]:
             rows.append(button(_("Send the tutor's answer"), "answer", thread.id, DRAFT))
         if not draft.endorsed_by:
             rows.append(button(_("Endorse the tutor's answer"), "endorse", thread.id))
-        rows.append(button(_("Correct it"), "correct", thread.id))
+        rows.append(button(_("Correct the tutor's answer"), "correct", thread.id))
     if by_instructor and not (thread.is_private or thread.endorsed):
         rows.append(button(_("Add to the FAQ"), "publish", thread.id))
     if thread.endorsed:
-        rows += [withdraw_button(thread.id), button(_("Change the question"), "rephrase", thread.id)]
+        rows += [withdraw_button(thread.id), button(_("Edit the question"), "rephrase", thread.id)]
     return rows
 
 

@@ -54,7 +54,7 @@ async def results_card(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
             *([button(_("Read the essays"), "submissions", assignment.id).primary] if has_essay else []),
             *([button(_("Ask in the lecture"), "poll", f"quiz={assignment.id}")] if quiz.practice else []),
             button(_("Statistics"), "stats", assignment.id),
-            button(_("Correct the questions"), "changequiz", assignment.id),
+            button(_("Edit the questions"), "changequiz", assignment.id),
         ],
         files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True),
     )

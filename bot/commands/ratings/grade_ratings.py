@@ -166,7 +166,7 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
         is_prominent=True,
     ),
     confirm=Confirmation(
-        _preview, when=N_("Asks for confirmation if a grade changes."), label=N_("Make the draft grades")
+        _preview, when=N_("Asks for confirmation if a grade changes."), label=N_("Save as draft grades")
     ),
     submit_label=N_("Continue"),
     label=N_("Grades from ratings"),

@@ -219,7 +219,7 @@ def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
         ).quiet.as_choice
         for each in ratings.teams[0].members
     ]
-    label = _("Change the comment") if _own(chat, ratings).comment else _("Add a comment")
+    label = _("Edit the comment") if _own(chat, ratings).comment else _("Add a comment")
     reply = card(
         _("You have rated your team for {assignment}", assignment=_title(ratings)),
         *_given(chat, ratings),

@@ -167,9 +167,9 @@ def _outdated(ratings: TeamRatings) -> list[Content]:
 
 
 def _grading_buttons(ratings: TeamRatings) -> list[Button]:
-    label = _("Update the column") if ratings.column_id else _("Make a column of their own")
+    label = _("Update the column") if ratings.column_id else _("Add as a separate grade")
     return [
-        button(_("Multiply the teams' grades"), "ratinggrades", ratings.id),
+        button(_("Adjust the team grades"), "ratinggrades", ratings.id),
         button(label, "ratinggrades", ratings.id, f"column={ratings.column_points or COLUMN_POINTS}"),
     ]
 

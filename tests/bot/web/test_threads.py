@@ -219,7 +219,7 @@ async def test_staff_see_and_change_what_later_classes_get(room) -> None:
     _ada, grace = await answered(room, "class")
     await grace.say("/answer Q1 Ask Linus or Zoe.")
     assert "Ask […] or Zoe." in text_of(await grace.say("/thread Q1 endorse post=2"))
-    await grace.press("Change the FAQ's answer")
+    await grace.press("Edit the FAQ answer")
     await grace.say("Ask the help desk.")
     await grace.press("Confirm")
     await grace.say("/rephrase Q1 It -> Python")

@@ -162,7 +162,7 @@ async def test_each_state_has_the_button_for_the_next(room: Room, command: str, 
 
     async def offered() -> set[str]:
         shown = await in_page(grace, f"/{command} {item}")
-        return {"Publish", "Unpublish", "Withdraw it", "Restore"}.intersection(labels(shown))
+        return {"Publish", "Unpublish", "Withdraw", "Restore"}.intersection(labels(shown))
 
     assert await offered() == {"Unpublish"}
     await press_in_page(grace, "Unpublish")
@@ -172,8 +172,8 @@ async def test_each_state_has_the_button_for_the_next(room: Room, command: str, 
         assert await offered() == {"Publish"}
         await press_in_page(grace, "Publish")
     else:
-        assert await offered() == {"Publish", "Withdraw it"}
-        await press_in_page(grace, "Withdraw it")
+        assert await offered() == {"Publish", "Withdraw"}
+        await press_in_page(grace, "Withdraw")
         await press_in_page(grace, "Withdraw")
         assert "Withdrawn" in text_of(await in_page(grace, f"/{command}"))
         assert await offered() == {"Restore"}

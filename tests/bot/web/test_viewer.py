@@ -552,7 +552,7 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
     """They have one translation. The bot's "none" is "nichts", which is wrong for a week."""
     source = "".join(path.read_text("utf-8") for path in PAGE.parents[2].rglob("*.py"))
     shared = {text for text in page_texts() if " " not in text and f'_("{text}")' in source}
-    actions = {"Cancel", "Change", "Clear", "Close", "Confirm", "Continue", "Help", "Open", "Send"}
+    actions = {"Cancel", "Clear", "Close", "Confirm", "Continue", "Help", "Open", "Send"}
     states = {"Changed", "Failed", "New", "Passed", "Published", "Skipped"}
     labels = {
         "Captions",

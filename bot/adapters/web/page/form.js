@@ -57,7 +57,7 @@ export function Form({ block, controls }) {
     fields.some((each) => each.files.length > 0 || (each.kind !== "fixed" && each.value !== each.present));
   // The user has seen the form, not its question.
   const spans = block.prompt ? [{ text: block.title, style: "plain", detail: "" }] : question;
-  const label = { checking: _("Edit"), showing: _("Change"), ended: hasInput && _("Open the form again") }[
+  const label = { checking: _("Edit"), showing: _("Edit"), ended: hasInput && _("Open the form again") }[
     stage
   ];
   return html`

@@ -96,7 +96,7 @@ async def test_grades_follow_a_comment_after_the_card_and_students_after_the_rel
     await course.everybody.hears("ada", "Your previous score was 17.")
 
     await course.say("/deductions A1 comment=wrong", "[Merge]", "[No base case]", "yes")
-    await course.say("/deductions A1 comment=C1", "[Reword]", "Begin with n = 0.", "yes")
+    await course.say("/deductions A1 comment=C1", "[Edit the text]", "Begin with n = 0.", "yes")
     await course.say("/deductions A1 comment=steam", "[Delete]", "yes")
     assert await course.comments() == ["Begin with n = 0. (proof −0.5)"]
     assert await course.points() == [19.5, 19.5]

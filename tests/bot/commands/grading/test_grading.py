@@ -54,7 +54,7 @@ async def test_a_saved_grade_is_never_called_unsaved_because_a_later_read_fails(
     intercept(monkeypatch, "get_for", Grade, no_quorum)
     reply = await grace.run("grade", submission="S1", points=Marks(500))
     assert reply.saved
-    assert labels(reply)[0] == "Release it to Ada"
+    assert labels(reply)[0] == "Release to Ada"
 
 
 async def test_a_grade_is_replaced_only_knowingly(graders: tuple[Chat, Chat]) -> None:

@@ -200,7 +200,9 @@ async def test_instructors_see_what_was_said_of_the_tutors_answer_and_no_name(
     assert "Endorse the tutor's answer" in labels(shown)
     await grace.run("correct", question="Q1", text="By wear.")
     shown = await grace.run("questions", question="Q1")
-    assert not {"Endorse the tutor's answer", "Correct it", "Send the tutor's answer"} & set(labels(shown))
+    assert not {"Endorse the tutor's answer", "Correct the tutor's answer", "Send the tutor's answer"} & set(
+        labels(shown)
+    )
 
 
 async def test_a_private_question_is_never_offered_to_the_faq(chat: Chats) -> None:

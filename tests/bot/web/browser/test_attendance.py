@@ -80,7 +80,7 @@ async def test_a_register_is_added_ticked_for_an_earlier_day_and_graded_by_butto
     await expect(page.get_by_role("checkbox", name="guest")).to_be_checked()
     await grace.check_screen("attendance-list")
     await grace.view_button("Attendance").click()
-    await grace.view_button("Put into the gradebook").click()
+    await grace.view_button("Add to the gradebook").click()
     await page.get_by_label("Points").fill("3")
     await expect(page.get_by_label("Polls to answer")).to_be_hidden()
     await expect(grace.task).not_to_contain_text("K2")

@@ -28,7 +28,7 @@ async def test_a_models_text_stays_text(browser, tmp_path: Path) -> None:
             await expect(grace.view).to_contain_text("agreed with 0 of 12 false beliefs")
             await grace.view_button("Turn explanations on").click()
             await grace.shows("Questions go to the model large")
-            await expect(grace.task.get_by_role("button", name="Change")).to_have_count(0)
+            await expect(grace.task.get_by_role("button", name="Edit")).to_have_count(0)
             await grace.screenshot("explain-consent")
             await grace.press("Turn on", "Explanations are on")
             await grace.page.keyboard.press("Escape")

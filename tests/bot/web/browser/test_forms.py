@@ -130,7 +130,7 @@ async def test_tests_are_added_and_changed_in_a_form(site) -> None:
     await grace.press("Confirm", "Saved the tests")
 
     await grace.say("/tests Sums", "Replace the tests")
-    await expect(grace.button("Change")).to_be_visible()
+    await expect(grace.button("Edit")).to_be_visible()
     await grace.button("Replace the tests").click()
     await expect(form.get_by_label("Test runs a day")).to_have_value("3")
     await grace.check_screen("form-tests-phone")

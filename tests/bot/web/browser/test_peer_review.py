@@ -62,7 +62,7 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     await ada.button("Send the review").click()
     await expect(place).to_contain_text("17.5 / 20")
     await ada.screenshot("review-sent")
-    await place.get_by_role("button", name="Change").click()
+    await place.get_by_role("button", name="Edit").click()
     await expect(place.get_by_label("Argument")).to_have_value("9.5")
     await ada.resize({"width": 1366, "height": 768})
     await expect(ada.button("Send the review")).to_be_in_viewport()

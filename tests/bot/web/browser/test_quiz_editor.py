@@ -74,7 +74,7 @@ async def test_a_quiz_with_a_picture_and_a_group_survives_a_reload_and_reaches_t
         await expect(editor.place).to_contain_text(words)
     await grace.check_screen("editor-preview")
     await editor.press("Publish the quiz", "Grant an extension")
-    await editor.press("Change", "Change the quiz")
+    await editor.press("Edit", "Edit the quiz")
     await editor.press("Continue", "You have changed nothing.")
 
     ada = await site.open("ada", **PHONE)
@@ -93,7 +93,7 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     grace = await site.open("grace", **PHONE)
     await grace.visit("/assignments A1", "Sums")
     editor = Editor(grace)
-    await editor.press("Change", "Students have answered.")
+    await editor.press("Edit", "Students have answered.")
     await editor.press("Question 1")
     await editor.field("Answer 1 is right").uncheck()
     await editor.press("Continue", "The right answer is missing.")
@@ -153,7 +153,7 @@ async def test_a_graded_essay_follows_its_new_points_as_chosen(site) -> None:
     await grace.visit("/assignments A1", "Flags")
     editor = Editor(grace)
     for most, choice, expected in ((10, "", 8), (5, "Keep the deductions instead", 3)):
-        await editor.press("Change", "Students have answered.")
+        await editor.press("Edit", "Students have answered.")
         if not await editor.field("Points").is_visible():
             await editor.press("Question 1")
         await editor.field("Points").fill(str(most))

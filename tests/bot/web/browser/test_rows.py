@@ -145,7 +145,7 @@ async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_wha
     await tab.press("Save", "1 student does not meet a minimum.")
     await tab.press("Confirm", "Saved the course total")
 
-    await tab.button("Change").last.click()
+    await tab.button("Edit").last.click()
     row = await added("Add a rule", "rules")
     await row.get_by_label("Rule").select_option("curve")
     await choose(row, "For", "Midterm")

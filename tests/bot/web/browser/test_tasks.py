@@ -71,7 +71,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     assert await handed_in(site.client) == [("My essay.", [b"QED"])]
 
     await grace.say("/grade S1 6 Fine.")
-    await grace.press("Release it to Ada")
+    await grace.press("Release to Ada")
     await page.goto(f"{ada.url}#grades/A1")
     await ada.view.get_by_role("button", name="regrade").tap()
     await field.fill(REASON)

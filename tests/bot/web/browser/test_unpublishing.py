@@ -67,7 +67,7 @@ async def test_a_form_saves_an_assignment_unpublished_and_edits_an_announcement(
     await grace.check_screen("unpublish-assignment")
 
     await grace.say("/announcements N1", "The lab starts at 10:15.")
-    await grace.button("Correct it").click()
+    await grace.button("Edit").click()
     text = grace.page.get_by_role("textbox", name="Text")
     await expect(text).to_have_value("The lab starts at 10:15.")
     await text.fill("The lab starts at 11:15.")

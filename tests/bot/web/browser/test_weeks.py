@@ -81,7 +81,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await grace.press("Save", "Scheduled")
     await expect(week).to_contain_text("08:00")
     await expect(week).not_to_contain_text("Unpublished")
-    await week.get_by_role("button", name="Remove the time").click()
+    await week.get_by_role("button", name="Unschedule").click()
     await expect(week).to_contain_text("Students do not see 4 items yet.")
     await grace.button("Close").click()
     await grace.resize({"width": 390, "height": 844})

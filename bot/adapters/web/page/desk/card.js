@@ -241,7 +241,7 @@ function CommentRow({ comment, isDisputed, onShow }) {
         <${CommentText} comment=${comment} />
         ${icon("check")}
       </label>
-      <${IconButton} name="edit" label=${_("Change comment {number}", { number: label })} onClick=${() => editComment(comment)} />
+      <${IconButton} name="edit" label=${_("Edit comment {number}", { number: label })} onClick=${() => editComment(comment)} />
       <div class="desk-places">
         ${isDisputed && html`<span class="badge warning">${_("Regrade request")}</span>`}
         ${onlyHere && html`<span class="badge">${_("Only for this work")}</span>`}

@@ -182,7 +182,7 @@ export function Editor({ desk, piece, comments }) {
   const submitLabel = named
     ? _("Use comment {number}", { number: named.label })
     : addLabel(readPoints(entry.points ?? "", -1));
-  const title = comment ? _("Change the comment") : _("New comment");
+  const title = comment ? _("Edit the comment") : _("New comment");
   return html`
     <form class="card desk-editor" ref=${form} aria-label=${title} autocomplete="off" onSubmit=${submit} onKeyDown=${onKeyDown}>
       <h2>${title}${entry.place && html`<span> · ${placeWords(entry.place)}</span>`}</h2>

@@ -38,7 +38,7 @@ export function Place({ address, isShown }) {
   const parent = week ? "materials" : ["assignments", id].filter(Boolean).join("/");
   const [editing, setEditing] = useState(/** @type {Editing | null} */ (null));
   const [failure, setFailure] = useState("");
-  const title = id ? _("Change the quiz") : _("New quiz");
+  const title = id ? _("Edit the quiz") : _("New quiz");
   const isInFront = useStore(navigation).address === address;
   /** After a task in the chat too, which may have changed the quiz. */
   async function load() {
