@@ -26,6 +26,12 @@ from protos.limits import (
 )
 from protos.shared.team_ratings import CRITERIA_CHARACTERS_MAX
 
+_AVAILABILITY = N_("Availability")
+_LATE_WORK = N_("Late work")
+_ATTEMPTS = N_("Attempts and grading")
+_PEER_REVIEW = N_("Peer review")
+_TEAMS = N_("Teams")
+
 
 def _late_work_line(content: AssignmentContent, calendar: Calendar) -> FactPair:
     if content.rules.on_paper:
@@ -119,6 +125,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default_text=N_("immediately"),
         hint=N_("Until then, students see only its dates."),
         card_line=no_line,
+        section=_AVAILABILITY,
     ),
     Setting(
         "cutoff",
@@ -129,6 +136,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         example="week 4 mon 18:00",
         default_text=N_("no limit"),
         card_line=_late_work_line,
+        section=_LATE_WORK,
     ),
     Setting(
         "late",
@@ -137,6 +145,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         N_("Late penalty"),
         N_('What is the late penalty? For example 10%/day, 5%/hour or "10% at once, 30% after 1 day".'),
         example="10% at once, 30% after 1 day",
+        section=_LATE_WORK,
     ),
     Setting(
         "min",
@@ -148,6 +157,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default=0,
         needs="late",
         card_line=no_line,
+        section=_LATE_WORK,
     ),
     Setting(
         "latedays",
@@ -160,6 +170,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         card_label=N_("Late days"),
         card_line=_late_days_line,
         released_key="late_days",
+        section=_LATE_WORK,
     ),
     Setting(
         "attempts",
@@ -171,6 +182,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default=0,
         default_text=N_("no limit"),
         card_line=_attempts_line,
+        section=_ATTEMPTS,
     ),
     Setting(
         "best",
@@ -182,6 +194,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default=False,
         hint=N_("Otherwise the newest one counts."),
         card_line=no_line,
+        section=_ATTEMPTS,
     ),
     Setting(
         "final",
@@ -192,8 +205,8 @@ ASSIGNMENT_SETTINGS = SettingTable(
         example="yes",
         default=False,
         hint=N_("Otherwise students can read your comments and hand in again."),
-        is_prominent=True,
         card_line=_final_grade_line,
+        section=_ATTEMPTS,
     ),
     Setting(
         "passfail",
@@ -206,6 +219,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default_text=N_("no"),
         hint=N_("A share of the points, such as 50%. You can then grade with “pass” and “fail”."),
         card_label=N_("Pass or fail"),
+        section=_ATTEMPTS,
     ),
     Setting(
         "rubric",
@@ -215,6 +229,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         N_("What is the rubric? For example clarity:8,proof:12."),
         example="clarity:8,proof:12",
         default=(),
+        is_prominent=True,
     ),
     Setting(
         "reviews",
@@ -227,6 +242,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         hint=N_("After the due date, students review each other's work with the rubric."),
         card_label=N_("Peer reviews"),
         card_line=_reviews_line,
+        section=_PEER_REVIEW,
     ),
     Setting(
         "reviewsuntil",
@@ -238,6 +254,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default_text=N_("a week after the due date"),
         hint=N_("Without a date: a week after the due date."),
         needs="reviews",
+        section=_PEER_REVIEW,
     ),
     Setting(
         "reviewnames",
@@ -249,6 +266,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default=False,
         hint=N_("Otherwise only staff see who has reviewed whom."),
         needs="reviews",
+        section=_PEER_REVIEW,
     ),
     Setting(
         "ratings",
@@ -258,6 +276,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         N_("Until when do teammates rate each other?"),
         example="week 4 fri 18:00",
         default_text=N_("no ratings"),
+        section=_TEAMS,
     ),
     Setting(
         "ratingcriteria",
@@ -269,6 +288,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         default="",
         default_text=N_("Contribution"),
         needs="ratings",
+        section=_TEAMS,
     ),
     Setting(
         "paper",
@@ -279,9 +299,9 @@ ASSIGNMENT_SETTINGS = SettingTable(
         example="yes",
         default=False,
         hint=N_("You enter its grades or upload its scans. Its date can be in the past."),
-        is_prominent=True,
         card_label=N_("On paper"),
         card_line=no_line,
+        section=_AVAILABILITY,
     ),
     Setting(
         "instructions",

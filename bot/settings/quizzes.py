@@ -12,6 +12,8 @@ from protos.limits import QUIZ_MINUTES_MAX
 
 NO_QUIZ = Quiz(settings=QuizSettings())
 
+_TAKING = N_("Taking the quiz")
+
 QUIZ_SETTINGS = SettingTable(
     Setting(
         "practice",
@@ -22,6 +24,7 @@ QUIZ_SETTINGS = SettingTable(
         example="yes",
         default=False,
         hint=N_("It shows the right answer after each question, and has unlimited attempts by default."),
+        section=_TAKING,
     ),
     Setting(
         "minutes",
@@ -33,6 +36,7 @@ QUIZ_SETTINGS = SettingTable(
         default=0,
         default_text=N_("no limit"),
         card_label=N_("Time limit"),
+        section=_TAKING,
     ),
     Setting(
         "shuffle",
@@ -42,6 +46,7 @@ QUIZ_SETTINGS = SettingTable(
         N_("Shuffle the questions for each student?"),
         example="yes",
         default=False,
+        section=_TAKING,
     ),
     Setting(
         "shufflechoices",
@@ -51,6 +56,7 @@ QUIZ_SETTINGS = SettingTable(
         N_("Shuffle the choices for each student?"),
         example="yes",
         default=False,
+        section=_TAKING,
     ),
     Setting(
         "hold",
@@ -60,6 +66,7 @@ QUIZ_SETTINGS = SettingTable(
         N_("Hold scores until the quiz closes? That is the default with a time limit."),
         example="yes",
         hint=N_("That is the default with a time limit."),
+        section=_TAKING,
     ),
     Setting(
         "tutor",
@@ -69,6 +76,7 @@ QUIZ_SETTINGS = SettingTable(
         N_("May students use the tutor and practice while their time runs?"),
         example="yes",
         default=False,
+        section=_TAKING,
     ),
 )
 ATTEMPT_SETTINGS = QUIZ_SETTINGS.without("practice")

@@ -52,7 +52,9 @@ class Setting:
     needs: str = ""
     """The name of a setting without which this one has no meaning."""
     is_prominent: bool = False
-    """The form for a new item shows it without "More options"."""
+    """A form shows it even while it is empty."""
+    section: LazyText | None = None
+    """The heading of the form's folded section that has it."""
     is_negated: bool = False
     """The field says the opposite, as `silent` does for notify."""
     card_label: LazyText | None = None
@@ -187,6 +189,7 @@ class Setting:
             hint=self.hint,
             input=kind.input,
             is_prominent=self.is_prominent,
+            section=self.section,
             none_word="no" if kind.input.kind is Kind.SWITCH else "",
         )
         if not isinstance(self.kind, DateKind):

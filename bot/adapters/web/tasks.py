@@ -56,7 +56,14 @@ def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None
         if not (state.prompts and state.prompts[-1].call):
             return None
         message = _number(state.open_question[-1]) if state.open_question else last_shown
-        return {"message": message, "cancel": "", "text": Kind.LINE.value, "files": False, "adds": False}
+        return {
+            "message": message,
+            "cancel": "",
+            "text": Kind.LINE.value,
+            "files": False,
+            "adds": False,
+            "label": "",
+        }
     command = registry.commands.get(dialog.command)
     if command is None or now >= dialog.expires_at:
         return None
@@ -68,6 +75,7 @@ def open_prompt(registry: Registry, state: ChatState, now: float) -> Json | None
         "text": _text_field(command, dialog),
         "files": takes_files and steps.files_arg(command) is not None,
         "adds": asked is None or (isinstance(asked, FilesArg) and command.collects),
+        "label": str(asked.label or "") if asked and not isinstance(asked, FilesArg) else "",
     }
 
 

@@ -124,7 +124,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
     shown, has_remarks = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
     shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(chat, content.rules))))
-    if values["group"] is None and (group.name or group.notes):
+    if values["group"] is None and (group.name or group.notes) and not content.rules.unpublished:
         has_remarks = True
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
         shown = shown.with_line(_("To add instructions, send text or files now."))

@@ -14,13 +14,9 @@ from bot.commands.assignments.change_assignment import (
     values_as_choices,
 )
 from bot.commands.assignments.first_state import state_buttons
-from bot.commands.assignments.new_assignment import NewAssignmentArgs, preview_assignment
 from bot.commands.assignments.subscription import links_to_apps
 from bot.commands.for_scripts import scripts
-from bot.commands.for_scripts.translations import with_card
-from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Content
@@ -41,15 +37,6 @@ def _two_choices_for_files(arg: Arg) -> Arg:
         return await values_as_choices(chat, values)
 
     return replace(arg, choices=choices)
-
-
-@scripts.command("newassignment")
-def _card_also_after_a_form(command: Command) -> Command:
-    async def confirm(chat: Chat, values: NewAssignmentArgs) -> Card:
-        card = await preview_assignment(chat, values)
-        return replace(card, only_repeats_input=False)
-
-    return with_card(command, confirm)
 
 
 @scripts.instead_of(state_buttons)

@@ -69,11 +69,12 @@ async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
     waiting = {
         student: names[student] for student in names if cells[student].states & lms.CELL_STATE_UNGRADED
     }
+    minimum = await _minimum_note(chat, assignment.id)
     shown = card(
         _("Excuse {students} from {assignment}?", students=name_or_count(names), assignment=assignment.label),
         *name_lines(names),
         _("It will not count in their total."),
-        *await _minimum_note(chat, assignment.id),
+        *minimum,
         *([bold(_("This replaces the points of {students}.", students=all_names(graded)))] if graded else []),
         *(
             [bold(_("Handed in, and not graded yet: {students}", students=all_names(waiting)))]
@@ -82,7 +83,9 @@ async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
         ),
     )
     seen = [(student, cells[student].value, cells[student].attempt) for student in names]
-    return Card(shown, json.dumps([assignment.maximum, seen]))
+    return Card(
+        shown, json.dumps([assignment.maximum, seen]), only_repeats_input=not (graded or waiting or minimum)
+    )
 
 
 @router.command(
@@ -93,6 +96,7 @@ async def preview_excuse(chat: Chat, values: ExcuseArgs) -> Card:
     replace(CHOSEN_ASSIGNMENT, check=find_changeable),
     STUDENT_LIST,
     confirm=Confirmation(preview_excuse),
+    submit_label=N_("Excuse"),
     title=N_("Excuse"),
 )
 async def excuse(chat: Chat, values: ExcuseArgs) -> Reply:

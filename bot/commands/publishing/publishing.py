@@ -203,7 +203,9 @@ async def preview_publishing(chat: Chat, values: PublishArgs) -> Card | Reply | 
     INTO_FAQ,
     ButtonOption("notify", arguments.yes_or_no),
     confirm=Confirmation(
-        preview_publishing, when=N_("Asks for confirmation, unless it removes a question from the FAQ.")
+        preview_publishing,
+        when=N_("Asks for confirmation, unless it removes a question from the FAQ."),
+        comes_first=True,
     ),
     lists=("questions", "materials", "assignments"),
     title=N_("Publish"),

@@ -98,10 +98,9 @@ def notification_buttons(chat: Chat, *, is_silent: bool) -> list[Button]:
     return [amendment_button(_("Do not notify anybody"), _SILENT)]
 
 
-def _new_text(chat: Chat, before: str, values: EditArgs) -> str:
+def _new_text(chat: Chat, before: str, values: EditArgs | RephraseArgs) -> str:
     """A form sends the whole text, in which an arrow replaces nothing. So do its later cards."""
-    shown = json.loads(values[PREPARED])[2] if PREPARED in values else ""
-    is_whole = chat.incoming.form is not None or shown == values["text"]
+    is_whole = chat.incoming.form is not None or values["text"] in json.loads(values.get(PREPARED, "[]"))
     return values["text"] if is_whole else corrected(before, values["text"])
 
 
@@ -132,13 +131,12 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
 
 class WhichText(TypedDict):
     item: str
+    answer: int | None
 
 
-async def _present_announcement(chat: Chat, values: WhichText) -> Present | None:
-    if not values["item"].startswith("N"):
-        return None
-    announcement = await chat.lms.get(Announcement, values["item"])
-    return Present({"text": announcement.text} | ({} if announcement.unpublished else {"notify": "yes"}))
+async def _present_text(chat: Chat, values: WhichText) -> Present:
+    now = await _published(chat, values["item"], values["answer"])
+    return Present({"text": now.text} | ({} if now.is_hidden else {"notify": "yes"}))
 
 
 class EditSoFar(TypedDict):
@@ -196,7 +194,7 @@ async def _announcement_choices(chat: Chat, values: object) -> list[Choice]:
         meaning=Meaning(Sort.TEXT, letters="N", separator=" -> "),
     ),
     confirm=AmendableConfirmation(preview_edit, amend=_choose_notification, by_buttons=True),
-    present=_present_announcement,
+    present=_present_text,
     lists=("announcements", "questions"),
     title=N_("Correction"),
 )
@@ -248,12 +246,12 @@ async def _text_in_entry(chat: Chat, thread_id: str, part: str | None) -> str | 
 
 async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
     if before := await _text_in_entry(chat, values["question"], values["part"]):
-        text = corrected(before, values["text"])
+        text = _new_text(chat, before, values)
         names = await names_warning(chat, *(("", text) if values["part"] else (text, "")))
         headline = _("Change this text in the FAQ? The thread stays as it is.")
         return Card(card(headline, *marked_changes(before, text), *names), json.dumps([text, False]))
     thread = await _public_question(chat, values["question"])
-    text = corrected(thread.public_question, values["text"])
+    text = _new_text(chat, thread.public_question, values)
     if text == thread.public_question:
         raise BadValue(_("The FAQ already shows the question like this."))
     answer = next((each for each in reversed(thread.answer_details) if not each.by_tutor), None)
@@ -276,6 +274,11 @@ class RephraseSoFar(TypedDict):
     text: str | None
 
 
+async def _present_wording(chat: Chat, values: RephraseSoFar) -> Present:
+    text = await _text_in_entry(chat, values["question"], values["part"])
+    return Present({"text": text or (await _public_question(chat, values["question"])).public_question})
+
+
 async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion | None:
     if values["text"] is not None or values["question"] is None:
         return None
@@ -295,16 +298,18 @@ async def _ask_for_question(chat: Chat, values: RephraseSoFar) -> PartQuestion |
     N_("change how the FAQ shows a question"),
     "/rephrase Q1 Ben -> my partner",
     STAFF,
-    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions),
+    Arg("question", WHICH_QUESTION, parse=QUESTION_ID, choices=latest_questions, label=N_("Question")),
     ButtonOption("part", arguments.one_of("answer")),
     TextArg(
         "text",
         N_("How should the question read? Or a replacement, such as Ben -> my partner."),
         parse=arguments.bounded(POST_CHARACTERS_MAX),
         parts=_ask_for_question,
+        label=N_("Text"),
         meaning=Meaning(Sort.TEXT, separator=" -> "),
     ),
     confirm=Confirmation(preview_rephrasing),
+    present=_present_wording,
     lists=("questions",),
     title=N_("Question in the FAQ"),
 )

@@ -51,7 +51,7 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
     if left := {name for user in users.values() for name in user.sections} - {section}:
         notes.append(_("They leave {sections}.", sections=listed(sorted(left))))
     question = _("Move {students} to {section}?", students=name_or_count(names), section=section)
-    return Card(card(question, *name_lines(names), *notes), section)
+    return Card(card(question, *name_lines(names), *notes), section, only_repeats_input=True)
 
 
 @router.command(
@@ -70,6 +70,7 @@ async def preview_move(chat: Chat, values: MoveArgs) -> Card:
         input=Input(Kind.LINE, meaning=Meaning(Sort.SECTION)),
     ),
     confirm=Confirmation(preview_move),
+    submit_label=N_("Move"),
     title=N_("Move to a section"),
 )
 async def move(chat: Chat, values: MoveArgs) -> Reply:

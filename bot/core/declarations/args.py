@@ -118,7 +118,9 @@ class Arg:
     none_word: str = ""
     """The word that removes a stored value. A form sends it for a field that was emptied."""
     is_prominent: bool = False
-    """The form for a new item shows this option without "More options"."""
+    """A form shows this option even while it is empty. Other options are then folded under "More options"."""
+    section: LazyText | None = None
+    """The heading of the folded section that has its field, such as "Late work"."""
 
     # In a sentence
     meaning: Meaning | None = None

@@ -96,7 +96,8 @@ class DialogReplies:
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
         amends_by_buttons = isinstance(command.confirm, AmendableConfirmation) and command.confirm.by_buttons
-        rows = (answers, *card.buttons) if amends_by_buttons else (*card.buttons, answers)
+        comes_first = amends_by_buttons or (command.confirm and command.confirm.comes_first)
+        rows = (answers, *card.buttons) if comes_first else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
         card = with_unused(card, dialog)

@@ -296,10 +296,11 @@ class DialogRunner(DialogReplies):
             await self.advance(dialog, error or (refusal.why if refusal else ""))
 
     async def _has_form_confirmed(self, command: Command, drawn: Drawn) -> bool:
-        if drawn.only_repeats_form:
-            return True
-        is_harmless = drawn.is_harmless and saves_form_at_once(self._conversation)
-        return is_harmless and await self.forms.shows_stored_values(command, drawn.dialog)
+        if not saves_form_at_once(self._conversation):
+            return False
+        return drawn.only_repeats_form or (
+            drawn.is_harmless and await self.forms.shows_stored_values(command, drawn.dialog)
+        )
 
     async def _ask_before_card(
         self, command: Command, dialog: Dialog, arg: Arg, error: AnyText, rejection: AnyText

@@ -77,7 +77,9 @@ class Field:
     hint: str
     required: bool
     is_rare: bool
-    """It is behind "More options"."""
+    """It can stay folded. A section with any other field is open."""
+    section: str
+    """The heading of its section. Without one, a rare field is under "More options"."""
     value: str
     """As one would type it. A date is in the chat's time zone."""
     present: str
@@ -281,7 +283,7 @@ class Forms:
             if (present := await self._present(command, dialog)) is None:
                 return None
             args = [arg for arg in args if arg.required or arg.name in present.words]
-        args.sort(key=lambda arg: not _is_basic(arg, present))
+        args.sort(key=lambda arg: (not _is_basic(arg, present), arg.named and _is_list(arg)))
         values = steps.values(command, dialog, {})
         args = [arg for arg in args if await self._needs_field(command, arg, values)]
         fields = [await self._field(command, dialog, arg, values, present) for arg in args]
@@ -371,6 +373,7 @@ class Forms:
             hint=_hint(arg, kind, stored),
             required=arg.required,
             is_rare=is_rare,
+            section=str(arg.section or ""),
             value=value if arg.is_word else "",
             present=stored if arg.is_word else "",
             none=arg.none_word,
@@ -421,8 +424,12 @@ def _names_item(arg: Arg) -> bool:
 
 
 def _is_sent_whole(arg: Arg) -> bool:
+    return arg.kind is Kind.TEXT or _is_list(arg)
+
+
+def _is_list(arg: Arg) -> bool:
     rows = arg.declared_input.rows
-    return arg.kind is Kind.TEXT or bool(rows and rows.most > 1)
+    return bool(rows and rows.most > 1)
 
 
 def _changed_meanwhile(before: str, after: str) -> str:
@@ -454,7 +461,7 @@ def _above(reply: Reply, form: Form | None) -> Reply:
 
 def _is_basic(arg: Arg, present: Present | None) -> bool:
     """Whether most uses of the command have it. So has a change, if the value cannot be removed."""
-    is_usual = not arg.none_word if present else arg.is_prominent
+    is_usual = arg.is_prominent or bool(present and not (arg.none_word or arg.section))
     return arg.required or not arg.named or arg.kind is Kind.TEXT or is_usual
 
 

@@ -46,6 +46,7 @@ FILLED = {
     },
     "/announce": {"text": TEXT, "section": "Lab", "at": DUE},
     "/edit N1": {"item": "N1", "text": TEXT, "notify": "yes"},
+    "/rephrase Q1": {"question": "Q1", "text": "Is it a -> b?"},
     "/upload": {"notify": "no", "title": "A b", "topic": "c=d", "tutor": "no", "at": DUE, "replaces": "M1"},
     "/newterm": {"term": "Spring 2038", "starts": "2038-02-15 23:59", "began": "2037-09-14 23:59"},
     "/gradeattendance": {"points": "10", "free": "4", "answered": "75"},
@@ -110,7 +111,7 @@ WITHOUT_FORM = {
     "exportstudents materials outstanding pending progress questions regrades stats students "
     "submissions teams",
     "They take one text or file for an item.": "answer answergap ask correct followup "
-    "importgrades personal post regrade rephrase resolve reveal submit thread",
+    "importgrades personal post regrade resolve reveal submit thread",
     "They do one thing at a time to an item of a list.": "addtime approve assistants hidegrades publish "
     "release scheduled",
     "A button gives all but one value.": "reviewgrades",
@@ -190,6 +191,8 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
     await grace.say("/sections Lab add=ada")
     await grace.say("/upload notify=no", files=[await grace.upload("notes.md", b"# Notes")])
     await announce(grace, "No lab today.")
+    await ada.say("/ask instructor Why is it so?")
+    await grace.say("/answer Q1 It just is.")
     await grace.say("/poll Clear? yes / no")
     await ada.say("/vote a")
     for line, words in FILLED.items():
@@ -226,6 +229,46 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         assert column(reply, "error").keys() <= refused, line
         assert empty["id"] not in page.messages
         await page.say("/cancel")
+
+
+async def send_from_page(page: Page, message: Json, **values: str) -> Json:
+    form = form_of(message)
+    values = dict(form["kept"]) | values
+    await page.post(line=f"/{form['command']}", pressedOn=message["id"], values=values, blocks=True)
+    await page.poll()
+    return page.last
+
+
+async def test_an_assignment_has_its_usual_fields_first_and_opens_only_the_sections_in_use(room) -> None:
+    grace = await with_assignment(room)
+    await grace.say("/weights Homework 100: A1")
+    await grace.press("Confirm")
+    for line, opened in (("/newassignment", set()), ("/changeassignment A1", {"Attempts and grading"})):
+        fields = form_of(await grace.say(line))["fields"]
+        usual = [each["name"] for each in fields if not each["section"] and each["kind"] != "fixed"]
+        assert usual == ["title", "points", "due", "group", "instructions", "files", "rubric"]
+        assert {each["section"] for each in fields if not each["isRare"]} == {"", *opened}
+
+
+async def test_a_form_that_has_said_everything_saves_without_a_card(room) -> None:
+    grace = await with_assignment(room)
+    await grace.say("/weights Homework 100: A1")
+    await grace.press("Confirm")
+    for line, values in {
+        "/newassignment": {"title": "Essay", "points": "5", "due": DUE, "published": "no"},
+        "/excuse": {"assignment": "A1", "students": "ada,linus"},
+        "/move": {"students": "ada,linus", "section": "Hall"},
+    }.items():
+        result = await send_from_page(grace, await grace.say(line, blocks=True), **values)
+        assert result["kind"] == "saved", text_of(result)
+
+
+async def test_editing_an_answer_begins_with_its_text(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await ada.say("/ask instructor Why is it so?")
+    await grace.say("/answer Q1 It just iss.")
+    assert column(await grace.say("/edit Q1"), "value")["text"] == "It just iss."
+    assert column(await grace.say("/rephrase Q1"), "value")["text"] == "Why is it so?"
 
 
 async def test_a_kind_of_work_is_the_title_only_with_a_capital(room) -> None:

@@ -178,6 +178,7 @@ async def test_each_state_has_the_button_for_the_next(room: Room, command: str, 
         assert "Withdrawn" in text_of(await in_page(grace, f"/{command}"))
         assert await offered() == {"Restore"}
         await press_in_page(grace, "Restore")
+    assert [each["label"] for each in buttons_of(grace.last)] == ["Confirm", "Cancel", "Publish silently"]
     assert "Nobody is notified" in text_of(await press_in_page(grace, "Publish silently"))
     assert await offered() == {"Unpublish"}
 

@@ -6,7 +6,7 @@ import { isTouch } from "./focus.js";
 import { FormField, unfinishedDates } from "./form_fields.js";
 import { chooseTyped } from "./form_picker.js";
 import { filledCells, RowsField, unfinishedRows } from "./form_rows.js";
-import { icon } from "./icons.js";
+import { IconButton, icon } from "./icons.js";
 import { editedForms, outbox } from "./outbox.js";
 import { Spans } from "./spans.js";
 import { useStore } from "./store.js";
@@ -132,8 +132,6 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   const attached = useMemo(() => fields.flatMap(({ files }) => files).map((file) => new Upload(file)), []);
   const files = [...attached.filter(({ state }) => !entered.removed.includes(state.id)), ...entered.files];
   const isEdited = (/** @type {Field} */ field) => valueIn(field, entered) !== field.value;
-  const rare = fields.filter((field) => field.isRare);
-  const [showsRare, setShowsRare] = useState(rare.some(isEdited));
   const id = `form-${controls.id}`;
   const error = problems[""] ?? block.error;
 
@@ -148,6 +146,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     const places = ["[aria-invalid=true]", ".form-error, .rows-error", ".input, .choice input, .add-row"];
     const target = places.map((each) => form.current?.querySelector(each)).find(Boolean);
     if (!(target instanceof HTMLElement)) return;
+    target.closest("details")?.setAttribute("open", "");
     target.focus({ preventScroll: true });
     (target.closest(".grid-row, .field") ?? target).scrollIntoView({ block: "nearest" });
   }, [problems]);
@@ -165,10 +164,7 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
     const isSame = Object.keys(values).every((name) =>
       fields.some((each) => each.name === name && each.kind === "fixed"),
     );
-    if (Object.keys(unfinished).length > 0) {
-      if (rare.some(({ name }) => name in unfinished)) setShowsRare(true);
-      return setProblems(unfinished);
-    }
+    if (Object.keys(unfinished).length > 0) return setProblems(unfinished);
     if (block.isChange && isSame && files.length === 0)
       return setProblems({ "": _("You have changed nothing.") });
     submitter?.focus(); // the fields are about to be disabled
@@ -182,6 +178,10 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
   function onSubmit(event) {
     event.preventDefault();
     submit(event);
+  }
+
+  function closeAfterAsking() {
+    if (!hasEdits(block, entered) || confirm(_("Close without saving?"))) onClose();
   }
 
   /** @param {Upload[]} wanted */
@@ -217,20 +217,21 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
 
   return html`
     <form ref=${form} class="form ${stage} ${block.opens ? "opens" : ""}" aria-labelledby=${id} novalidate onSubmit=${onSubmit}>
-      <h3 id=${id}>${block.title}</h3>
+      <div class="sheet-header">
+        <h3 id=${id}>${block.title}</h3>
+        <${IconButton} name="close" label=${_("Close the form")} onClick=${closeAfterAsking} />
+      </div>
       ${error && html`<p key=${error} class="form-error" tabindex="-1">${error}</p>`}
       ${block.note && html`<p class="quiet-text">${block.note}</p>`}
       <fieldset class="fields" disabled=${isSending}>
-        ${fields.filter((field) => !field.isRare).map(row)}
-        ${
-          rare.length > 0 &&
-          html`<details open=${showsRare} onToggle=${(/** @type {{target: HTMLDetailsElement}} */ event) => setShowsRare(event.target.open)}>
-            <summary>${icon("next")}${_("More options")}</summary>
-            <div class="fields">${rare.map(row)}</div>
-          </details>`
-        }
+        ${fields.filter((field) => !sectionOf(field)).map(row)}
+        ${[...new Set(fields.map(sectionOf))].filter(Boolean).map((heading) => {
+          const own = fields.filter((field) => sectionOf(field) === heading);
+          const isUsed = own.some((field) => !field.isRare || isEdited(field) || field.name in problems);
+          return html`<${Section} key=${heading} heading=${heading} fields=${own} isUsed=${isUsed}>${own.map(row)}<//>`;
+        })}
       </fieldset>
-      <div class="form-buttons">
+      <div class="form-buttons sheet-footer">
         <button class="button primary" aria-disabled=${isSending}>${block.submit}</button>
         ${otherLabel && html`<button class="button" name=${otherName} aria-disabled=${isSending}>${otherLabel}</button>`}
         <button type="button" class="button" onClick=${onClose}>
@@ -238,4 +239,26 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
         </button>
       </div>
     </form>`;
+}
+
+/** @param {Field} field */
+function sectionOf({ section, isRare }) {
+  return section || (isRare ? _("More options") : "");
+}
+
+/**
+ * Opens when it gets a value or an error. Only the user folds it again.
+ * @param {{heading: string, fields: Field[], isUsed: boolean, children: unknown}} props
+ */
+function Section({ heading, fields, isUsed, children }) {
+  const details = useRef(/** @type {HTMLDetailsElement | null} */ (null));
+  useLayoutEffect(() => {
+    if (isUsed && details.current) details.current.open = true;
+  }, [isUsed]);
+  const contents = fields.map(({ label }) => label).join(" · ");
+  return html`
+    <details ref=${details} class="form-section">
+      <summary data-contents=${contents}>${icon("next")}${heading}</summary>
+      <div class="fields">${children}</div>
+    </details>`;
 }

@@ -38,8 +38,7 @@ export function FormField(props) {
   const { kind, required, choices } = field;
   if (kind === "fixed") return html`<p class="form-subject" dir="auto">${choices[0]?.label}</p>`;
   const time = field.time || END_OF_DAY;
-  const zone =
-    kind === "date" ? _("Time zone: {name}. Without a time, it is {time}.", { name: block.zone, time }) : "";
+  const zone = kind === "date" ? _("Time zone: {name}. Default: {time}.", { name: block.zone, time }) : "";
   const hint = [field.hint, zone].filter(Boolean).join(" ");
   const aria = {
     "aria-invalid": Boolean(error),
@@ -48,13 +47,13 @@ export function FormField(props) {
   const hintLine = hint && html`<p id="${id}-hint" class="field-hint">${hint}</p>`;
   const errorLine = error && html`<p id="${id}-error" key=${error} class="field-error">${error}</p>`;
   if (kind === "switch") {
-    return html`<div class="field"><${Switch} ...${props} aria=${aria} />${hintLine}${errorLine}</div>`;
+    return html`<div class="field" data-kind="switch"><${Switch} ...${props} aria=${aria} />${hintLine}${errorLine}</div>`;
   }
   const hasRadios = kind === "choice" && required && choices.length <= RADIOS_MAX;
   const input = html`<${hasRadios ? Radios : (INPUTS[kind] ?? Line)} ...${props} aria=${aria} />`;
   const label = html`${field.label}${required && html`<span class="required" aria-hidden="true"> *</span>`}`;
   if (hasRadios || kind === "files") {
-    return html`<fieldset class="field"><legend class="field-label">${label}</legend>${hintLine}${input}${errorLine}</fieldset>`;
+    return html`<fieldset class="field" data-kind=${hasRadios ? "radios" : kind}><legend class="field-label">${label}</legend>${input}${hintLine}${errorLine}</fieldset>`;
   }
   /** @param {Field["choices"][0]} meant */
   function offer({ value, label }) {
@@ -65,9 +64,9 @@ export function FormField(props) {
     return html`<button type="button" class="button" onClick=${choose}>${label}</button>`;
   }
   return html`
-    <div class="field">
+    <div class="field" data-kind=${kind}>
       <label class="field-label" for=${id}>${label}</label>
-      ${hintLine}${input}${errorLine}
+      ${input}${hintLine}${errorLine}
       ${kind !== "choice" && choices.length > 0 && html`<div class="form-buttons">${choices.map(offer)}</div>`}
     </div>`;
 }

@@ -69,6 +69,8 @@ export interface Field {
   hint: string;
   required: boolean;
   isRare: boolean;
+  /** A message of an earlier release lacks it. */
+  section?: string;
   value: string;
   present: string;
   none: string;
@@ -186,6 +188,7 @@ export interface Prompt {
   text: "line" | "text" | "";
   files: boolean;
   adds: boolean;
+  label: string;
 }
 
 export interface Account {

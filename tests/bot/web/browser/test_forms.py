@@ -10,6 +10,7 @@ from playwright.async_api import expect
 from bot.client import Quiz
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.browser.test_sessions import kept_by
+from tests.bot.web.room import set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -29,7 +30,8 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     async with grace.page.expect_response("**/api/uploads?*"):
         file = {"name": "task.txt", "mimeType": "text/plain", "buffer": b"Write."}
         await form.locator("input[type=file]").set_input_files(file)
-    await form.get_by_text("More options").click()
+    await form.get_by_text("Availability").click()
+    await form.get_by_text("Late work", exact=True).click()
     await form.get_by_label("Opens", exact=True).fill("2037-11-02")
     await expect(form.get_by_label("Opens: time")).to_have_value("08:00")
     await form.get_by_role("button", name="Add a penalty").click()
@@ -199,3 +201,19 @@ async def test_the_upload_form_needs_only_a_file(site) -> None:
         await form.locator("input[type=file]").set_input_files(file)
     await grace.screenshot("form-upload")
     await grace.press("Publish", "Upload another")
+
+
+async def test_a_new_assignment_fits_the_screen_of_a_laptop(site) -> None:
+    other = await site.other("grace")
+    await set_assignment(other)
+    await other.say("/weights Homework 100: A1")
+    await other.press("Confirm")
+    grace = await site.open("grace", fragment="#assignments", viewport={"width": 1366, "height": 768})
+    await grace.view_button("New assignment").click()
+    for label in ("Title", "Points", "Due date: time", "Group in the course total", "Instructions"):
+        await expect(grace.task.get_by_label(label)).to_be_in_viewport(ratio=1)
+    await grace.screenshot("form-new-assignment")
+    await grace.button("Add a criterion").click(trial=True)
+    await expect(grace.button("Publish")).to_be_in_viewport(ratio=1)
+    assert await grace.task.locator(".task-step").evaluate("(step) => step.scrollTop") == 0
+    await expect(grace.task.get_by_label("Attempts", exact=True)).to_be_hidden()

@@ -19,7 +19,6 @@ async def test_a_rubric_is_written_with_the_keyboard_and_outlives_a_reload(site)
     names, points = rubric.get_by_label("Criterion"), rubric.get_by_label("Points")
     await tab.say("/newassignment Essay 20 2037-11-03", "Due date")
     await tab.page.get_by_label("Instructions").fill("Write.")
-    await tab.page.get_by_text("More options").click()
     await tab.button("Add a criterion").focus()
     for at, row in enumerate([("Spare", "1"), ("Style", "eight"), (NAME, "12")]):
         await keys.press("Enter")

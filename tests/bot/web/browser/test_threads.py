@@ -193,5 +193,4 @@ async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
     await grace.press("Confirm", "Excused 500 students")
     await grace.press("Move to a section", "Show all 500")
     await grace.page.get_by_role("textbox", name="Section").fill("Lab C")
-    await grace.press("Continue", "Move 500 students to Lab C?")
-    await grace.press("Confirm", "Moved 500 students")
+    await grace.press("Move", "Moved 500 students")

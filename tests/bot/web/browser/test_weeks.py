@@ -76,7 +76,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await week.get_by_role("button", name="Publish later").click()
     await grace.task.locator("input[type=date]").fill(day(2))
     await grace.check_screen("weeks-later")
-    await expect(grace.task).to_contain_text("Without a time, it is 08:00.")
+    await expect(grace.task).to_contain_text("Default: 08:00.")
     await grace.task.locator("input[type=time]").fill("")
     await grace.press("Save", "Scheduled")
     await expect(week).to_contain_text("08:00")

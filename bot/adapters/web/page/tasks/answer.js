@@ -1,6 +1,6 @@
 // The field for the question of a task. What the user writes is a parked draft, so it survives a reload.
 
-import { chat } from "../chat.js";
+import { chat, plainText } from "../chat.js";
 import { EMPTY, inField, isEmpty, parked, withinLimits } from "../draft.js";
 import { UploadingFile } from "../files.js";
 import { isTouch } from "../focus.js";
@@ -12,12 +12,12 @@ import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { Upload } from "../uploads.js";
 
 /** @import { Content } from "../draft.js" */
-/** @import { Prompt, Recipient } from "../protocol.js" */
+/** @import { Message, Prompt, Recipient } from "../protocol.js" */
 
 /** @typedef {{prompt: Prompt, recipient: Recipient, view: import("../view.js").View}} Question */
 
-/** @param {{task: string, question: Question, hasSheet: boolean}} props */
-export function Answer({ task, question: { prompt, recipient, view }, hasSheet }) {
+/** @param {{task: string, question: Question, message: Message, hasSheet: boolean}} props */
+export function Answer({ task, question: { prompt, recipient, view }, message, hasSheet }) {
   useStore(parked);
   const [problem, setProblem] = useState("");
   /** White space alone is not parked. */
@@ -99,13 +99,13 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
   }
 
   const addition = prompt.text === "line" ? _("Correction") : _("Text to add");
-  const label = prompt.adds ? addition : _("Your answer");
+  const label = prompt.adds ? addition : prompt.label;
   const offersSend = !isEmpty(written()) || (prompt.text && !prompt.adds);
   return html`
     <form class="field task-answer" onSubmit=${onSubmit}>
       ${
         prompt.text &&
-        html`<label class="field-label" for="task-answer">${label}</label>
+        html`<label class=${label ? "field-label" : "visually-hidden"} for="task-answer">${label || questionIn(message)}</label>
           <textarea id="task-answer" class="input ${prompt.adds ? "" : `is-asked is-${prompt.text}`}" rows="1" dir="auto" value=${text}
             aria-invalid=${Boolean(problem)} onKeyDown=${onKeyDown}
             onInput=${(/** @type {{target: HTMLTextAreaElement}} */ { target }) => change({ text: target.value })} />`
@@ -122,4 +122,13 @@ export function Answer({ task, question: { prompt, recipient, view }, hasSheet }
         }
       </div>
     </form>`;
+}
+
+/**
+ * It stands right above the field, so only screen readers need it again.
+ * @param {Message} message
+ */
+function questionIn({ spans }) {
+  const lines = plainText(spans).trim().split(/\n+/);
+  return lines.findLast((line) => line.includes("?")) ?? lines[0];
 }

@@ -36,7 +36,7 @@ export function Task({ id }) {
     question &&
     asking &&
     !hasOwnFields(asking) &&
-    html`<${Answer} key=${question.recipient.key} task=${id} question=${question} hasSheet=${hasBlock(asking, "Sheet")} />`;
+    html`<${Answer} key=${question.recipient.key} task=${id} question=${question} message=${asking} hasSheet=${hasBlock(asking, "Sheet")} />`;
   const title = question?.recipient.name ?? messagesOf(id).findLast(({ task }) => task?.title)?.task?.title;
 
   useFocus(frame, `${last?.id} ${last?.kind} ${Boolean(field)}`, replies.find(mustBeRead));
@@ -60,7 +60,7 @@ export function Task({ id }) {
   const isWaiting = sending.some(({ status }) => status === "waiting");
   return html`
     <section id="task" ref=${frame} role="dialog" tabindex="-1" aria-labelledby="task-title" onKeyDown=${onKeyDown}>
-      <div class="task-header">
+      <div class="sheet-header">
         <h2 id="task-title" key=${title} dir="auto">${title || _("Your request")}</h2>
         <${IconButton} name="close" label=${_("Close")} onClick=${() => close(id)} />
       </div>
