@@ -24,6 +24,8 @@ from bot.core.turn.conversation import ChatConversation, with_term
 from bot.replies import PAGES_MAX, button
 
 PART_ROWS = 50
+DOCUMENT_TAB = "document"
+"""A link to a spot in the document of a place asks for this tab."""
 
 
 def details(*parts: Content) -> Blocks:
@@ -71,11 +73,13 @@ class ViewOption:
     label: str
     is_chosen: bool
     count: int | None = None
+    link: str = ""
+    """For a tab with an address of its own: the data of a button that leads there."""
 
 
 @dataclass(frozen=True, slots=True)
 class Empty:
-    """What stands in place of the rows while there are none."""
+    """What stands in place of the rows. Give it only while there are none."""
 
     title: str
     text: str = ""

@@ -1528,6 +1528,7 @@ export interface ViewOption {
   label: string;
   isChosen: boolean;
   count: number | null;
+  link: string;
 }
 
 export interface WantedPages {

@@ -132,7 +132,7 @@ export function Listing({ block, controls, isLive }) {
 
 /**
  * Listings with the same columns, as one table.
- * @param {{groups: (Group & {ref?: unknown})[], controls: Controls}} props
+ * @param {{groups: (Group & {attributes?: object})[], controls: Controls}} props
  */
 export function ListingTable({ groups, controls }) {
   /** @param {Row} row */

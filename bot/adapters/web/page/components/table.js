@@ -20,9 +20,18 @@ const COLUMN_REM = 7;
  * @property {unknown} [body] a line below the title
  * @property {unknown} [actions] buttons in sight
  * @property {unknown} [menu] buttons behind the three dots
+ * @property {object} [attributes] of its element
  */
 
-/** @typedef {{heading?: string, note?: string, rows: TableRow[], ref?: any}} TableGroup */
+/**
+ * @typedef {object} TableGroup
+ * @property {TableRow[]} rows
+ * @property {string} [key]
+ * @property {string} [heading]
+ * @property {unknown} [note] after the heading
+ * @property {unknown} [actions] at the end of the heading. With them, a group without rows is shown too
+ * @property {object} [attributes] of its element
+ */
 
 /** @param {{columns: Column[], groups?: TableGroup[], rows?: TableRow[], label?: string}} props */
 export function DataTable({ columns, rows = [], groups = [{ rows }], label }) {
@@ -41,14 +50,15 @@ export function DataTable({ columns, rows = [], groups = [{ rows }], label }) {
           </tr></thead>`
         }
         ${groups.map(
-          ({ heading, note, rows, ref }, at) => html`
-            <tbody key=${at} ref=${ref}>
+          ({ heading, note, rows, actions, attributes, key }, at) => html`
+            <tbody key=${key ?? at} ...${attributes}>
               ${
                 heading &&
-                rows.length > 0 &&
-                html`<tr class="table-group"><th scope="rowgroup" colspan=${span}>
+                (rows.length > 0 || actions) &&
+                html`<tr class="table-group"><th scope="rowgroup" colspan=${span}><div class="group-head">
                   <h3 key=${heading}>${heading}</h3>${note && html` <span class="group-note">${note}</span>`}
-                </th></tr>`
+                  ${actions && html`<div class="row-actions">${actions}</div>`}
+                </div></th></tr>`
               }
               ${rows.map((row, at) => html`<${Line} key=${row.key ?? at + row.name} row=${row} columns=${columns} isNarrow=${isNarrow} hasEnd=${hasEnd} />`)}
             </tbody>`,
@@ -92,7 +102,7 @@ function Line({ row, columns: [, ...columns], isNarrow, hasEnd }) {
     ? html`<td class="beside">${moved("beside").map((cell) => html`<div>${cell}</div>`)}</td>`
     : columns.map(({ isNumber }, at) => html`<td class=${isNumber ? "number" : ""}>${row.cells[at]}</td>`);
   return html`
-    <tr class="row ${row.opens ? "opens" : ""}" onClick=${openRow}>
+    <tr class="row ${row.opens ? "opens" : ""}" onClick=${openRow} ...${row.attributes}>
       <th scope="row">
         <div class="row-head">
           ${row.picture && html`<span class="row-picture">${row.picture}</span>`}

@@ -1,7 +1,9 @@
 // The rows of a place, with their search. Further parts are read as the user scrolls.
 
 import { linkOf } from "../addresses.js";
-import { Listing } from "../blocks.js";
+import { Listing, ListingTable, ReplyButton } from "../blocks.js";
+import { Chips, SearchField, Toolbar } from "../components/filters.js";
+import { EmptyState } from "../components/notes.js";
 import { openPlace } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { _ } from "../texts.js";
@@ -13,27 +15,24 @@ import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
 const TYPING_MILLISECONDS = 250;
 
 /** @param {{visit: Visit, view: PlaceView}} props */
-export function Filters({ visit, view: { search, sections } }) {
+export function Filters({ visit, view: { search, sections, chips } }) {
   const { words, section } = visit.state;
   const [typed, setTyped] = useState(words);
   const timer = useRef(0);
   useLayoutEffect(() => setTyped((old) => (old.trim() === words ? old : words)), [words]);
-  /** @param {{target: HTMLInputElement}} event */
-  function onInput({ target: { value } }) {
+  /** @param {string} value */
+  function onInput(value) {
     setTyped(value);
     clearTimeout(timer.current);
     timer.current = setTimeout(() => visit.search({ words: value.trim() }), TYPING_MILLISECONDS);
   }
-  if (!search && sections.length === 0) return null;
+  if (!search && sections.length + chips.length === 0) return null;
   const chosen = sections.find(({ value }) => value === section) ?? sections.find(({ isChosen }) => isChosen);
   return html`
-    <div class="filters">
-      ${
-        search &&
-        html`<div class="search">
-          <input type="search" maxlength="100" aria-label=${search} placeholder=${search} value=${typed} onInput=${onInput} />
-        </div>`
-      }
+    <${Toolbar}>
+      <${Chips} label=${_("Filter")} options=${chips} chosen=${chips.find(({ isChosen }) => isChosen)?.value ?? ""}
+        onChoose=${(/** @type {string} */ chip) => visit.search({ chip })} />
+      ${search && html`<${SearchField} label=${search} value=${typed} onInput=${onInput} />`}
       ${
         chosen &&
         html`<select aria-label=${_("Section")} value=${chosen.value}
@@ -41,35 +40,43 @@ export function Filters({ visit, view: { search, sections } }) {
           ${sections.map(({ value, label }) => html`<option value=${value}>${label}</option>`)}
         </select>`
       }
-    </div>`;
+    <//>`;
 }
 
 /** @param {{visit: Visit}} props */
 export function Rows({ visit }) {
   const { parts, words, isSearching } = visit.state;
-  const { groups } = parts[0];
-  const isEmpty = groups.every(({ rows }) => rows.length === 0);
-  const shown = useMemo(
-    () =>
-      parts.map(
-        (view, at) => html`<${Part} key=${at} visit=${visit} number=${at}>
-          ${listings(view, parts[at - 1])}
-        <//>`,
-      ),
-    [parts],
-  );
-  if (isEmpty) {
+  const { groups, empty } = parts[0];
+  const shown = useMemo(() => {
+    const ofParts = parts.map((view, at) => continued(view, parts[at - 1]));
+    if (groups[0]?.columns.length) {
+      const all = ofParts.flatMap((each, part) =>
+        each.map((group) => ({ ...group, attributes: { "data-part": part } })),
+      );
+      return html`<${ListingTable} groups=${all} controls=${CONTROLS} />`;
+    }
+    return ofParts.map(
+      (each, part) => html`<div key=${part} data-part=${part}>
+        ${each.map((group) => html`<${Listing} key=${group.heading} block=${group} controls=${controlsOf(group.rows)} />`)}
+      </div>`,
+    );
+  }, [parts]);
+  const frame = useNearParts(visit);
+  if (groups.every(({ rows }) => rows.length === 0)) {
     const nothing = _("Nothing was found for “{words}”.", { words });
-    return words && !isSearching && html`<p class="quiet-text" role="status">${nothing}</p>`;
+    if (words) return !isSearching && html`<p class="quiet-text" role="status">${nothing}</p>`;
+    return (
+      empty &&
+      html`<${EmptyState} title=${empty.title} text=${empty.text}>
+        ${empty.button && html`<${ReplyButton} button=${empty.button} controls=${CONTROLS} />`}
+      <//>`
+    );
   }
   return html`
-    <div class="parts">${shown}</div>
-    ${
-      parts.at(-1)?.hasMore &&
-      html`<${Part} key=${parts.length} visit=${visit} number=${parts.length}>
-        <p class="quiet-text">${_("Loading…")}</p>
-      <//>`
-    }`;
+    <div class="parts" ref=${frame}>
+      ${shown}
+      ${parts.at(-1)?.hasMore && html`<p key="more" class="quiet-text" data-part=${parts.length}>${_("Loading…")}</p>`}
+    </div>`;
 }
 
 /**
@@ -77,11 +84,9 @@ export function Rows({ visit }) {
  * @param {PlaceView} view
  * @param {PlaceView | undefined} before
  */
-function listings({ groups }, before) {
-  return groups.map(({ rows, heading }, at) => {
-    const continues = at === 0 && heading === before?.groups.at(-1)?.heading;
-    return html`<${Listing} key=${heading} block=${{ rows, heading: continues ? "" : heading }} controls=${controlsOf(rows)} />`;
-  });
+function continued({ groups }, before) {
+  const last = before?.groups.at(-1)?.heading;
+  return groups.map((group, at) => (at === 0 && group.heading === last ? { ...group, heading: "" } : group));
 }
 
 /**
@@ -100,22 +105,25 @@ function controlsOf(rows) {
 }
 
 /**
- * Tells the visit whether it is within a screen of the view.
- * @param {{visit: Visit, number: number, children: unknown}} props
+ * Tells the visit which parts are within a screen of the view. Their elements in the frame have `data-part`.
+ * @param {Visit} visit
  */
-function Part({ visit, number, children }) {
+function useNearParts(visit) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
-    const element = /** @type {HTMLElement} */ (frame.current);
+    if (!frame.current) return;
+    /** @type {Set<Element>} */
+    const near = new Set();
     const observer = new IntersectionObserver(
-      (entries) => visit.setNear(number, Boolean(entries.at(-1)?.isIntersecting)),
-      { root: element.closest("#place"), rootMargin: "100% 0%" },
+      (entries) => {
+        for (const { target, isIntersecting } of entries) near[isIntersecting ? "add" : "delete"](target);
+        visit.setNear([...near].map((each) => Number(each.getAttribute("data-part"))));
+      },
+      { root: frame.current.closest("#place"), rootMargin: "100% 0%" },
     );
-    observer.observe(element);
-    return () => {
-      observer.disconnect();
-      visit.setNear(number, false);
-    };
-  }, []);
-  return html`<div ref=${frame}>${children}</div>`;
+    for (const each of frame.current.querySelectorAll("[data-part]")) observer.observe(each);
+    return () => observer.disconnect();
+  }, [visit.state.parts]);
+  useLayoutEffect(() => () => visit.setNear([]), []);
+  return frame;
 }

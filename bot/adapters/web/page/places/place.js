@@ -1,14 +1,16 @@
-// A place: its title, facts and buttons, then its rows or its document.
+// A place: its header and tabs, then its rows or its document.
 
 import { act } from "../actions.js";
 import { linkOf, withoutSpot } from "../addresses.js";
 import { importInTurn } from "../api.js";
 import { Blocks, buttonsIn, ReplyButton } from "../blocks.js";
+import { Tabs } from "../components/filters.js";
+import { PageHeader } from "../components/header.js";
 import { canKeep } from "../device/own.js";
 import { SentFile, storedFile } from "../files.js";
 import { focusChat, isWriting } from "../focus.js";
 import { icon } from "../icons.js";
-import { go, navigation } from "../navigation.js";
+import { choose, go, navigation } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { openPanel, side } from "../side.js";
 import { useStore } from "../store.js";
@@ -18,11 +20,15 @@ import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../
 import { loadStyles } from "../viewer/styles.js";
 import { Filters, Rows } from "./lists.js";
 import { loadViewer, Reader } from "./reader.js";
-import { Subscribe } from "./subscribe.js";
-import { TryScores } from "./tried_scores.js";
+import { useSubscription } from "./subscribe.js";
+import { useTriedScores } from "./tried_scores.js";
 import { visitOf } from "./visits.js";
 
 /** @import { PlaceView } from "../action_types.js" */
+
+const SECONDARY_MAX = 2;
+/** As in `bot/commands/places/views.py`. */
+const DOCUMENT_TAB = "document";
 
 await loadStyles(new URL("places.css", import.meta.url));
 
@@ -32,16 +38,22 @@ await loadStyles(new URL("places.css", import.meta.url));
  */
 export function Place({ address, isShown }) {
   const visit = useMemo(() => visitOf(withoutSpot(address)), []);
-  const { parts, failure, words, section } = useStore(visit);
+  const { parts, failure, words, section, tab, chip } = useStore(visit);
   useStore(zones);
   const { link, address: front } = useStore(navigation);
   const isInFront = front === address;
   const content = useRef(/** @type {HTMLElement | null} */ (null));
   const view = parts.at(0);
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
-  useLayoutEffect(() => (link && address === withoutSpot(address) ? visit.search(link) : undefined), [link]);
+  const hasSpot = address !== withoutSpot(address);
+  useLayoutEffect(() => {
+    if (link && !hasSpot) visit.search({ words: link.words, section: link.section });
+  }, [link]);
+  useLayoutEffect(() => {
+    if (hasSpot) visit.search({ tab: DOCUMENT_TAB });
+  }, [hasSpot]);
   useLayoutEffect(() => (isShown ? visit.follow() : undefined), [isShown, link]);
-  useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), [words, section]);
+  useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), [words, section, tab, chip]);
   useLayoutEffect(
     () => () => {
       visit.scrollTop = frame.current?.scrollTop ?? 0;
@@ -104,7 +116,7 @@ function useLook(place) {
 
 /** @param {{visit: import("./visits.js").Visit, view: PlaceView}} props */
 function Summary({ visit, view }) {
-  const { title, parent, badge, details, buttons, files, document, report } = view;
+  const { title, parent, badge, facts, tabs, details, files, document, report } = view;
   const subject = useMemo(() => document && { document }, [JSON.stringify(document)]);
   // Handed-in work needs the whole height, so it opens in the panel.
   const work = document?.label ? subject : null;
@@ -115,40 +127,60 @@ function Summary({ visit, view }) {
   useLayoutEffect(() => {
     if (work && side.state.subject?.document?.item === work.document.item) openPanel(work, side.state.opener);
   }, [work]);
-  // Lists at the end can be long, so the buttons stand above them.
-  const end = details.findLastIndex(({ kind }) => kind !== "Listing") + 1;
-  const inRows = new Set(buttonsIn(details).map(({ data }) => data));
-  const loose = buttons.filter(({ data }) => !inRows.has(data));
-  loose.sort((a, b) => Number(b.weight === "primary") - Number(a.weight === "primary"));
+  const [subscription, tried] = [useSubscription(), useTriedScores(view)];
   /** @param {boolean} inReader */
   const keepButton = (inReader) =>
     view.canBeKept && canKeep() && html`<${Keep} id=${visit.place.item} inReader=${inReader} />`;
+  const [primary, plain, rare] = ranked(view);
+  const others = [
+    // It has a state to show, so it is never in the menu.
+    keepButton(false),
+    work &&
+      html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`,
+    ...plain,
+    view.triesScores && tried.button,
+    view.subscribes && subscription.button,
+  ].filter(Boolean);
+  /** @param {string} value */
+  function chooseTab(value) {
+    const link = tabs.find((each) => each.value === value)?.link;
+    if (link) choose(link);
+    else visit.search({ tab: value, words: "", chip: "" });
+  }
   return html`
     <div class="summary">
-      ${
-        parent &&
-        html`<button type="button" class="way-back" onClick=${() => go(linkOf(parent.data)?.address ?? "")}>
-          ${icon("previous")}<span>${parent.label}</span>
-        </button>`
-      }
-      <div class="summary-title">
-        <h2 key=${title}>${title}</h2>
-        ${badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`}
-        ${report && html`<${Filters} visit=${visit} view=${view} />`}
-      </div>
-      <${Blocks} blocks=${details.slice(0, end)} controls=${CONTROLS} />
+      <${PageHeader} title=${title} state=${badge} facts=${facts}
+        parent=${parent && { label: parent.label, onClick: () => go(linkOf(parent.data)?.address ?? "") }}
+        primary=${primary} secondary=${others.slice(0, SECONDARY_MAX)} menu=${[...others.slice(SECONDARY_MAX), ...rare]} />
+      <${Tabs} label=${title} options=${tabs} chosen=${tabs.find(({ isChosen }) => isChosen)?.value ?? ""} onChoose=${chooseTab} />
+      ${subscription.links}
+      ${report && html`<${Filters} visit=${visit} view=${view} />`}
+      <${Blocks} blocks=${details} controls=${CONTROLS} />
       ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${storedFile(file)} onOpen=${openPanel} />`)}
-      <div class="buttons">
-        ${work && html`<button type="button" class="button" onClick=${() => openPanel(work)}>${icon("panel")}${document?.label}</button>`}
-        ${loose.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
-        ${keepButton(false)}
-        ${view.triesScores && html`<${TryScores} view=${view} />`}
-        ${view.subscribes && html`<${Subscribe} />`}
-      </div>
+      ${tried.fields}
       ${report && html`<div class="charts"><${Blocks} blocks=${report} controls=${CONTROLS} /></div>`}
-      <${Blocks} blocks=${details.slice(end)} controls=${CONTROLS} />
     </div>
     ${subject && !work && html`<${Reader} subject=${subject} tool=${keepButton(true)} />`}`;
+}
+
+/**
+ * The prominent button, the plain ones, and those for the menu. What the content offers itself is left out.
+ * @param {PlaceView} view
+ */
+function ranked({ buttons, details, empty }) {
+  const shown = new Set(buttonsIn([details, empty]).map(({ data }) => data));
+  const loose = buttons.filter(({ data }) => !shown.has(data));
+  const first = loose.find(({ weight }) => weight === "primary");
+  /** @param {string[]} weights */
+  const having = (...weights) =>
+    weights.flatMap((wanted) =>
+      loose.filter((each) => each !== first && (each.weight ?? "plain") === wanted),
+    );
+  /** @param {import("../protocol.js").Button} button */
+  const drawn = (button) =>
+    html`<${ReplyButton} key=${button.data + button.label} button=${button} controls=${CONTROLS} />`;
+  const plain = having("primary", "plain").map(({ label, data }) => ({ label, data }));
+  return [first ? [first] : [], plain, having("quiet", "dangerous")].map((rank) => rank.map(drawn));
 }
 
 /** @param {{id: string, inReader: boolean}} props */

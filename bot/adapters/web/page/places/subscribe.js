@@ -7,7 +7,8 @@ import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 /** Android has no app for webcal links. */
 const APP = /Android/.test(navigator.userAgent) ? "google" : "device";
 
-export function Subscribe() {
+/** The links stand apart from the button, which can be in a menu. */
+export function useSubscription() {
   const [links, setLinks] = useState(/** @type {import("../action_types.js").CalendarLink[]} */ ([]));
   const [status, setStatus] = useState("");
   const likely = useRef(/** @type {HTMLElement | null} */ (null));
@@ -20,14 +21,14 @@ export function Subscribe() {
     setLinks(result?.links ?? []);
     setStatus(result ? _("If your calendar has not opened, choose it:") : (refusal ?? ""));
   }
-  return html`
-    <button type="button" class="button" onClick=${subscribe}>
+  return {
+    button: html`<button type="button" class="button" onClick=${subscribe}>
       ${APP === "google" ? _("Subscribe in Google Calendar") : _("Subscribe to due dates")}
-    </button>
-    ${
+    </button>`,
+    links:
       status &&
       html`<p class="calendar-links" role="status">
         ${status}${links.map(({ app, label, url }) => html`<a ref=${app === APP ? likely : null} href=${url} target="_blank" rel="noopener noreferrer">${label}</a>`)}
-      </p>`
-    }`;
+      </p>`,
+  };
 }

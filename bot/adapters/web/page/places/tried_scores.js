@@ -10,12 +10,13 @@ import { html, useEffect, useState } from "../ui.js";
 
 const PAUSE_MS = 250;
 
-/** @param {{view: PlaceView}} props */
-export function TryScores({ view }) {
+/** @param {PlaceView} view */
+export function useTriedScores(view) {
   const [isOpen, setOpen] = useState(false);
-  return html`
-    <button type="button" class="button" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>${_("Try a score")}</button>
-    ${isOpen && html`<${Scores} view=${view} />`}`;
+  return {
+    button: html`<button type="button" class="button" aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>${_("Try a score")}</button>`,
+    fields: isOpen && view.triesScores && html`<${Scores} view=${view} />`,
+  };
 }
 
 /** @param {{view: PlaceView}} props a new view can have new grades */

@@ -30,7 +30,10 @@ export function visitOf(address) {
   return visit;
 }
 
-/** @extends {Store<{parts: PlaceView[], words: string, section: string, failure: string, isSearching: boolean}>} */
+const UNFILTERED = { words: "", section: "", tab: "", chip: "" };
+/** @typedef {typeof UNFILTERED} Filter */
+
+/** @extends {Store<Filter & {parts: PlaceView[], failure: string, isSearching: boolean}>} */
 export class Visit extends Store {
   scrollTop = 0;
   /** @type {Set<number>} */
@@ -44,7 +47,7 @@ export class Visit extends Store {
 
   /** @param {string} address */
   constructor(address) {
-    super({ parts: [], words: "", section: "", failure: "", isSearching: false });
+    super({ ...UNFILTERED, parts: [], failure: "", isSearching: false });
     this.place = /** @type {NonNullable<ReturnType<typeof placeAt>>} */ (placeAt(address));
   }
 
@@ -67,21 +70,24 @@ export class Visit extends Store {
     };
   }
 
-  /** @param {{words?: string, section?: string}} filter */
-  search({ words = this.state.words, section = this.state.section }) {
-    if (words === this.state.words && section === this.state.section) return;
+  /** @param {Partial<Filter>} filter */
+  search(filter) {
+    if (this.#has(filter)) return;
     this.scrollTop = 0;
-    this.set({ words, section, isSearching: true });
+    this.set({ ...filter, isSearching: true });
     this.#renew();
   }
 
-  /**
-   * @param {number} part
-   * @param {boolean} isNear
-   */
-  setNear(part, isNear) {
-    if (isNear) this.#near.add(part);
-    else this.#near.delete(part);
+  /** @param {Partial<Filter>} filter */
+  #has(filter) {
+    return Object.entries(filter).every(
+      ([name, value]) => this.state[/** @type {keyof Filter} */ (name)] === value,
+    );
+  }
+
+  /** @param {number[]} parts */
+  setNear(parts) {
+    this.#near = new Set(parts);
     void this.#read();
   }
 
@@ -108,13 +114,14 @@ export class Visit extends Store {
     // The server notes changes from the first overview on.
     const isEarly = !overview.state.screen && !overview.state.failure;
     if (part === undefined || isEarly || this.#isReading || !this.#isFollowing || document.hidden) return;
-    const { words, section } = this.state;
+    const { words, section, tab, chip } = this.state;
+    const filter = { words, section, tab, chip };
     const current = this.#current;
     const began = performance.now();
     this.#isReading = true;
     try {
-      const view = await query(this.place.name, { item: this.place.item, words, section, part });
-      if (words === this.state.words && section === this.state.section) this.#show(part, view);
+      const view = await query(this.place.name, { item: this.place.item, ...filter, part });
+      if (this.#has(filter)) this.#show(part, view);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       this.#fail(error);
@@ -143,7 +150,7 @@ export class Visit extends Store {
    * @param {RequestError} error
    */
   #fail({ isOutage, retryAfter, message }) {
-    if (!isOutage && !retryAfter) return this.set({ failure: message, parts: [], words: "", section: "" });
+    if (!isOutage && !retryAfter) return this.set({ ...UNFILTERED, failure: message, parts: [] });
     this.set({ failure: message });
     this.#renewIn(RETRY_SECONDS * 1000 * (1 + Math.random()));
   }
