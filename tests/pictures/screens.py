@@ -36,8 +36,8 @@ SETTLE_SECONDS = 0.7
 STEP_SECONDS = 30
 FONTS = ("Inter", "Roboto")
 _FONT_CONFIG = """<fontconfig><include>/etc/fonts/fonts.conf</include><match>
-<test name="family"><string>sans</string></test>
-<edit name="family" mode="assign" binding="strong"><string>{font}</string></edit>
+<test name="family"><string>sans-serif</string></test>
+<edit name="family" mode="prepend_first" binding="strong"><string>{font}</string></edit>
 </match></fontconfig>"""
 
 
@@ -71,10 +71,10 @@ async def take(tab: Tab, step: str) -> None:
         async with tab.page.expect_response("**/api/messages"):
             await tab.send(step)
     await asyncio.sleep(SETTLE_SECONDS)
-    busy = tab.page.locator(
-        ".working, .loading, [aria-busy=true], .desk:not(:has([data-ready]), [data-ready])"
-    )
+    busy = tab.page.locator(".working, .loading, [aria-busy=true]").or_(tab.page.get_by_text("Loading…"))
     await expect(busy.filter(visible=True)).to_have_count(0, timeout=STEP_SECONDS * 1000)
+    if step.startswith("/gradenext"):
+        await tab.page.locator("[data-ready]").wait_for()
 
 
 class Album:
