@@ -14,6 +14,7 @@ ENTER = "\ue007"
 
 @pytest.mark.parametrize(("engine", "width"), [("firefox", 1280), ("webkit", 500)])
 async def test_a_student_signs_in_asks_hands_in_and_reads(engine, width, tmp_path) -> None:
+    (tmp_path / "home").mkdir()
     (work := tmp_path / "herons.txt").write_text("Twelve herons.")
     async with (
         fifth_week() as classroom,

@@ -120,7 +120,6 @@ ENGINES = {"firefox": _firefox, "webkit": _webkit}
 async def window(engine: str, home: Path) -> AsyncIterator[Window]:
     port, closed_port = free_ports(2)
     command, capabilities = ENGINES[engine](port, closed_port)
-    home.mkdir()
     without_desktop = {"WEBKIT_DISABLE_COMPOSITING_MODE": "1", "GIO_USE_NETWORK_MONITOR": "base"}
     environment = os.environ | without_desktop | {"HOME": str(home), "TMPDIR": str(home)}
     driver = await asyncio.create_subprocess_exec(*command, env=environment, start_new_session=True)
