@@ -71,7 +71,7 @@ class Command:
     stored ones, or None if the user gets no form."""
     submit_label: SubmitLabel | None = None
     """The label of the form's button. Default: "Continue" before a card, and otherwise "Save". A function
-    gets the names of the given arguments."""
+    gets the names of the given arguments. With a label, a command has a form even for few fields."""
 
     # The name of its prompt, which the web chat shows at the message box
     subject: Subject | None = None
@@ -109,7 +109,7 @@ class Command:
             arg for arg in self.args if arg.required and not (isinstance(arg, SecretArg) or arg.replaced_by)
         )
         has_rows = any(arg.declared_input.rows for arg in self.fields)
-        is_worth_it = len(self.fields) >= FIELDS_MIN or has_rows or self.present is not None
+        is_worth_it = len(self.fields) >= FIELDS_MIN or has_rows or bool(self.present or self.submit_label)
         return is_worth_it and all(arg.label for arg in needed) and not self.collects
 
     def arg(self, name: str) -> Arg | None:

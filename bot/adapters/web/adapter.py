@@ -226,6 +226,13 @@ class WebAdapter:
             return ""
         return "current" if access.signs_in(command) or arg.name.startswith("old") else "new"
 
+    def credentials(self, state: ChatState) -> Json | None:
+        """Whose password the bot waits for, and whether it leads to a new one."""
+        if not (state.dialog and self.asked_secret(state)):
+            return None
+        is_new = not access.signs_in(self.registry.commands[state.dialog.command])
+        return {"username": state.dialog.words.get("username", state.username), "isNew": is_new}
+
     def is_command(self, text: str) -> bool:
         call = dispatcher.parse_command(text.strip())
         return call is not None and call.name in self.registry.commands

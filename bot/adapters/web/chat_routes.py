@@ -183,6 +183,7 @@ class ChatRoutes:
             "cursor": self._timelines.cursor(chat),
             "moment": self._timelines.new_id(),
             "secret": self._adapter.asked_secret(state),
+            "credentials": self._adapter.credentials(state),
             "writing": self._timelines.writing.get(chat),
             "asks": bool(state.open_question) or self._has_open_dialog(state),
             "prompt": tasks.open_prompt(self._adapter.registry, state, self._adapter.clock()),

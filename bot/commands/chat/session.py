@@ -6,7 +6,7 @@ import asyncio
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import TypedDict
 
 from bot import arguments
@@ -21,7 +21,7 @@ from bot.commands.chat.own_data import EXPORT, export
 from bot.commands.routing import menu_button
 from bot.core import chat_state, phrases
 from bot.core.bad_values import BadValue
-from bot.core.blocks import facts
+from bot.core.blocks import facts, rearranged
 from bot.core.declarations.arg_kinds import LinkCodeArg, PasswordArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
@@ -39,8 +39,18 @@ from bot.core.declarations.roles import (
 from bot.core.dispatch.prompts import words_of_call
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
-from bot.core.messages import PERMISSIONS, Button, MiniAppLaunch, Opens, ProviderResponse, Reply, Role
-from bot.replies import button, card, saved_card
+from bot.core.messages import (
+    PERMISSIONS,
+    Button,
+    Frontend,
+    MiniAppLaunch,
+    Opens,
+    ProviderResponse,
+    Reply,
+    Role,
+)
+from bot.core.richtext import Block, Text, lines
+from bot.replies import button, card, in_rows, saved_card
 from bot.replies.drafts import offer_to_delete
 from bot.replies.links import also_in_browser
 from protos.errors import ERRORS
@@ -107,6 +117,15 @@ FIRST_STEPS: dict[frozenset[Role], Sequence[str]] = {
     GROUP: ("assignments", "materials", "help"),
     INSTRUCTORS | ADMINISTRATORS: ("pending", "inbox", "sync", "users", "adduser", "help"),
 }
+
+
+@dataclass(frozen=True, slots=True)
+class SignIn(Block):
+    """The page's form with the user name and the password."""
+
+    @property
+    def text(self) -> Text:
+        return Text()
 
 
 def _link_code(word: str) -> str:
@@ -190,10 +209,22 @@ async def _welcome(chat: Chat) -> Reply:
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         buttons = [*_ways_in(chat), menu_button("help"), *provider.leave_buttons(chat)]
-        return card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles)
+        return _with_sign_in(chat, card(welcome, *provider.how_to_sign_in(chat), buttons=buttons, menu=roles))
+    if roles == NOT_SIGNED_IN:
+        details = rearranged(_START_DETAILS[roles], in_page=[])
+        return _with_sign_in(chat, card(welcome, details, buttons=buttons, menu=roles))
     if roles == GROUP:
         buttons = [*buttons, Button(_("Open the private chat"), "start", Opens.PRIVATE)]
     return card(welcome, _START_DETAILS[roles - PERMISSIONS], buttons=buttons, menu=roles)
+
+
+def _with_sign_in(chat: Chat, reply: Reply) -> Reply:
+    """In a page, the form replaces the button for /login, and joining stands beside it."""
+    if chat.incoming.frontend is not Frontend.PAGE or not chat.ways.passwords:
+        return reply
+    others = [each for row in reply.buttons for each in row if each.data != "login"]
+    others.insert(len(provider.sign_in_buttons(chat)), menu_button("join"))
+    return replace(reply, text=lines(reply.text, SignIn()), buttons=in_rows(others))
 
 
 def _other_ways(chat: Chat, values: object) -> list[Button]:
@@ -460,7 +491,7 @@ async def logout(chat: Chat, values: object) -> Reply:
             provider=chat.ways.provider,
         )
         details, buttons = [ended, still_open], [provider.sign_out_button(chat), *buttons]
-    return card(_("Signed out."), *details, buttons=buttons, menu=NOT_SIGNED_IN)
+    return _with_sign_in(chat, card(_("Signed out."), *details, buttons=buttons, menu=NOT_SIGNED_IN))
 
 
 async def _withdraw_request(chat: Chat) -> Reply:

@@ -13,6 +13,7 @@ from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
+from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import NOT_SIGNED_IN, STUDENTS
 from bot.core.declarations.sign_in_ways import SignInWays
 from bot.core.errors import BadArgument
@@ -54,8 +55,22 @@ class JoinArgs(TypedDict):
     N_("join the class with an invitation"),
     "/join k7m2xq9fpw Ada Lovelace",
     NOT_SIGNED_IN,
-    Arg("code", N_("What is the code of the invitation?"), parse=_code, check=_require_valid),
-    TextArg("who", N_("What is your full name? If you have a student number, add it."), parse=_introduction),
+    Arg(
+        "code",
+        N_("What is the code of the invitation?"),
+        parse=_code,
+        check=_require_valid,
+        label=N_("Invitation code"),
+    ),
+    TextArg(
+        "who",
+        N_("What is your full name? If you have a student number, add it."),
+        parse=_introduction,
+        label=N_("Full name"),
+        input=Input(Kind.LINE, autocomplete="name"),
+    ),
+    submit_label=N_("Join"),
+    title=N_("Join the course"),
     label=N_("Join with a code"),
 )
 async def join(chat: Chat, values: JoinArgs) -> Reply:

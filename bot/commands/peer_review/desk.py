@@ -12,10 +12,12 @@ from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import editable_review, who_reads
 from bot.commands.peer_review.scores import criteria_of
 from bot.core.bad_values import BadValue
+from bot.core.blocks import Blocks
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
 from bot.core.phrases import plain_points
 from bot.core.previews.effects import unconfirmed
+from bot.core.richtext import Text, quote
 
 _review_id = arguments.item_id("B")
 
@@ -41,6 +43,9 @@ class ReviewDesk:
     authors: str
     """Empty if names are hidden."""
     note: str
+    task: Blocks
+    """The assignment's instructions."""
+    has_files: bool
     fields: Sequence[ReviewField]
     feedback: str
 
@@ -62,6 +67,8 @@ async def review_desk(chat: Chat, request: ReviewKey) -> ReviewDesk:
         _("Work to review: {assignment}", assignment=assignment.title),
         ", ".join(review.author_names),
         who_reads(assignment),
+        Blocks(quote(assignment.instructions) if assignment.instructions else Text()),
+        bool(assignment.rules.files),
         [
             ReviewField(each.criterion, each.maximum // 100, given.get(each.criterion, ""))
             for each in criteria_of(assignment)

@@ -1,13 +1,14 @@
 """/rateteam: a student rates each member of their team, and can add a comment for the staff.
 
 It asks lasting questions: each answer is saved at once, and the stored answers decide the next question.
-So a student can go on later, in any chat.
+So a student can go on later, in any chat. The page shows all questions as one grid instead.
 """
 
 from __future__ import annotations
 
 import re
-from dataclasses import replace
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
 from typing import NamedTuple, TypedDict
 
 from bot import arguments
@@ -24,10 +25,11 @@ from bot.core.declarations.listeners import Listener, MayBeAnswer
 from bot.core.declarations.roles import STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
-from bot.core.messages import Reply
+from bot.core.messages import Frontend, Reply
 from bot.core.phrases import item_label
-from bot.core.richtext import Content, quote
+from bot.core.richtext import Block, Content, Text, quote
 from bot.replies import as_saved, button, card
+from protos.shared.name_order import as_spoken
 from protos.shared.team_ratings import COMMENT_CHARACTERS_MAX, CRITERIA_MAX, OTHER_RATERS_MIN, SCORE_MAX
 from protos.shared.words import folded, number
 
@@ -46,6 +48,38 @@ class Question(NamedTuple):
 def _parse_question(word: str) -> Question:
     student, _dot, criterion = word.rpartition(".")
     return Question(student, arguments.whole_number(0, CRITERIA_MAX - 1)(criterion))
+
+
+def _parse_scores(words: str) -> list[TeammateScore]:
+    """Reads "ada.0:4,linus.0:3"."""
+    pairs = (each.rpartition(":") for each in words.split(","))
+    given = {_parse_question(question): _score(score) for question, _colon, score in pairs}
+    return [
+        TeammateScore(student=each.student, criterion=each.criterion, score=score)
+        for each, score in given.items()
+    ]
+
+
+@dataclass(frozen=True, slots=True)
+class Teammate:
+    username: str
+    name: str
+    scores: Sequence[int | None]
+    """Those that the student has given, by criterion."""
+
+
+@dataclass(frozen=True, slots=True)
+class RatingGrid(Block):
+    assignment: str
+    criteria: Sequence[str]
+    members: Sequence[Teammate]
+    comment: str
+    score_max: int = SCORE_MAX
+    comment_max: int = COMMENT_CHARACTERS_MAX
+
+    @property
+    def text(self) -> Text:
+        return Text()
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:
@@ -78,6 +112,7 @@ class RateTeamArgs(TypedDict):
     assignment: str
     about: Question | None
     step: str | None
+    scores: list[TeammateScore] | None
     text: str | None
 
 
@@ -94,6 +129,7 @@ class RateTeamArgs(TypedDict):
     ),
     InPlaceOption("about", _parse_question),
     InPlaceOption("step", arguments.one_of(_COMMENT, _REMOVE, _DONE)),
+    InPlaceOption("scores", _parse_scores),
     arguments.text_arg(
         "text",
         N_("What do you want to tell the staff about your team?"),
@@ -101,7 +137,7 @@ class RateTeamArgs(TypedDict):
         required=False,
     ),
     listener=_CommentListener(),
-    only_shows=lambda chat, values: not values["text"],
+    only_shows=lambda chat, values: not (values["text"] or values["scores"]),
     label=N_("Rate your team"),
 )
 async def rate_team(chat: Chat, values: RateTeamArgs) -> Reply:
@@ -109,6 +145,10 @@ async def rate_team(chat: Chat, values: RateTeamArgs) -> Reply:
     ratings = await _read(chat, id_)
     if text and not ratings.is_open:
         raise BadValue(_("These ratings are closed. To tell the instructors about your team, use /personal."))
+    if scores := values["scores"]:
+        rating = NewTeamRating(assignment_id=id_, scores=scores, comment=text or "")
+        receipt = await chat.lms.post(chat.request_id, rating)
+        return as_saved(_finished_card(chat, await _read(chat, id_)), receipt)
     if question and text:
         return await _save_score(chat, ratings, question, _score(text))
     if text or step == _REMOVE:
@@ -162,9 +202,29 @@ def _next_card(
     asked = (
         wanted if wanted in questions else next((each for each in questions if each not in answered), None)
     )
+    if asked and chat.incoming.frontend is Frontend.PAGE:
+        return _grid_card(chat, ratings, members)
     if asked:
         return _question_card(chat, ratings, questions, questions.index(asked))
     return _comment_card(chat, ratings) if asks_comment else _finished_card(chat, ratings)
+
+
+def _grid_card(chat: Chat, ratings: TeamRatings, members: list[RatedMember]) -> Reply:
+    own = _own(chat, ratings)
+    given = {(each.student, each.criterion): each.score for each in own.given}
+    rows = [
+        Teammate(
+            each.username,
+            _("You") if each is own else as_spoken(each.display_name),
+            [given.get((each.username, place)) for place in range(len(ratings.criteria))],
+        )
+        for each in members
+    ]
+    return card(
+        _title(ratings),
+        _("0 is nothing, 3 a fair share, and 5 outstanding. Only the staff see your ratings."),
+        RatingGrid(ratings.id, criterion_names(ratings), rows, own.comment),
+    ).ending_question()
 
 
 def _question_card(chat: Chat, ratings: TeamRatings, questions: list[Question], place: int) -> Reply:
@@ -224,7 +284,13 @@ def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
         _("You have rated your team for {assignment}", assignment=_title(ratings)),
         *_given(chat, ratings),
         _("You can change this until {when}.", when=chat.calendar.deadline(ratings.due)),
-        buttons=[*changes, button(label, "rateteam", ratings.id, f"step={_COMMENT}")],
+        buttons=[
+            *(
+                each.outside_page
+                for each in [*changes, button(label, "rateteam", ratings.id, f"step={_COMMENT}")]
+            ),
+            button(_("Edit"), "rateteam", ratings.id, Question(chat.username, 0).option).in_page,
+        ],
     )
     return reply.ending_question()
 

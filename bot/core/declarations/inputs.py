@@ -107,6 +107,8 @@ class Input:
     """They take the place of the field, which remains for the pages of 0.6.0."""
     meaning: Meaning | None = None
     """For all arguments with this field."""
+    autocomplete: str = "off"
+    """What a browser may fill in, such as "name"."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -17,7 +17,7 @@ from bot.core.dialogs.forms import rejected_fields
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError, NotSignedIn
 from bot.core.i18n import N_, AnyText, LazyText, _, duration
-from bot.core.messages import Button, Role
+from bot.core.messages import Button, Frontend, Role
 from bot.core.registry import Registry
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn import repeatable
@@ -159,6 +159,8 @@ class Failures:
                 secret = next(arg for arg in command.args if isinstance(arg, SecretArg))
                 self._secrets.clear()
                 message = _("Wrong user name or password. For another user name, use /login.")
+                if conversation.incoming.frontend is Frontend.PAGE:
+                    message = _("Wrong user name or password.")
                 if self._registry.services and not conversation.ways.passwords:
                     message += "\n" + _(
                         "In this course, only administrators have passwords. Everybody else signs in with "
@@ -190,7 +192,10 @@ class Failures:
         elif steps.use_unformatted(arg, self._secrets):
             await self._advance(steps.new_request(dialog))
         else:
-            self._secrets.pop(arg.name, None)
+            # A page's form sends the later passwords again, and the user may have changed them.
+            is_form = self._conversation.incoming.frontend is Frontend.PAGE
+            for each in command.args[command.args.index(arg) :] if is_form else [arg]:
+                self._secrets.pop(each.name, None)
             await self._advance(steps.ask_again(dialog, arg), reason, arg)
 
 

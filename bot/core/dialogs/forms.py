@@ -93,6 +93,7 @@ class Field:
     files_max: int
     time: str
     """The page fills in this time when the user picks a day."""
+    autocomplete: str
     grid: form_rows.Grid | None
     """The value as rows, which a page shows instead."""
 
@@ -386,6 +387,7 @@ class Forms:
             ],
             files_max=arg.files_max if isinstance(arg, FilesArg) else FilesArg.files_max,
             time=arg.declared_input.time,
+            autocomplete=arg.declared_input.autocomplete,
             grid=form_rows.grid(rows, value, stored, by_row) if rows and not unclear else None,
         )
 

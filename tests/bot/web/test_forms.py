@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from bot.core.command import FIELDS_MIN
@@ -183,7 +185,7 @@ async def test_files_stay_in_a_form_that_asks_for_their_item(room) -> None:
 
 async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None:
     with_forms = {each.name for each in full_registry().commands.values() if each.has_form}
-    assert with_forms == {line.split()[0][1:] for line in FILLED}
+    assert with_forms - {"join"} == {line.split()[0][1:] for line in FILLED}
     grace, root = await with_assignment(room), await room.open("root")
     ada = await room.open("ada")
     await grace.say("/newquiz Roles +7d\nWho?\n= leader")
@@ -261,6 +263,15 @@ async def test_a_form_that_has_said_everything_saves_without_a_card(room) -> Non
     }.items():
         result = await send_from_page(grace, await grace.say(line, blocks=True), **values)
         assert result["kind"] == "saved", text_of(result)
+
+
+async def test_a_visitor_joins_with_a_form(room) -> None:
+    root, visitor = await room.open("root"), await room.open()
+    code = re.search(r"#start=join-(\w+)", text_of(await root.say("/invite")))[1]
+    refused = await send_from_page(visitor, await visitor.say("/join"), code="wrong", who="Bo Lee 4711")
+    assert column(refused, "error").keys() == {"code"}
+    assert column(refused, "value")["who"] == "Bo Lee 4711"
+    assert "You have asked to join" in text_of(await send_from_page(visitor, refused, code=code, who="Bo Lee"))
 
 
 async def test_editing_an_answer_begins_with_its_text(room) -> None:

@@ -1164,6 +1164,8 @@ export interface ReviewDesk {
   title: string;
   authors: string;
   note: string;
+  task: Block[];
+  hasFiles: boolean;
   fields: ReviewField[];
   feedback: string;
 }

@@ -4,6 +4,7 @@ import { importInTurn } from "./api.js";
 import { Avatar, Progress, StateLabel } from "./components/labels.js";
 import { Menu } from "./components/menu.js";
 import { DataTable } from "./components/table.js";
+import { SignIn } from "./credentials.js";
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
 import { Spans, table, tappable } from "./spans.js";
@@ -37,7 +38,7 @@ export const MODULES = {};
 /** @typedef {(props: {block: any, controls: Controls}) => unknown} BlockComponent takes a block of its own kind */
 
 /** @type {Record<string, BlockComponent>} */
-const components = { Text, Listing, Search, Facts, Table, InPanel };
+const components = { Text, Listing, Search, Facts, Table, InPanel, SignIn };
 
 /** @param {{blocks: Block[], controls: Controls}} props */
 export function Blocks({ blocks, controls }) {

@@ -43,6 +43,7 @@ export const chat = new Store(
     cursor: "",
     moment: 0,
     secret: "",
+    credentials: null,
     writing: null,
     asks: false,
     prompt: null,

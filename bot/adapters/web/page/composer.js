@@ -2,6 +2,7 @@
 
 import { chat } from "./chat.js";
 import { useCompletion } from "./completion.js";
+import { attempt, HiddenUsername, NewPassword } from "./credentials.js";
 import { attach, detach, draft, isEmpty } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { input, isTouch } from "./focus.js";
@@ -22,16 +23,17 @@ const keepKeyboardOpen = (event) => event.preventDefault();
 
 /** @param {{label?: string}} props */
 export function Composer({ label = _("Message") }) {
-  const { secret, user, generation } = useStore(chat);
+  const { secret, credentials, user, generation } = useStore(chat);
+  const { isRunning } = useStore(attempt);
   const { problem } = useStore(draft);
   const { items } = useStore(outbox);
   // What follows the password of a sign-in is a message, even if it is typed before the reply.
-  const isSigningIn = secret === "current" && !user && items.some((item) => item.secret);
+  const isSigningIn = isRunning || (secret === "current" && !user && items.some((item) => item.secret));
   // The key gives the next person a new box. Ctrl-Z in the old one would bring back all that was typed.
   return html`
     <div class="composer">
       <div role="alert">${problem && html`<p key=${problem} class="problem">${problem}</p>`}</div>
-      ${secret && !isSigningIn ? html`<${PasswordForm} kind=${secret} />` : html`<${MessageForm} key=${generation} label=${label} />`}
+      ${secret && !isSigningIn ? html`<${credentials?.isNew ? NewPassword : PasswordForm} />` : html`<${MessageForm} key=${generation} label=${label} />`}
     </div>`;
 }
 
@@ -42,8 +44,8 @@ function SendButton({ ready }) {
       onMouseDown=${keepKeyboardOpen}>${icon("send")}</button>`;
 }
 
-/** @param {{kind: "current" | "new"}} props */
-function PasswordForm({ kind }) {
+/** For a typed /login. */
+function PasswordForm() {
   const field = useRef(/** @type {HTMLInputElement | null} */ (null));
   useLayoutEffect(() => {
     if (!field.current) return;
@@ -59,12 +61,13 @@ function PasswordForm({ kind }) {
     field.current.value = "";
   }
 
-  const label = kind === "new" ? _("New password") : _("Password");
+  const label = _("Password");
   return html`
     <form class="input-row" method="post" onSubmit=${submit}>
+      <${HiddenUsername} username=${chat.state.credentials?.username ?? ""} />
       <div class="input-box">
         <span class="field-icon">${icon("lock")}</span>
-        <input id="input" ref=${field} type="password" name="password" autocomplete="${kind}-password"
+        <input id="input" ref=${field} type="password" name="password" autocomplete="current-password"
           enterkeyhint="send" aria-label=${label} placeholder=${label} />
         <button type="button" class="button quiet" onClick=${() => sendCommand("/cancel")}>${_("Cancel")}</button>
       </div>

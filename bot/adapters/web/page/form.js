@@ -143,8 +143,13 @@ function OpenForm({ block, controls, entered, takesFocus, onClose }) {
 
   useEffect(() => {
     if (!takesFocus && Object.keys(problems).length === 0) return;
-    const places = ["[aria-invalid=true]", ".form-error, .rows-error", ".input, .choice input, .add-row"];
-    const target = places.map((each) => form.current?.querySelector(each)).find(Boolean);
+    const all = (/** @type {string} */ selector) => [...(form.current?.querySelectorAll(selector) ?? [])];
+    const [target] = [
+      ...all("[aria-invalid=true]"),
+      ...all(".form-error, .rows-error"),
+      ...all("[aria-required=true]").filter((each) => "value" in each && !each.value),
+      ...all(".input, .choice input, .add-row"),
+    ];
     if (!(target instanceof HTMLElement)) return;
     target.closest("details")?.setAttribute("open", "");
     target.focus({ preventScroll: true });

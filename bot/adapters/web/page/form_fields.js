@@ -83,7 +83,7 @@ function attributes({ field, id, value, onChange, aria }) {
  */
 function Line(props) {
   const mode = { number: "numeric", decimal: "decimal" }[props.field.kind];
-  return html`<input ...${attributes(props)} type="text" dir="auto" autocomplete="off" inputmode=${mode} />`;
+  return html`<input ...${attributes(props)} type="text" dir="auto" autocomplete=${props.field.autocomplete ?? "off"} inputmode=${mode} />`;
 }
 
 /** @param {InputProps} props */

@@ -2,6 +2,7 @@
 
 import { actions } from "./actions.js";
 import { chat, loadOlder } from "./chat.js";
+import { attempt, isStepOfSignIn } from "./credentials.js";
 import { icon } from "./icons.js";
 import { keepLastRead, storedLastRead } from "./last_read.js";
 import { SentMessage, UnsentMessage, Writing } from "./message.js";
@@ -92,7 +93,8 @@ export function useSettling() {
  */
 export function History({ covered, shownTask, onOpen, children }) {
   const { course, user, more, writing, failure } = useStore(chat);
-  const messages = conversation(shownTask);
+  const messages = conversation(shownTask).filter((each) => !isStepOfSignIn(each));
+  useStore(attempt);
   useStore(zones);
   const items = useStore(outbox).items.filter(({ task }) => !task || task !== shownTask);
   const scrolling = useMemo(() => new Scrolling(), []);

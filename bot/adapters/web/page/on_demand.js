@@ -21,6 +21,7 @@ Object.assign(MODULES, {
   Histogram: () => import("./figures.js"),
   KeyFigures: () => import("./figures.js"),
   Names: () => import("./figures.js"),
+  RatingGrid: () => import("./ratings.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
   Writers: () => import("./writers.js"),

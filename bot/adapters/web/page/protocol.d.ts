@@ -71,6 +71,7 @@ export interface Field {
   isRare: boolean;
   /** A message of an earlier release lacks it. */
   section?: string;
+  autocomplete?: string;
   value: string;
   present: string;
   none: string;
@@ -222,6 +223,7 @@ export interface Snapshot {
   cursor: string;
   moment: number;
   secret: "current" | "new" | "";
+  credentials: { username: string; isNew: boolean } | null;
   writing: Span[] | null;
   asks: boolean;
   prompt: Prompt | null;
@@ -240,6 +242,7 @@ export interface Changes
     | "moment"
     | "messages"
     | "secret"
+    | "credentials"
     | "writing"
     | "asks"
     | "prompt"

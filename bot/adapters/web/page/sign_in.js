@@ -2,6 +2,7 @@
 
 import { RequestError, request } from "./api.js";
 import { chat } from "./chat.js";
+import { hasSignIn } from "./credentials.js";
 import { draft } from "./draft.js";
 import { keepAddress, rewriteAddress } from "./navigation.js";
 import { outbox, press, sendLinkCode, sendProviderResponse } from "./outbox.js";
@@ -63,7 +64,7 @@ export function begin() {
   }
 
   function start() {
-    const { loaded, owner, messages, user, accounts } = chat.state;
+    const { loaded, owner, messages, user, accounts, asks } = chat.state;
     const { code } = link.state;
     if (!loaded) return;
     if (response) sendProviderResponse(response);
@@ -74,7 +75,8 @@ export function begin() {
     // The greeting would push the demo's examples off a phone's screen.
     if (!user && accounts.some(({ examples }) => examples.length > 0)) return;
     greeted = owner;
-    if (messages.length === 0 && outbox.state.items.length === 0) press("start");
+    const hasWayIn = asks || messages.some((each) => each.buttons.length > 0 || hasSignIn(each));
+    if ((user ? messages.length === 0 : !hasWayIn) && outbox.state.items.length === 0) press("start");
   }
 
   chat.subscribe(start);

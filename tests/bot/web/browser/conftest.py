@@ -26,11 +26,11 @@ class Site:
 
     def __init__(self, browser: Browser, classroom: SoloClassroom, folder: Path) -> None:
         self.classroom, self.client = classroom, classroom.client
-        self._browser, self._folder, self._port = browser, folder, 0
+        self._browser, self.folder, self._port = browser, folder, 0
         self._server, self.visitors = AsyncExitStack(), AsyncExitStack()
 
     async def start(self, *, demo: bool = True, **settings) -> None:
-        server = serving(self.client, self._folder, port=self._port, prefix="/class", demo=demo, **settings)
+        server = serving(self.client, self.folder, port=self._port, prefix="/class", demo=demo, **settings)
         self.served = await self._server.enter_async_context(server)
         self._port = self.served.port
 
@@ -39,7 +39,7 @@ class Site:
 
     def lose_disk(self) -> None:
         """The next start is that of another process."""
-        self._folder /= "other"
+        self.folder /= "other"
 
     async def open(self, username: str = "", *, fragment: str = "", **options) -> Tab:
         """A new browser profile. `options` are those of `tabs.opened`, such as `**PHONE`."""

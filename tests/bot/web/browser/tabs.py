@@ -271,8 +271,9 @@ class Tab:
 
     async def sign_in(self, username: str, password: str = "") -> None:
         await self.send(f"/login {username}")
-        await self.password.fill(password or PEOPLE[username].password)
-        await self.password.press("Enter")
+        asked = self.page.locator("#input[type=password]")
+        await asked.fill(password or PEOPLE[username].password)
+        await asked.press("Enter")
         await expect(self.page.locator(".titles")).to_contain_text(username)
 
     async def check_screen(self, name: str) -> None:

@@ -17,13 +17,15 @@ from tests.world import sign_in
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
+TASK = "Argue that the log never loses an entry."
+
 
 async def with_essays(client):
     """Returns Ada's client. The name and the properties of Linus's file have his name."""
     grace, ada, linus = [client.as_user(await sign_in(client, name)) for name in ("grace", "ada", "linus")]
     rubric = RubricLine(criterion="Argument", points=12), RubricLine(criterion="Style", points=8)
     rules, now, hour = AssignmentRules(rubric=rubric, reviews=1), datetime.now(UTC), timedelta(hours=1)
-    await grace.add_assignment(uuid4().hex, "Essay", "", 20, now + hour, rules)
+    await grace.add_assignment(uuid4().hex, "Essay", TASK, 20, now + hour, rules)
     writer = PdfWriter(clone_from=WORK / "timeout.pdf")
     writer.add_metadata({"/Author": "Linus"})
     writer.write(pdf := BytesIO())
@@ -31,7 +33,7 @@ async def with_essays(client):
         uuid4().hex, "A1", "", [await linus.upload("Linus.pdf", "application/pdf", pdf.getvalue())]
     )
     await ada.submit(uuid4().hex, "A1", "Mine.", ())
-    past = AssignmentContent("Essay", "", 20, now - hour, rules)
+    past = AssignmentContent("Essay", TASK, 20, now - hour, rules)
     await grace.change_assignment(uuid4().hex, assignment_change("A1", 0, past))
     return ada
 
@@ -45,6 +47,7 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     await ada.button("Review a work").click()
     await ada.button("Confirm").click()
     await expect(place.locator(".leaf img")).to_be_visible(timeout=60_000)
+    await expect(place.get_by_text(TASK)).to_be_visible()
     assert page.url.endswith("#review/B1")
     assert "linus" not in (await page.content()).lower()
     file, content = await client.download("B1")

@@ -44,6 +44,7 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
     await ada.shows("Welcome")
     await expect(page.locator(".working")).to_have_count(0)
     held = await ada.hold("api/messages", times=2)
+    await ada.box.focus()
     await page.keyboard.type(f"/login ada\n{password[:9]}")
     await (await held.get()).continue_()
     await expect(ada.password).to_be_focused()
@@ -181,7 +182,7 @@ async def test_a_password_that_another_tab_asks_for_does_not_take_the_draft(site
     other = Tab(await ada.page.context.new_page(), ada.url)
     await other.page.goto(ada.url)
     await other.send("/password")
-    await expect(ada.password).to_have_value("")
+    await expect(ada.page.get_by_label("Current password")).to_have_value("")
     await other.page.locator(".composer").get_by_role("button", name="Cancel").click()
     await expect(ada.box).to_have_value("A long answer")
 
@@ -193,7 +194,8 @@ async def test_a_personal_link_needs_a_tap_and_an_invitation_does_not(site) -> N
     invitation = re.search(r"#start=(join-\w+)", text_of(await root.say("/invite")))[1]
 
     tab = await site.open(fragment=f"#start={invitation}")
-    await tab.shows("What is your full name?")
+    await expect(tab.page.get_by_label("Full name")).to_have_attribute("autocomplete", "name")
+    await tab.screenshot("join")
     assert tab.page.url == tab.url
     await tab.say("/cancel", "Cancel")
     await tab.sign_in("ada")
@@ -259,6 +261,7 @@ async def test_the_keyboard_alone_completes_sends_presses_and_changes_the_langua
                 return
         raise AssertionError(f"Shift-Tab does not reach {label}")
 
+    await ada.box.focus()
     await go_back_to("Ada")
     await keyboard.press("Enter")
     await ada.shows("Welcome, Ada")

@@ -4,6 +4,7 @@ import { query } from "../actions.js";
 import { sheetAt } from "../addresses.js";
 import { Blocks, ReplyButton } from "../blocks.js";
 import { chat } from "../chat.js";
+import { PageHeader } from "../components/header.js";
 import { isWriting } from "../focus.js";
 import { icon } from "../icons.js";
 import { go, navigation, redirect, shownTask } from "../navigation.js";
@@ -54,17 +55,16 @@ export function Place({ address, isShown }) {
     else if (sheet && isBegun(work) && !work.press) change(work, { sheet });
   }, [sheet, isBegun(work)]);
   const shown = work.press ? work.sheet : (sheet ?? (failure ? work.sheet : undefined));
+  const parent = { label: title || _("Back"), onClick: () => go(`assignments/${assignment}`) };
   return html`
     <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${_("Your work")} aria-busy=${!(shown || receipt || failure)}>
       <div class="place-content" ref=${content} tabindex="-1">
-        <div class="summary work-sheet">
-          <button type="button" class="way-back" onClick=${() => go(`assignments/${assignment}`)}>
-            ${icon("previous")}<span key=${title}>${title || _("Back")}</span>
-          </button>
+        <div class="work-sheet">
+          ${(receipt || !shown) && html`<${PageHeader} title=${_("Your work")} parent=${parent} />`}
           ${receipt && html`<${Receipt} receipt=${receipt} />`}
           ${!receipt && failure && !work.press && html`<p class="problem" role="alert">${failure}</p>`}
           ${!receipt && !shown && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
-          ${!receipt && shown && html`<${Form} work=${work} sheet=${shown} />`}
+          ${!receipt && shown && html`<${Form} work=${work} sheet=${shown} parent=${parent} />`}
           ${!receipt && !shown && failure && isBegun(work) && html`<div class="buttons"><${Discard} work=${work} /></div>`}
         </div>
       </div>
@@ -107,8 +107,8 @@ function Receipt({ receipt }) {
     </div>`;
 }
 
-/** @param {{work: Work, sheet: WorkSheet}} props */
-function Form({ work, sheet }) {
+/** @param {{work: Work, sheet: WorkSheet, parent: {label: string, onClick: () => void}}} props */
+function Form({ work, sheet, parent }) {
   const [problem, setProblem] = useState("");
   const card = work.press?.card ?? (sheet.card && (work.card ?? sheet.card));
   const warnings = warningsOf(work);
@@ -142,7 +142,9 @@ function Form({ work, sheet }) {
   }
 
   return html`
-    <h2 ref=${heading} key=${card?.headline}>${card?.headline ?? _("You have a draft for {title}", { title: sheet.title })}</h2>
+    <div ref=${heading}>
+      <${PageHeader} title=${card?.headline ?? _("You have a draft for {title}", { title: sheet.title })} parent=${parent} />
+    </div>
     ${card && html`<${Blocks} blocks=${card.details} controls=${CONTROLS} />`}
     <div class="work-warnings" role="status"><${Blocks} blocks=${warnings} controls=${CONTROLS} /></div>
     ${

@@ -1,7 +1,8 @@
 // The desk of a peer reviewer: the work, the rubric and a text. What is typed is a parked draft until it is sent.
 
 import { act, actions } from "../actions.js";
-import { icon } from "../icons.js";
+import { Blocks } from "../blocks.js";
+import { PageHeader } from "../components/header.js";
 import { go, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -31,17 +32,28 @@ export function Place({ address, isShown }) {
   return html`
     <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-label=${_("Peer review")}>
       <div class="place-content review-desk">
-        <div class="summary">
-          <button type="button" class="way-back" onClick=${() => go(desk ? `reviews/${desk.assignment}` : "reviews")}>
-            ${icon("previous")}<span>${_("Peer reviews")}</span>
-          </button>
-          ${desk && html`<h2>${[desk.title, desk.authors].filter(Boolean).join(" · ")}</h2>`}
+        <${PageHeader} title=${desk?.title ?? _("Peer review")} facts=${[desk?.authors]}
+          parent=${{ label: _("Peer reviews"), onClick: () => go(desk ? `reviews/${desk.assignment}` : "reviews") }}>
           <${Progress} result=${desk} failure=${failure} />
-        </div>
+        <//>
         ${desk && html`<${Work} item=${id} hidesNames=${!desk.authors} />`}
-        <${ReviewForm} id=${id} desk=${desk} />
+        <div class="review-side">
+          ${desk && html`<${TaskText} desk=${desk} />`}
+          <${ReviewForm} id=${id} desk=${desk} />
+        </div>
       </div>
     </section>`;
+}
+
+/** @param {{desk: ReviewDesk}} props */
+function TaskText({ desk: { assignment, task, hasFiles } }) {
+  if (task.length === 0 && !hasFiles) return null;
+  return html`
+    <details class="review-task" open>
+      <summary class="field-label">${_("Task")}</summary>
+      <div tabindex="0" role="group" aria-label=${_("Task")}><${Blocks} blocks=${task} controls=${{}} /></div>
+      ${hasFiles && html`<a href="#assignments/${assignment}">${_("Files of the task")}</a>`}
+    </details>`;
 }
 
 /** @param {ReviewField} field */

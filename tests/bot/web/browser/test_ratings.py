@@ -1,0 +1,41 @@
+"""A student rates their team in one grid."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.async_api import expect
+
+from bot.client import TeamRatings
+from tests.bot.web.browser.tabs import PHONE
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+COMMENT = 'Linus said "x=1".\nThen he left.'
+
+
+async def test_all_ratings_and_the_comment_are_sent_with_one_press(site) -> None:
+    grace = await site.other("grace")
+    rules = 'ratings=2037-11-13 ratingcriteria="Effort, Communication"'
+    for line in (f"/newassignment Bridge 20 2037-11-03 {rules} Build it.", "/setteams A1 ada edsger linus"):
+        await grace.say(line)
+        await grace.press("Confirm")
+    ada = await site.open("ada", **PHONE)
+    await ada.say("/rateteam Bridge", "Send ratings")
+    rows = ada.page.get_by_role("radiogroup")
+    await expect(rows).to_have_count(6)
+    for score in range(5):
+        await rows.nth(score).get_by_label(str(score)).check()
+    await ada.press("Send ratings", "Choose a rating in every row.")
+    await ada.check_screen("ratings-phone")
+    await ada.page.get_by_role("radiogroup", name="Communication: You").get_by_label("5").check()
+    await ada.page.get_by_label("Comment for the staff").fill(COMMENT)
+    await ada.press("Send ratings", "You have rated your team")
+
+    (ratings,) = await site.client.as_user(site.classroom.open_session("ada")).get_all(TeamRatings)
+    (own,) = (each for each in ratings.teams[0].members if each.username == "ada")
+    given = {(each.student, each.criterion): each.score for each in own.given}
+    assert (sorted(given.values()), given["ada", 0], given["ada", 1]) == ([0, 1, 2, 3, 4, 5], 2, 5)
+    assert own.comment == COMMENT
+    await ada.press("Edit", "Send ratings")
+    await expect(rows.last.get_by_label("5")).to_be_checked()
+    await expect(ada.page.get_by_label("Comment for the staff")).to_have_value(COMMENT)
