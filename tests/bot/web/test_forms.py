@@ -269,9 +269,11 @@ async def test_a_visitor_joins_with_a_form(room) -> None:
     root, visitor = await room.open("root"), await room.open()
     code = re.search(r"#start=join-(\w+)", text_of(await root.say("/invite")))[1]
     refused = await send_from_page(visitor, await visitor.say("/join"), code="wrong", who="Bo Lee 4711")
-    assert column(refused, "error").keys() == {"code"}
+    assert "invitation" in form_of(refused)["error"]
     assert column(refused, "value")["who"] == "Bo Lee 4711"
-    assert "You have asked to join" in text_of(await send_from_page(visitor, refused, code=code, who="Bo Lee"))
+    assert "You have asked to join" in text_of(
+        await send_from_page(visitor, refused, code=code, who="Bo Lee")
+    )
 
 
 async def test_editing_an_answer_begins_with_its_text(room) -> None:

@@ -44,7 +44,7 @@ function App() {
   const task = shownTask();
   const { items } = useStore(outbox);
   useLayoutEffect(() => {
-    if (loaded && !isTouch() && document.activeElement === document.body) input()?.focus();
+    if (loaded && user && !isTouch() && document.activeElement === document.body) input()?.focus();
   }, [loaded]);
   if (!loaded) return html`<main class="placeholder"><${Connection} /></main>`;
   if (user && items.some(isSignOut) && items.some(({ status }) => status === "waiting"))

@@ -96,9 +96,8 @@ export function SignIn({ controls }) {
     messages.some((each) => each.id > controls.id && !isStepOfSignIn(each)) ||
     items.some((item) => item.text && !item.secret);
   useLayoutEffect(() => {
-    const { activeElement } = document;
-    const isWriting = activeElement instanceof HTMLTextAreaElement && activeElement.value;
-    if (!isTouch() && !isWriting) form.current?.querySelector("input")?.focus();
+    // The visitor may have begun to type into the message box before this arrived.
+    if (!isTouch() && document.activeElement === document.body) form.current?.querySelector("input")?.focus();
   }, []);
   if (user || (hasMovedOn && !isRunning)) {
     const again = () => press("start");

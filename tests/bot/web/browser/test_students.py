@@ -111,7 +111,6 @@ async def test_on_a_phone_those_who_are_behind_are_one_press_away_and_get_a_sect
     await action(grace, "Move to a section").tap()
     await grace.task.locator("input").last.fill("Extra lab")
     await grace.task.locator(".primary").tap()
-    await grace.task.locator("[data-press^=confirm]").tap()
     await expect(grace.task).to_contain_text("Moved")
     await grace.button("Close").tap()
     await expect(grace.view.locator("[data-title=Section]")).to_have_text(["Extra lab", ""])
