@@ -80,7 +80,7 @@ export function HiddenUsername({ username }) {
 }
 
 /** @type {(event: {currentTarget: HTMLFormElement}, name: string) => string} */
-const valueOf = ({ currentTarget }, name) => String(new FormData(currentTarget).get(name) ?? "");
+const entered = ({ currentTarget }, name) => String(new FormData(currentTarget).get(name) ?? "");
 
 /**
  * It gives way when the visitor writes to the bot, who may then ask for a password in the message box.
@@ -101,7 +101,10 @@ export function SignIn({ controls }) {
   }, []);
   if (user || (hasMovedOn && !isRunning)) {
     const again = () => press("start");
-    return !user && html`<div class="buttons"><button type="button" class="button" onClick=${again}>${_("Sign in")}</button></div>`;
+    return (
+      !user &&
+      html`<div class="buttons"><button type="button" class="button" onClick=${again}>${_("Sign in")}</button></div>`
+    );
   }
 
   /** @param {Event & {currentTarget: HTMLFormElement}} event */
@@ -109,7 +112,7 @@ export function SignIn({ controls }) {
     event.preventDefault();
     if (attempt.state.isRunning) return;
     setError("");
-    setError(await signIn(valueOf(event, "username").trim(), valueOf(event, "password")));
+    setError(await signIn(entered(event, "username").trim(), entered(event, "password")));
     const password = form.current?.querySelector("[type=password]");
     if (!(password instanceof HTMLInputElement)) return;
     password.focus();
@@ -143,7 +146,7 @@ export function NewPassword() {
   async function onSubmit(event) {
     event.preventDefault();
     if (running) return;
-    const [current, chosen] = [valueOf(event, "current"), valueOf(event, "new")];
+    const [current, chosen] = [entered(event, "current"), entered(event, "new")];
     setRunning(secret);
     if (asksCurrent) await answered(() => sendPassword(current));
     if (chat.state.secret === "new") await answered(() => sendPassword(chosen));

@@ -34,7 +34,8 @@ export function RatingGrid({ block, controls }) {
     const { comment, ...scores } = Object.fromEntries(new FormData(event.currentTarget));
     const given = Object.entries(scores).map(([question, score]) => `${question}:${score}`);
     const text = String(comment).trim() ? [["text", String(comment)]] : [];
-    if (!isSending) controls.send(commandLine(["rateteam", [block.assignment], ["scores", given.join(",")], ...text]));
+    if (!isSending)
+      controls.send(commandLine(["rateteam", [block.assignment], ["scores", given.join(",")], ...text]));
   }
 
   /** @type {(member: Block["members"][0], criterion: number) => unknown} */

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from dataclasses import replace
 
@@ -74,6 +75,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     await grace.press("Release to Ada")
     await page.goto(f"{ada.url}#grades/A1")
     await ada.view.get_by_role("button", name="regrade").tap()
+    await expect(field).to_have_accessible_name(re.compile(r"\?"))
     await field.fill(REASON)
     await ada.screenshot("task-question-phone")
     late_place = await ada.hold("static/places/place.js")
