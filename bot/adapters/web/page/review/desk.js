@@ -4,6 +4,7 @@ import { act, actions } from "../actions.js";
 import { Blocks } from "../blocks.js";
 import { PageHeader } from "../components/header.js";
 import { go, navigation } from "../navigation.js";
+import { CONTROLS } from "../overview.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { Progress, useQuery } from "../threads/reading.js";
@@ -51,7 +52,7 @@ function TaskText({ desk: { assignment, task, hasFiles } }) {
   return html`
     <details class="review-task" open>
       <summary class="field-label">${_("Task")}</summary>
-      <div tabindex="0" role="group" aria-label=${_("Task")}><${Blocks} blocks=${task} controls=${{}} /></div>
+      <div tabindex="0" role="group" aria-label=${_("Task")}><${Blocks} blocks=${task} controls=${CONTROLS} /></div>
       ${hasFiles && html`<a href="#assignments/${assignment}">${_("Files of the task")}</a>`}
     </details>`;
 }
