@@ -147,7 +147,7 @@ async def open_desk(browser: Browser, link: str, task: str, *, loads_ahead: bool
         await page.add_init_script(HIDE_NEXT_PIECE)
     await page.goto(link)
     await page.locator(".link-card .primary").click()
-    await page.locator(".titles", has_text="Signed in as").wait_for()
+    await page.locator(".titles", has_text="Signed in as").wait_for(state="attached")
     await page.locator("#input").fill(f"/gradenext {task}")
     await page.locator(".send").click()
     await page.locator("[data-ready]").wait_for()

@@ -68,7 +68,7 @@ async def instructors_page(browser: Browser, size: Size, kept: Path) -> AsyncIte
             for field, text in (("#input", "/login grace"), ("#input[type=password]", PASSWORD)):
                 await page.locator(field).fill(text)
                 await page.locator(".send").click()
-            await page.locator(".titles", has_text="Signed in as").wait_for()
+            await page.locator(".titles", has_text="Signed in as").wait_for(state="attached")
             yield page
         finally:
             cluster.stop()

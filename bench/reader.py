@@ -125,7 +125,7 @@ async def phone(browser: Browser, checkout: Path, file: Path, copies: int) -> As
             await page.add_init_script(TIME_FIRST_PAGE)
             await page.goto(f"{link['url']}#start={link['code']}")
             await page.locator(".link-card .primary").click()
-            await page.locator(".titles", has_text="Signed in as").wait_for()
+            await page.locator(".titles", has_text="Signed in as").wait_for(state="attached")
             yield page, link["url"]
     finally:
         server.stdin.close()

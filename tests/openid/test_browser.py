@@ -104,7 +104,7 @@ async def test_a_student_signs_in_and_links_telegram_and_the_next_person_is_aske
         assert (await campus.client.login_by_link(parameters_of(link)["start"])).user.username == "ada"
         await tab.say("/password", "only administrators have passwords")
 
-        await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
+        await tab.from_account("Sign out")
         await tab.shows("still open")
         await campus.sign_out_there(tab)
         await tab.page.goto(url)

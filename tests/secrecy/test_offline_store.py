@@ -85,7 +85,7 @@ async def test_the_store_has_no_secret_and_follows_the_course_and_the_session(si
         "Find the answer"
     ]
 
-    await tab.button("Sign out").click()
+    await tab.from_account("Sign out")
     await expect(page.locator(".titles")).to_contain_text("Not signed in")
     await until_stored(tab, lambda stored: not stored)
 
@@ -111,7 +111,7 @@ async def test_the_next_user_keeps_a_material_while_the_former_worker_is_busy(si
     (worker,) = page.context.service_workers
     await worker.evaluate("addEventListener('message', (event) => event.waitUntil(new Promise(() => {})))")
     await page.evaluate("navigator.serviceWorker.controller.postMessage('')")
-    await tab.button("Sign out").click()
+    await tab.from_account("Sign out")
     await until_stored(tab, lambda stored: not stored)
 
     await tab.sign_in("linus")

@@ -98,8 +98,12 @@ class Overviews:
             "spans": drawing.spans(reply.text),
             "blocks": drawing.blocks(reply.text),
             "buttons": [[*map(drawing.button, row)] for row in reply.buttons],
-            "places": [{**drawing.button(each.button), "count": each.count} for each in screen.places],
-            "widePlaces": [*map(drawing.button, screen.wide_places)],
+            "places": [
+                {**drawing.button(each.button), "count": each.count, "group": each.group}
+                for each in screen.places
+            ],
+            "hints": dict(screen.hints),
+            "name": screen.name,
             "revisions": revisions,
             "term": screen.term,
             "pastTerm": chat.state.past_term_name,

@@ -28,7 +28,7 @@ _PAGE = """<!doctype html>
 <link rel="stylesheet" href="../static/tokens.css">
 <link rel="stylesheet" href="../static/style.css">
 <link rel="stylesheet" href="../static/components/components.css">
-<link rel="stylesheet" href="../static/chat.css">
+<link rel="stylesheet" href="../static/page.css">
 <main class="placeholder"><h1>{title}</h1><p>{text}</p>{form}</main>
 </html>
 """

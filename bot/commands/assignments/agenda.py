@@ -95,7 +95,7 @@ async def _what_waits(chat: Chat, assignments: Sequence[Assignment], days: Days 
     agenda = await _agenda(chat, assignments, days, with_done=True)
     due = agenda.within[:PAGE_ITEMS] if days else ()
     return card(
-        waiting if tasks else _("Nothing waits for you."),
+        waiting if tasks else _("You're all caught up."),
         task_list(tasks),
         Listing([assignment_row(chat, each, agenda.own) for each in due], _("Due soon")),
         buttons=[menu_button("assignments")],

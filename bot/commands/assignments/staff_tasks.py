@@ -56,7 +56,7 @@ async def staff_tasks(
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
-        Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext")]),
+        Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext").primary]),
         *_few([each for each in releases if each.count]),
         Task(
             questions,

@@ -1,35 +1,39 @@
-"""The overview of instructors, assistants and administrators: what waits, and who has not handed in."""
+"""The overview of instructors, assistants and administrators: what waits, and what is coming."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
+from bot.arguments.weeks import week_name
 from bot.chat import Chat
-from bot.client import Assignment, Event, Forum, ListSlice, Progress, User
+from bot.client import Assignment, Event, Forum, ListSlice, Progress, PublicationState, Scheduled, User, Week
 from bot.commands.announcements.news import LATELY
 from bot.commands.assignments.staff_tasks import join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
+from bot.commands.overview.hints import hints_for
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
-from bot.core.blocks import Listing, Row
+from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.context import SECTIONS
 from bot.core.dates import elapsed
 from bot.core.declarations.overview import Place, Screen
 from bot.core.declarations.roles import MAY_ANNOUNCE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
-from bot.core.richtext import plain
 from bot.replies import button
+from bot.replies.publication import state_badge
+from bot.replies.scheduled import scheduled_label
 from protos.shared.name_order import name_list
 
 FRESH = timedelta(seconds=30)
 """No event tells of what colleagues save through another process, so a visible page asks this often."""
 SOON = timedelta(days=3)
 """Earlier than this, hardly anybody has handed in."""
-COMING_SHOWN = 2
+COMING_SHOWN = 6
+OUTSTANDING_SHOWN = 2
 NAMES_SHOWN = 3
 
 
@@ -44,7 +48,9 @@ class StaffOverview:
 
     async def screen(self, chat: Chat, looked_at: Mapping[str, float]) -> Screen:
         screen = await (_teaching if chat.role is Role.INSTRUCTOR else _administering)(chat)
-        return replace(screen, term=await latest_term_name(chat))
+        name = (await chat.lms.account()).name
+        hints = hints_for(Role.ASSISTANT if Role.ASSISTANT in chat.roles else chat.role)
+        return replace(screen, term=await latest_term_name(chat), name=name, hints=hints)
 
 
 async def _teaching(chat: Chat) -> Screen:
@@ -55,27 +61,62 @@ async def _teaching(chat: Chat) -> Screen:
     students = (await chat.lms.get_part(Progress, ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
-        outstanding = [await _outstanding(chat, each) for each in _nearest(chat, incomplete)]
+        outstanding = {each.id: await _outstanding(chat, each) for each in _nearest(chat, incomplete)}
+    overdue = (outstanding.get(each.id) for each in assignments if each.past_due)
     has_published = any(each.is_published for each in assignments)
-    first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps()]
+    first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps(students)]
+    caught_up = [] if tasks or first_steps else [_("You're all caught up.")]
     reply = overview_reply(
         *describe_sections(sections),
-        task_list(tasks, _("Waiting for you")) if tasks else _("Nothing waits for you."),
-        Listing(list(filter(None, outstanding)), _("Not handed in")),
+        *caught_up,
+        task_list(tasks, _("Waiting for you")),
         *first_steps,
-        _course(chat),
+        Listing(list(filter(None, overdue)), _("Not handed in")),
+        Listing(await _coming(chat, assignments, outstanding), _("Coming up")),
+        buttons=_shortcuts(),
     )
+    to_grade = sum(each.count for each in tasks if each.button.data == "pending")
+    course, of_class = _("Course"), _("Class")
     places = (
-        Place(menu_button("pending"), sum(each.count for each in tasks if each.button.data == "pending")),
         Place(menu_button("questions"), forum.waiting),
-        Place(button(_("Gradebook"), "gradebook")),
+        Place(menu_button("materials"), group=course),
+        Place(menu_button("assignments"), group=course),
+        Place(button(_("Polls and attendance"), "polls"), group=course),
+        Place(menu_button("pending"), to_grade, of_class),
+        Place(button(_("Gradebook"), "gradebook"), group=of_class),
+        Place(button(_("Students"), "students"), group=of_class),
+        Place(menu_button("course")),
     )
-    others = (
-        *map(menu_button, ("assignments", "submissions", "materials", "polls")),
-        button(_("Students"), "students"),
-    )
-    users = [menu_button("users")] if Role.ADMINISTRATOR in chat.roles else []
-    return Screen(reply, places, chat.calendar.now() + FRESH, (*others, *users, menu_button("course")))
+    return Screen(reply, places, chat.calendar.now() + FRESH)
+
+
+async def _coming(
+    chat: Chat, assignments: Sequence[Assignment], outstanding: Mapping[str, Row | None]
+) -> list[Row]:
+    """The next deadlines and publications. An assignment that is due soon names who has not handed in."""
+    calendar, dated = chat.calendar, list[tuple[datetime, Row]]()
+
+    def add_publication(at: datetime | None, opener: Button) -> None:
+        if at and at > calendar.now():
+            badge = state_badge(PublicationState.SCHEDULED)
+            dated.append((at, Row(opener.label, when=calendar.when(at), badge=badge, button=opener)))
+
+    for each in assignments:
+        opener = button(each.label, "assignments", each.id)
+        if each.state is PublicationState.SCHEDULED and not each.rules.awaited_week_id:
+            add_publication(each.publish_at, opener)
+        elif each.state is PublicationState.PUBLISHED and not each.past_due:
+            row = Row(each.label, when=calendar.when_due(each.due, _("due")), button=opener)
+            dated.append((each.due, outstanding.get(each.id) or row))
+    for week in await chat.lms.get_all(Week):
+        if not week.stopped:
+            add_publication(week.publish_at, button(week_name(week.number, week.title), "materials"))
+    for item in await chat.lms.get_all(Scheduled):
+        if not (item.awaits_week or item.stopped):
+            add_publication(
+                item.delayed_until or item.at, button(scheduled_label(item), "scheduled", item.id)
+            )
+    return [row for _at, row in sorted(dated, key=lambda each: each[0])[:COMING_SHOWN]]
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
@@ -90,7 +131,7 @@ def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
     by_state: dict[bool, list[Assignment]] = {True: [], False: []}
     for each in required:
         by_state[each.past_due].append(each)
-    return [*by_state[True][-1:], *by_state[False][:COMING_SHOWN]]
+    return [*by_state[True][-1:], *by_state[False][:OUTSTANDING_SHOWN]]
 
 
 async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
@@ -105,37 +146,37 @@ async def _outstanding(chat: Chat, assignment: Assignment) -> Row | None:
     may_write = not assignment.past_term and (chat.roles & MAY_ANNOUNCE or SECTIONS.get())
     return Row(
         assignment.label,
-        [ngettext("{count} student", "{count} students", missing.total)],
+        [
+            ngettext(
+                "{count} student has not handed in", "{count} students have not handed in", missing.total
+            ),
+            names,
+        ],
         chat.calendar.when_due(assignment.due, _("was due") if assignment.past_due else _("due")),
-        body=plain(names),
         button=button(assignment.label, "outstanding", assignment.id),
         actions=[button(_("Send a message"), "message", f"outstanding={assignment.id}")] if may_write else [],
     )
 
 
-def _course(chat: Chat) -> Listing:
-    """The lists that a phone's bar lacks. An assistant loses the buttons that need a permission."""
-    users = [(menu_button("users"),)] if Role.ADMINISTRATOR in chat.roles else []
-    rows: Sequence[Sequence[Button]] = (
-        (menu_button("assignments"), menu_button("newassignment"), menu_button("newquiz")),
-        (menu_button("submissions"),),
-        (menu_button("materials"), menu_button("upload"), button(_("Publish a week"), "week")),
-        (menu_button("announcements"), button(_("Write an announcement"), "announce")),
-        (menu_button("polls"), menu_button("preparepoll")),
-        (menu_button("attendance"), menu_button("takeattendance")),
-        (button(_("Students"), "students"), menu_button("invite"), menu_button("teams")),
-        *users,
-        (menu_button("course"),),
-    )
-    return Listing([Row(first.label, button=first, actions=others) for first, *others in rows], _("Course"))
+def _shortcuts() -> list[Button]:
+    """An assistant loses those that need a permission."""
+    return [
+        button(_("Write an announcement"), "announce"),
+        *map(menu_button, ("newassignment", "newquiz", "upload", "preparepoll", "takeattendance")),
+        *map(menu_button, ("invite", "announcements")),
+    ]
 
 
-def _first_steps() -> Listing:
+def _first_steps(students: int) -> Listing:
     steps = (
-        (menu_button("invite"), _("One link for all students")),
-        (button(_("Publish a week"), "week"), _("Files, assignments and quizzes")),
+        (menu_button("invite"), _("One link for all students"), "people", students > 0),
+        (button(_("Publish a week"), "week"), _("Files, assignments and quizzes"), "book", False),
     )
-    rows = [Row(step.label, [detail], button=step) for step, detail in steps]
+    done = Badge(_("Done"), Tone.GOOD)
+    rows = [
+        Row(step.label, [detail], badge=done if is_done else None, button=step, picture=picture)
+        for step, detail, picture, is_done in steps
+    ]
     return Listing(rows, _("First steps"))
 
 
@@ -151,7 +192,7 @@ async def _administering(chat: Chat) -> Screen:
     )
     add_user, invite, teach = map(menu_button, ("adduser", "invite", "teach"))
     if instructors:
-        state, buttons = _("Nothing waits for you."), [add_user, invite, teach]
+        state, buttons = _("You're all caught up."), [add_user, invite, teach]
     else:
         state = _("Nobody teaches this course yet. Teach it yourself, or add an instructor.")
         buttons = [teach.primary, add_user, invite]

@@ -19,6 +19,7 @@ from bot.client import (
     Material,
     TeamRatings,
     Thread,
+    User,
     Week,
 )
 from bot.commands.announcements.news import (
@@ -35,6 +36,7 @@ from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, u
 from bot.commands.assignments.rating_links import owed_ratings, ratings_to_do
 from bot.commands.course.terms import latest_term_name
 from bot.commands.materials.overview import current_week, material_row
+from bot.commands.overview.hints import hints_for
 from bot.commands.overview.kept import Kept
 from bot.commands.overview.layout import overview_reply
 from bot.commands.routing import menu_button
@@ -42,7 +44,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.dates import elapsed
 from bot.core.declarations.overview import Place, Screen
 from bot.core.i18n import _
-from bot.core.messages import Button
+from bot.core.messages import Button, Role
 from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.review_lines import reviews_to_write
@@ -90,6 +92,7 @@ class StudentOverview:
         self._answered = Kept[list[StaffAnswer]]()
         self._forum = Kept[Forum]()
         self._term = Kept[str]()
+        self._account = Kept[User]()
         self._ratings = Kept[list[TeamRatings]]()
 
     def note_event(self, event: Event) -> bool:
@@ -106,6 +109,7 @@ class StudentOverview:
                 self._answered,
                 self._forum,
                 self._term,
+                self._account,
             )
         elif event.kind in ABOUT_THREADS:
             parts = [self._forum]
@@ -212,14 +216,15 @@ class StudentOverview:
         )
         soon = sum(each.is_owed and elapsed(now, each.due) <= LATELY for each in to_do)
         places = (
-            Place(menu_button("assignments"), soon),
-            Place(menu_button("materials"), sum(map(is_new, to_read))),
-            Place(button(_("Grades"), "grades"), sum(map(is_new, graded))),
             Place(menu_button("questions"), forum.unread),
+            Place(menu_button("materials"), sum(map(is_new, to_read)), _("Course")),
+            Place(menu_button("assignments"), soon, _("Course")),
+            Place(button(_("Grades"), "grades"), sum(map(is_new, graded))),
         )
         term = await self._term.get(lambda: latest_term_name(chat))
+        name = (await self._account.get(chat.lms.account)).name
         changes = [*_deadlines(assignments), *(ratings.late_from for ratings in owed)]
-        return Screen(reply, places, min(changes, default=None), term=term)
+        return Screen(reply, places, min(changes, default=None), term, name, hints_for(Role.STUDENT))
 
 
 async def _read_assignments(chat: Chat) -> list[Assignment]:

@@ -4,7 +4,7 @@ registry."""
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any, Protocol
 
@@ -21,6 +21,8 @@ class Place:
 
     button: Button
     count: int = 0
+    group: str = ""
+    """The heading above it. On a phone, each group is one entry."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,10 +31,12 @@ class Screen:
     places: tuple[Place, ...]
     changes_at: datetime | None = None
     """When it is outdated without any event, as at a deadline."""
-    wide_places: tuple[Button, ...] = ()
-    """Further entries of the bar, for which a phone has no room."""
     term: str = ""
     """The name of the user's latest term. Empty while the course has only one."""
+    name: str = ""
+    """The user's full name."""
+    hints: Mapping[str, str] = field(default_factory=dict)
+    """By the data of a place's button, a sentence that the bot understands there."""
 
 
 class Overview(Protocol):

@@ -134,17 +134,17 @@ async def test_events_keep_a_students_overview_current_and_read_only_what_they_l
 async def test_staff_see_what_waits_and_who_has_not_handed_in(room) -> None:
     grace, ada = await room.open("grace"), await room.open("ada")
     screen = await overview(grace)
-    assert "Nothing waits for you." in text_of(screen)
+    assert "First steps" in text_of(screen)
     assert "invite" in [each["data"] for each in buttons_of(screen)]
     await grace.say("/newassignment Essay 10 +2d Write about it.")
     await grace.press("Confirm")
     await set_assignment(grace, "Thesis")
     await hand_in(ada)
     screen = await showing(grace, screen, "1 submission to grade")
-    assert counts(screen) == {"pending": 1, "questions": 0, "gradebook": 0}
+    assert {place: count for place, count in counts(screen).items() if count} == {"pending": 1}
     assert "Linus" in text_of(screen)
     assert "Ada" not in text_of(screen)
-    assert "Thesis" not in text_of(screen), "it is not due soon"
+    assert text_of(screen).count("not handed in") == 1, "the thesis is not due soon"
     assert 0 < screen["seconds"] <= 30, "other graders cause no event"
     await grace.say("/grade S1 8")
     screen = await showing(grace, screen, "1 draft grade to release · Essay")
@@ -165,20 +165,24 @@ async def test_an_assistant_sees_their_section_and_only_what_they_may_do(room) -
     tom = await room.open()
     await tom.sign_in("tom", "purple walrus tom")
     screen = await overview(tom)
-    assert text_of(screen).startswith("Section: Lab\nNothing waits for you.\nNot handed in\n• Essay")
-    assert "1 student\nEdsger" in text_of(screen)
+    assert text_of(screen).startswith("Section: Lab\nYou're all caught up.\nComing up\n• Essay")
+    assert "1 student has not handed in · Edsger" in text_of(screen)
     offered = {each["data"] for each in buttons_of(screen)}
     assert "message:outstanding=A1" in offered
     assert offered.isdisjoint({"newassignment", "upload", "release:A1"})
 
 
-async def test_the_overview_has_the_places_that_the_bar_of_a_phone_lacks(room) -> None:
-    root = await room.open("root")
-    await root.say("/teach")
-    await root.press("Confirm")
-    screen = await overview(root)
-    places = {each["data"] for each in screen["widePlaces"]}
-    assert {"students", "users"} <= places <= {each["data"] for each in buttons_of(screen)}
+async def test_staff_see_deadlines_and_publications_in_their_order(room) -> None:
+    grace = await room.open("grace")
+    for line in (
+        "/newassignment Essay 10 +9d Write about it.",
+        "/announce at=+5d Bring a laptop.",
+        "/newassignment Proof 10 +4d Prove it.",
+    ):
+        await grace.say(line)
+        await grace.press("Confirm")
+    coming = text_of(await overview(grace)).partition("Coming up\n")[2].splitlines()
+    assert [re.search("Essay|laptop|Proof", line)[0] for line in coming] == ["Proof", "laptop", "Essay"]
 
 
 async def test_the_first_steps_stay_while_the_work_is_unpublished(room) -> None:

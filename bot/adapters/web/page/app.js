@@ -1,9 +1,10 @@
 // The page's layout, and its start.
 
 import { CHAT, isThreads, PROJECTOR, sheetAt, withoutSpot } from "./addresses.js";
+import { BottomBar, GroupTabs, Header } from "./bar.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
-import { AccountsCard, AccountsDialog, followDemo, OwnExamples } from "./demo.js";
+import { AccountsCard, followDemo, OwnExamples } from "./demo.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { device } from "./device/own.js";
 import { followDevice } from "./device/session.js";
@@ -14,8 +15,8 @@ import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
 import { followNotices, Notice } from "./notice.js";
 import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedWorks } from "./on_demand.js";
-import { isSignOut, outbox, press } from "./outbox.js";
-import { Bar, followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
+import { isSignOut, outbox } from "./outbox.js";
+import { followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
 import { BlockedProjector, ToProjector } from "./poll/window.js";
 import { followRecipient } from "./recipient.js";
@@ -26,7 +27,6 @@ import { spokenText } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
 import { askingTask } from "./tasks/steps.js";
 import { Task } from "./tasks/task.js";
-import { Term } from "./term.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
 import { UndoOffer } from "./undo_offer.js";
@@ -57,11 +57,12 @@ function App() {
   const hasOtherField = task || isThreads(address) || sheetAt(address);
   const offersAccounts = accounts.length > 0 && !user && !secret && !messages.some(({ own }) => own);
   return html`
-    <div class="frame" inert=${covered}>
+    <div class="frame ${user ? "signed-in" : ""} ${isBeside ? "roomy" : ""}" inert=${covered}>
+      <${Header} />
       <div class="chat" inert=${covered}>
-        <${Header} />
         <main onKeyDown=${typeIntoInput}>
           <${Connection} />
+          ${user && html`<${GroupTabs} />`}
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
             ${layout && !place && html`<${Overview}><${OwnExamples} /><//>`}
@@ -75,12 +76,12 @@ function App() {
               <${LinkCard} />
               <${Notice} />
               <${UndoOffer} />
-              ${!taskHasInput && html`<${Composer} label=${hasOtherField ? _("Message to Homeroom") : _("Message")} />`}
+              ${!taskHasInput && html`<${Composer} label=${hasOtherField ? _("Message to Homeroom") : _("Message")} teaches />`}
             </div>
           </div>
         </main>
       </div>
-      ${user && html`<${Bar} />`}
+      ${user && html`<${BottomBar} />`}
     </div>
     ${subject && html`<${Side} subject=${subject} opener=${opener} modal=${covered} />`}
     <${LoadedPoll} />
@@ -119,28 +120,6 @@ function SigningOut() {
         <p>${_("This needs a connection. If you cannot wait, delete this browser's cookies and close it.")}</p>
       </section>
     </main>`;
-}
-
-function Header() {
-  const { course, user, accounts } = useStore(chat);
-  const [isSwitching, setSwitching] = useState(false);
-  /** @type {(name: Parameters<typeof icon>[0], label: string, onClick: () => void) => unknown} */
-  const button = (name, label, onClick) => html`
-    <button type="button" class="button quiet" title=${label} onClick=${onClick}>
-      ${icon(name)}<span class="label">${label}</span>
-    </button>`;
-  return html`
-    <header class="header">
-      <img class="logo" src="static/icon.svg" alt="" />
-      <div class="titles">
-        <h1 title=${course}>${course || "Homeroom"}</h1>
-        <p key=${user}><${Term} />${user ? _("Signed in as {user}", { user }) : _("Not signed in")}</p>
-      </div>
-      ${accounts.length > 0 && button("people", _("Switch account"), () => setSwitching(true))}
-      ${button("help", _("Help"), () => press("help"))}
-      ${user && button("signOut", _("Sign out"), () => press("logout"))}
-      ${isSwitching && html`<${AccountsDialog} onClose=${() => setSwitching(false)} />`}
-    </header>`;
 }
 
 /** @type {string | undefined} */

@@ -1,5 +1,6 @@
 // The input below the messages: the message box, or the password field.
 
+import { entryAt } from "./bar.js";
 import { chat } from "./chat.js";
 import { useCompletion } from "./completion.js";
 import { attempt, HiddenUsername, NewPassword } from "./credentials.js";
@@ -7,7 +8,9 @@ import { attach, detach, draft, isEmpty } from "./draft.js";
 import { UploadingFile } from "./files.js";
 import { input, isTouch } from "./focus.js";
 import { IconButton, icon } from "./icons.js";
+import { navigation } from "./navigation.js";
 import { outbox, sendCommand, sendDraft, sendPassword } from "./outbox.js";
+import { overview } from "./overview.js";
 import { Recipient } from "./recipient.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
@@ -21,8 +24,11 @@ const COMPOSING_KEY_CODE = 229;
 /** @param {Event} event */
 const keepKeyboardOpen = (event) => event.preventDefault();
 
-/** @param {{label?: string}} props */
-export function Composer({ label = _("Message") }) {
+/**
+ * With `teaches`, the empty box shows a sentence that fits the place.
+ * @param {{label?: string, teaches?: boolean}} props
+ */
+export function Composer({ label = _("Message"), teaches = false }) {
   const { secret, credentials, user, generation } = useStore(chat);
   const { isRunning } = useStore(attempt);
   const { problem } = useStore(draft);
@@ -33,7 +39,7 @@ export function Composer({ label = _("Message") }) {
   return html`
     <div class="composer">
       <div role="alert">${problem && html`<p key=${problem} class="problem">${problem}</p>`}</div>
-      ${secret && !isSigningIn ? html`<${credentials?.isNew ? NewPassword : PasswordForm} />` : html`<${MessageForm} key=${generation} label=${label} />`}
+      ${secret && !isSigningIn ? html`<${credentials?.isNew ? NewPassword : PasswordForm} />` : html`<${MessageForm} key=${generation} label=${label} teaches=${teaches} />`}
     </div>`;
 }
 
@@ -70,17 +76,27 @@ function PasswordForm() {
         <input id="input" ref=${field} type="password" name="password" autocomplete="current-password"
           enterkeyhint="send" aria-label=${label} placeholder=${label} />
         <button type="button" class="button quiet" onClick=${() => sendCommand("/cancel")}>${_("Cancel")}</button>
+        <${SendButton} ready />
       </div>
-      <${SendButton} ready />
     </form>`;
 }
 
-/** @param {{label: string}} props */
-function MessageForm({ label }) {
+/** The sentence for the open place, as the empty box shows it. */
+function useHint() {
+  const { address, isBeside } = useStore(navigation);
+  const example = useStore(overview).screen?.hints[entryAt(address)?.data ?? address];
+  if (!example) return "";
+  return isBeside ? _("Ask or tell Homeroom: “{example}”", { example }) : _("“{example}”", { example });
+}
+
+/** @param {{label: string, teaches: boolean}} props */
+function MessageForm({ label, teaches }) {
   const { user, messages } = useStore(chat);
   const content = useStore(draft);
   useStore(left);
   const { text, files, replyTo } = content;
+  const hint = useHint();
+  const hasRecipient = Boolean(replyTo || currentRecipient());
   const box = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
   const isTypedOver = useRef(false);
   const [hasFocus, setFocus] = useState(false);
@@ -91,7 +107,8 @@ function MessageForm({ label }) {
     if (!box.current || !field) return;
     field.style.minHeight = `${field.offsetHeight}px`; // or the messages would scroll while it is measured
     box.current.style.height = "0";
-    box.current.style.height = `${box.current.scrollHeight}px`;
+    // A long hint must not make the empty box higher.
+    if (box.current.value) box.current.style.height = `${box.current.scrollHeight}px`;
     field.style.minHeight = "";
   }
   useLayoutEffect(fitHeight, [text]);
@@ -157,15 +174,16 @@ function MessageForm({ label }) {
     <form class="input-row" onSubmit=${submit}>
       <div class="input-box">
         <textarea id="input" ref=${box} rows="1" dir="auto" value=${text} autocomplete="off"
-          autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label} placeholder=${label}
-          aria-describedby=${replyTo || currentRecipient() ? "recipient" : undefined} ...${completion.inputAttributes}
+          autocapitalize=${isProse ? "sentences" : "none"} aria-label=${label}
+          placeholder=${(teaches && !hasRecipient && hint) || label}
+          aria-describedby=${hasRecipient ? "recipient" : undefined} ...${completion.inputAttributes}
           onBeforeInput=${onBeforeInput} onInput=${onInput}
           onKeyDown=${onKeyDown} onPaste=${onPaste}
           onFocus=${() => setFocus(true)} onBlur=${() => setFocus(false)} />
         ${user && html`<${FilePicker} />`}
         ${user && !text && isTouch() && html`<${FilePicker} camera />`}
+        <${SendButton} ready=${!isEmpty(content)} />
       </div>
-      <${SendButton} ready=${!isEmpty(content)} />
     </form>`;
 }
 

@@ -1,7 +1,7 @@
-// Shows a message that arrives while the conversation is closed: as one line, or whole if it must be read.
+// The toast with a task's result, or with a message that arrives while the conversation is closed.
 
 import { chat, plainText } from "./chat.js";
-import { IconButton } from "./icons.js";
+import { Toast } from "./components/notes.js";
 import { otherMeanings } from "./message.js";
 import { CHAT, go, navigation, setTask, shownTask } from "./navigation.js";
 import { outbox, press } from "./outbox.js";
@@ -12,8 +12,16 @@ import { html } from "./ui.js";
 
 const TASKS_MAX = 50;
 
-const notice = new Store({ id: 0 });
+const notice = new Store({ id: 0, resultId: 0 });
 const dismiss = () => notice.set({ id: 0 });
+
+/**
+ * Shows the outcome of a task that has just been closed, until the user moves on.
+ * @param {import("./protocol.js").Message} message
+ */
+export function showResult({ id }) {
+  notice.set({ id, resultId: id });
+}
 
 /** Call it after `followAddress`, which decides whether a reply is in view. */
 export function followNotices() {
@@ -44,32 +52,35 @@ export function followNotices() {
     notice.set({ id: shown?.id ?? 0 });
   });
   navigation.subscribe((before) => {
-    const { address } = navigation.state;
+    const { address, task } = navigation.state;
     const message = chat.state.messages.find(({ id }) => id === notice.state.id);
-    const isOutdated = !message?.task && address !== before.address;
+    const hasMoved = address !== before.address;
+    const isResult = notice.state.id === notice.state.resultId;
+    const isOutdated = isResult ? hasMoved || (task && task !== before.task) : hasMoved && !message?.task;
     if (address === CHAT || isOutdated || message?.task?.id === shownTask()) dismiss();
   });
 }
 
 /** Screen readers get the message from `Announcements`. */
 export function Notice() {
-  const { id } = useStore(notice);
+  const { id, resultId } = useStore(notice);
   const message = useStore(chat).messages.find((each) => each.id === id);
   if (!message) return null;
   const open = () => (message.task ? setTask(message.task.id) : go(CHAT));
   const isWhole = mustBeRead(message);
   const lines = plainText(message.spans).trim().split(/\n+/);
   const text = isWhole ? lines.join("\n") : lines.slice(0, message.place ? 1 : 2).join(" · ");
+  const undo = id === resultId && message.buttons.flat().find(({ data }) => data.startsWith("undo:"));
+  /** @type {(label: string, onClick: () => void) => unknown} */
+  const button = (label, onClick) =>
+    html`<button type="button" class="button" onClick=${onClick}>${label}</button>`;
+  const opener = html`
+    <button key=${text} type="button" class="arrived-text" dir="auto" onClick=${open}>${text || _("Chat")}</button>`;
   return html`
     <div class="arrived ${message.kind} ${isWhole ? "is-whole" : ""}">
-      <button key=${text} type="button" class="arrived-text" dir="auto" onClick=${open}>${text || _("Chat")}</button>
-      ${
-        message.place &&
-        otherMeanings(message).map(
-          ({ label, data }) =>
-            html`<button type="button" class="button" onClick=${() => press(data, id)}>${label}</button>`,
-        )
-      }
-      <${IconButton} name="close" label=${_("Hide this message")} onClick=${dismiss} />
+      <${Toast} text=${opener} onClose=${dismiss}>
+        ${message.place && otherMeanings(message).map(({ label, data }) => button(label, () => press(data, id)))}
+        ${undo && button(undo.label, () => press(undo.data))}
+      <//>
     </div>`;
 }

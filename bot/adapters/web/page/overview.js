@@ -1,14 +1,15 @@
-// The first screen, and the bar with the counts. The server only says that they have changed.
+// The first screen, whose response also has the entries of the bar. The server only says that they have changed.
 
-import { DEVICE, GRADEBOOK } from "./addresses.js";
+import { GRADEBOOK } from "./addresses.js";
 import { RequestError, request } from "./api.js";
-import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
+import { Blocks, buttonsIn } from "./blocks.js";
 import { chat } from "./chat.js";
+import { PageHeader } from "./components/header.js";
 import { icon } from "./icons.js";
-import { CHAT, choose, DESK, go, navigation, OVERVIEW } from "./navigation.js";
+import { choose, DESK, navigation, OVERVIEW } from "./navigation.js";
 import { sendCommand } from "./outbox.js";
 import { saves } from "./saves.js";
-import { closePanel, side } from "./side.js";
+import { side } from "./side.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
 import { html, useLayoutEffect, useRef } from "./ui.js";
@@ -25,24 +26,6 @@ const RETRY_SECONDS = 5;
 /** Some changes have no event, so a visible overview reads everything again. Each page has its own interval. */
 const FRESH_SECONDS = 300 - 60 * Math.random();
 const WAIT_SECONDS_MAX = 3600;
-const COUNT_MAX = 99;
-
-/** @type {Record<string, Parameters<typeof icon>[0]>} */
-const ICONS = {
-  assignments: "tasks",
-  audit: "clock",
-  course: "sliders",
-  gradebook: "table",
-  grades: "award",
-  materials: "book",
-  pending: "edit",
-  polls: "bars",
-  questions: "inbox",
-  students: "people",
-  submissions: "file",
-  status: "servers",
-  users: "key",
-};
 
 export const overview = new Store({ screen: /** @type {Screen | null} */ (null), failure: "" });
 
@@ -163,6 +146,28 @@ export const CONTROLS = {
   isWhole: true,
 };
 
+/** @type {Record<string, Parameters<typeof icon>[0]>} */
+const SHORTCUT_ICONS = {
+  announce: "edit",
+  announcements: "inbox",
+  ask: "help",
+  invite: "people",
+  newassignment: "file",
+  newquiz: "tasks",
+  preparepoll: "bars",
+  takeattendance: "check",
+  teach: "book",
+  upload: "attach",
+};
+
+/** @param {import("./protocol.js").Button} button */
+function shortcut({ label, data, weight }) {
+  return html`
+    <button key=${data} type="button" class="button ${weight ?? ""}" data-press=${data} onClick=${() => choose(data)}>
+      ${icon(SHORTCUT_ICONS[data] ?? "more")}${label}
+    </button>`;
+}
+
 /** @param {{children?: unknown}} props */
 export function Overview({ children }) {
   const { screen, failure } = useStore(overview);
@@ -173,55 +178,22 @@ export function Overview({ children }) {
   const others = screen?.buttons.flat().filter(({ data }) => !shown.has(data)) ?? [];
   const isOutdated = failure && screen && !chat.state.failure;
   return html`
-    <section id="overview" class="pane" ref=${frame} tabindex="0" aria-labelledby="overview-title" aria-busy=${!screen && !failure}
+    <section id="overview" class="pane" ref=${frame} tabindex="0" aria-label=${_("Overview")} aria-busy=${!screen && !failure}
       onScroll=${() => {
         scrollTop = frame.current?.scrollTop ?? 0;
       }}>
-      <h2 id="overview-title" class="visually-hidden">${_("Overview")}</h2>
-      ${isOutdated && html`<p class="problem">${_("This may be out of date. {reason}", { reason: failure })}</p>`}
-      ${children}
-      ${screen ? html`<${Blocks} blocks=${blocks} controls=${CONTROLS} />` : html`<p class="quiet-text">${failure || _("Loading…")}</p>`}
-      <div class="buttons">
-        ${others.map((each) => html`<${ReplyButton} key=${each.data + each.label} button=${each} controls=${CONTROLS} />`)}
-        ${screen && html`<button type="button" class="button" onClick=${() => go(DEVICE)}>${_("App and notifications")}</button>`}
+      <${PageHeader} title=${_("Overview")} />
+      <div class="overview-lists">
+        ${isOutdated && html`<p class="problem">${_("This may be out of date. {reason}", { reason: failure })}</p>`}
+        ${children}
+        ${screen ? html`<${Blocks} blocks=${blocks} controls=${CONTROLS} />` : html`<p class="quiet-text">${failure || _("Loading…")}</p>`}
       </div>
+      ${
+        others.length > 0 &&
+        html`<div class="shortcuts">
+          <h3>${_("Shortcuts")}</h3>
+          ${others.map(shortcut)}
+        </div>`
+      }
     </section>`;
-}
-
-export function Bar() {
-  const { address, unread } = useStore(navigation);
-  const { screen } = useStore(overview);
-  const wide = (screen?.widePlaces ?? []).map((button) => ({ ...button, count: 0 }));
-  const places = [...(screen?.places ?? []), ...wide].map(({ label, data, count }) => ({
-    target: data,
-    picture: ICONS[data] ?? "file",
-    label,
-    count,
-    open: () => choose(data),
-  }));
-  function showOverview() {
-    closePanel();
-    go(OVERVIEW);
-  }
-  /** @type {typeof places} */
-  const all = [
-    { target: OVERVIEW, picture: "home", label: _("Overview"), count: 0, open: showOverview },
-    { target: CHAT, picture: "chat", label: _("Chat"), count: unread, open: () => go(CHAT) },
-    ...places,
-  ];
-  const current = all.find(({ target }) => target === address.split("/")[0].replace("progress", "students"));
-  /** @param {typeof places[0]} place */
-  const link = (place) => html`
-    <a key=${place.label} href="#${place.target}" aria-current=${place === current ? "page" : undefined}
-      class=${wide.some(({ data }) => data === place.target) ? "on-rail" : undefined}
-      onClick=${(/** @type {MouseEvent} */ event) => {
-        if (event.ctrlKey || event.metaKey || event.shiftKey) return;
-        event.preventDefault();
-        place.open();
-      }}>
-      <span class="place-icon">${icon(place.picture)}</span>
-      <span class="place-label">${place.label}</span>
-      ${place.count > 0 && html`<span key=${place.count} class="count">${place.count > COUNT_MAX ? `${COUNT_MAX}+` : place.count}</span>`}
-    </a>`;
-  return html`<nav class="bar" aria-label=${_("Course")}>${all.map(link)}</nav>`;
 }

@@ -259,8 +259,9 @@ export interface Screen {
   spans: Span[];
   blocks: Block[];
   buttons: Button[][];
-  places: (Button & { count: number })[];
-  widePlaces: Button[];
+  places: (Button & { count: number; group: string })[];
+  hints: Record<string, string>;
+  name: string;
   revisions: { materials: number; work: number; questions: number };
   seconds: number | null;
   term: string;

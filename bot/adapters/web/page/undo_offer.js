@@ -1,7 +1,7 @@
 // Offers to undo the last action of a place. A command's result has its own button.
 
 import { actions } from "./actions.js";
-import { IconButton } from "./icons.js";
+import { Toast } from "./components/notes.js";
 import { navigation } from "./navigation.js";
 import { press } from "./outbox.js";
 import { useChanges } from "./store.js";
@@ -25,9 +25,9 @@ export function UndoOffer() {
       ${
         data &&
         html`<div class="arrived">
-          <span class="arrived-text undo-text">${_("Saved")}</span>
-          <button type="button" class="button" onClick=${() => press(data)}>${_("Undo")}</button>
-          <${IconButton} name="close" label=${_("Hide this message")} onClick=${() => setData("")} />
+          <${Toast} text=${_("Saved")} onClose=${() => setData("")}>
+            <button type="button" class="button" onClick=${() => press(data)}>${_("Undo")}</button>
+          <//>
         </div>`
       }
     </div>`;

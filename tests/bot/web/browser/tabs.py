@@ -154,8 +154,16 @@ class Tab:
         await (await self.action(label)).click()
 
     def place(self, label: str) -> Locator:
-        """An entry of the bar."""
-        return self.page.locator(".bar a", has_text=label)
+        """An entry of the bar, or on a phone a tab of the open group."""
+        return self.page.locator(".bar a, .group-tabs a", has_text=label)
+
+    async def from_account(self, label: str) -> None:
+        """Presses an item of the user's menu. A phone has it only on the overview and in the chat."""
+        opener = self.page.locator(".account .menu-face")
+        if await self.page.locator(".header.unseen").count():
+            await self.place("Overview").click()
+        await opener.click()
+        await self.page.locator(".account").get_by_role("button", name=label, exact=True).click()
 
     async def shows(self, words: str) -> Locator:
         """Returns the last reply with the words, once it is there. Opens the conversation if that has it,

@@ -31,7 +31,7 @@ async def test_a_phone_reads_offline_and_keeps_unsent_work_over_a_new_release(si
     await keep(ada, notes)
     await ada.screenshot("kept-phone")
     await ada.place("Overview").tap()
-    await page.get_by_role("button", name="App and notifications").tap()
+    await ada.from_account("App and notifications")
     await expect(page.locator("#device").get_by_role("listitem")).to_have_count(2)
     await ada.check_screen("device-phone")
     await ada.box.fill("Still writing")
@@ -69,7 +69,7 @@ async def test_a_phone_reads_offline_and_keeps_unsent_work_over_a_new_release(si
 
     # A sign-out needs no connection to remove everything, and ends the session at the next one.
     page.once("dialog", lambda question: question.accept())
-    await ada.button("Sign out").tap()
+    await ada.from_account("Sign out")
     await expect(offline).to_contain_text("Everything is removed")
     await until_stored(ada, lambda stored: stored.keys() <= {"homeroom-sign-out:/class/", "homeroom:/class/"})
     await site.start()
@@ -92,22 +92,22 @@ async def test_a_cancelled_sign_out_removes_nothing_and_an_unanswered_one_everyt
     code = (await (await course.of("root")).reset_password("reset-of-ada", "ada")).item.code
     ada = await site.open(**OWN_PHONE)
     ada.failures_allowed = "ERR_"
-    page, sign_out = ada.page, ada.page.locator(".header").get_by_role("button", name="Sign out")
+    page = ada.page
     await ada.shows("Welcome")
     await ada.say(f"/start {code}", "no password yet")
     await page.goto(f"{ada.url}#device")
     await ada.button("Keep my deadlines here").tap()
     await until_stored(ada, lambda stored: "Sorting" in repr(stored))
 
-    await sign_out.tap()
+    await ada.from_account("Sign out")
     await ada.shows("Sign out without a password?")
     async with page.expect_response("**/api/messages"):
         await ada.button("Cancel").tap()
     await page.reload()
     assert "Sorting" in await page.evaluate("JSON.stringify(localStorage)")
 
-    await expect(sign_out).to_be_visible()
+    await expect(ada.place("Overview")).to_be_visible()
     await page.evaluate("() => { window.fetch = () => new Promise(() => {}) }")  # as with a weak signal
-    await sign_out.tap()
+    await ada.from_account("Sign out")
     await page.goto(f"{ada.url}healthz")
     await until_stored(ada, lambda stored: "Sorting" not in repr(stored))

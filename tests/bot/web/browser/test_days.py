@@ -114,7 +114,7 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
 async def test_an_instructor_publishes_grades_in_a_row_and_answers_a_question(site, device) -> None:
     grace = await site.open(**device)
     await grace.button("Grace").click()
-    await expect(grace.overview).to_contain_text("Nothing waits for you.")
+    await expect(grace.overview).to_contain_text("First steps")
     await grace.send("/newassignment Majority 20 +7d Compute it.")
     await grace.press("Confirm", "Published Majority")
     await hand_in(site, "ada")
@@ -139,7 +139,7 @@ async def test_an_instructor_publishes_grades_in_a_row_and_answers_a_question(si
     await expect(grace.own("Yes, about one.")).to_contain_text("Reply to:")
     await ada.shows("Yes, about one.")
 
-    await grace.button("Switch account").click()
+    await grace.from_account("Switch account")
     await grace.button("Linus").click()
     await expect(grace.overview).to_contain_text("Nothing is left to do.")
     await expect(grace.replies("Welcome, Linus")).to_have_count(1)
@@ -189,5 +189,5 @@ async def test_every_kind_of_screen_is_accessible_and_fits(site, device) -> None
     await expect(page.locator(".banner")).to_be_visible()
     await expect(tab.own("And this.").locator(".state")).to_be_in_viewport()
     await tab.check_screen(f"offline-{width}")
-    await page.locator(".header > button").first.click()
+    await tab.from_account("Switch account")
     await tab.check_screen(f"accounts-{width}")

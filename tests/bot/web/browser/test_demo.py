@@ -40,7 +40,7 @@ async def test_each_example_works_with_one_press(browser, tmp_path) -> None:
                     await tab.place("Overview").click()
                     await tab.screenshot(f"demo-overview-{role}")
                 elif role != "student":
-                    await tab.button("Switch account").click()
+                    await tab.from_account("Switch account")
                 await page.get_by_role("button", name=example).click()
                 await expect(page.locator(".titles")).to_contain_text(USERS[role])
                 await expect(tab.own(example)).to_have_count(1)

@@ -69,7 +69,11 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     # A material of this week: one tap.
     await ada.overview.get_by_role("button", name="Leader election").tap()
     await expect(ada.reader).to_contain_text("A leader is elected.")
+    await ada.place("Course").tap()
     await expect(ada.place("Materials")).to_have_text("Materials")
+    await ada.place("Assignments").tap()
+    await is_at(ada, "#assignments")
+    await expect(page.locator(".bar a")).to_have_text(["Overview", "Course6", "Chat", "Grades", "Questions"])
     await ada.place("Overview").tap()
     await is_at(ada, "")
 

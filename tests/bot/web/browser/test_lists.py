@@ -52,6 +52,7 @@ async def test_the_gradebook_on_a_phone_follows_a_colleague(site, monkeypatch) -
     course = Course(site.client)
     await course.hand_in("linus", await course.assign(), {"a.txt": "My proof."})
     grace, elsewhere = await site.open("grace", **PHONE), await site.other("grace")
+    await grace.place("Class").tap()
     await grace.place("Gradebook").tap()
     names = grace.view.get_by_role("rowheader")
     await expect(names).to_have_text(["Ada ada", "Edsger edsger", "Linus linus"])

@@ -91,7 +91,7 @@ async def test_the_projector_shows_nothing_of_the_page_after_leaving_a_reload_or
     await wall.check_screen("poll-projector-left")
     await wall.page.reload()
     await shows_only("No poll is open")
-    await grace.button("Sign out").click()
+    await grace.from_account("Sign out")
     await shows_only("Sign in to the course in another window")
 
 

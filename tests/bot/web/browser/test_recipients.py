@@ -83,6 +83,6 @@ async def test_closing_the_recipient_loses_no_work_and_adds_none(site: Site) -> 
 
     await expect(tab.button("Unsent: Message")).to_be_visible()
     tab.page.once("dialog", lambda question: question.accept())
-    await tab.button("Sign out").click()
+    await tab.from_account("Sign out")
     await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
     await expect(tab.page.locator(".parked")).to_have_count(0)

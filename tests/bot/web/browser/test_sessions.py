@@ -33,7 +33,7 @@ async def kept_by(tab: Tab) -> str:
 async def refuse_sign_out(tab: Tab) -> None:
     tab.page.once("dialog", lambda question: question.dismiss())
     async with tab.page.expect_event("dialog") as asked:
-        await tab.page.locator(".header").get_by_role("button", name="Sign out").click()
+        await tab.from_account("Sign out")
     assert "not sent" in (await asked.value).message
 
 
@@ -75,7 +75,7 @@ async def test_what_is_typed_around_a_sign_in_goes_to_its_place_and_a_sign_out_l
 
     await refuse_sign_out(ada)
     page.once("dialog", lambda question: question.accept())
-    await page.locator(".header").get_by_role("button", name="Sign out").click()
+    await ada.from_account("Sign out")
     for tab in (ada, other):
         await expect(tab.page.locator(".titles")).to_contain_text("Not signed in")
         await expect(tab.panel).to_have_count(0)
@@ -100,7 +100,7 @@ async def test_the_next_tab_completes_a_sign_out_that_had_no_connection(site) ->
     await ada.send("A message that waits")
     await refuse_sign_out(ada)
     ada.page.once("dialog", lambda question: question.accept())
-    await ada.page.locator(".header").get_by_role("button", name="Sign out").click()
+    await ada.from_account("Sign out")
     await expect(ada.page.get_by_role("heading")).to_have_text(["Signing out…"])
     await ada.screenshot("signing-out")
     await ada.page.close()
@@ -375,7 +375,7 @@ async def test_old_messages_of_closed_tabs_wait_for_the_user_and_a_sign_out_dele
     await tab.screenshot("closed-tabs")
     await tab.page.close()
     idle.page.once("dialog", lambda question: question.accept())
-    await idle.page.locator(".header").get_by_role("button", name="Sign out").click()
+    await idle.from_account("Sign out")
     await expect(idle.page.locator(".titles")).to_contain_text("Not signed in")
     await until_stored_files(idle, 0)
     assert await idle.page.evaluate("localStorage.length + sessionStorage.length") == 0

@@ -64,7 +64,7 @@ function Page() {
   const nothing = isSigningOut
     ? _("Everything is removed from this device. The sign-out is completed when the course next opens here.")
     : _(
-        "This device keeps no deadlines or materials. With a connection, choose “App and notifications” on the overview.",
+        "This device keeps no deadlines or materials. With a connection, choose “App and notifications” in the menu with your name.",
       );
   return html`
     <div class="chat" inert=${Boolean(material)}>
