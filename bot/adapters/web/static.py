@@ -18,6 +18,7 @@ _UNNEEDED = {
     ".js": re.compile(rb"^ */\*\*(?:[^*]|\*(?!/))*\*/$|/\*\* @type .*?\*/ |^ *// .*$|^ +", re.MULTILINE),
     ".css": re.compile(rb"/\*.*?\*/|^ +", re.MULTILINE | re.DOTALL),
 }
+_IMPORT = re.compile(rb'^@import "([\w./-]+)";$', re.MULTILINE)
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",
     ".js": "text/javascript; charset=utf-8",
@@ -92,8 +93,11 @@ def _paths() -> dict[str, Path]:
 
 @cache
 def _read(path: Path) -> StaticFile:
-    """Our own files lose comments and indentation, which slow the first load. Line numbers stay."""
+    """Our own files lose comments and indentation, which slow the first load. Line numbers stay, unless a
+    stylesheet imports others, which are inserted."""
     content = path.read_bytes()
     if path.suffix in _UNNEEDED and "vendor" not in path.relative_to(PAGE).parts:
         content = _UNNEEDED[path.suffix].sub(lambda found: b"\n" * found[0].count(b"\n"), content)
+    if path.suffix == ".css":
+        content = _IMPORT.sub(lambda found: _read(path.parent / found[1].decode()).content, content)
     return StaticFile.of(path.name, content)
