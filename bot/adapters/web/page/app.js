@@ -1,6 +1,6 @@
 // The page's layout, and its start.
 
-import { CHAT, isThreads, PROJECTOR, sheetAt, withoutSpot } from "./addresses.js";
+import { CHAT, isThreads, OVERVIEW, PROJECTOR, sheetAt, withoutSpot } from "./addresses.js";
 import { BottomBar, GroupTabs, Header } from "./bar.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
@@ -13,8 +13,8 @@ import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
 import { IconButton, icon } from "./icons.js";
 import { followAddress, go, navigation, shownTask } from "./navigation.js";
-import { followNotices, Notice } from "./notice.js";
-import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedWorks } from "./on_demand.js";
+import { followNotices, Notice, UndoOffer } from "./notice.js";
+import { LoadedDesk, LoadedPlace, LoadedPoll, LoadedTask, LoadedWorks } from "./on_demand.js";
 import { isSignOut, outbox } from "./outbox.js";
 import { followOverview, noteFirstStep, Overview, showsPlace } from "./overview.js";
 import { followPolls } from "./poll/current.js";
@@ -26,10 +26,8 @@ import { keepSignOut } from "./sign_out.js";
 import { spokenText } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
 import { askingTask } from "./tasks/steps.js";
-import { Task } from "./tasks/task.js";
 import { _ } from "./texts.js";
 import { html, render, useLayoutEffect, useState } from "./ui.js";
-import { UndoOffer } from "./undo_offer.js";
 import { keepUnsent, StorageWarning } from "./unsent.js";
 
 const ANNOUNCED_MAX = 5;
@@ -67,7 +65,7 @@ function App() {
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
             ${layout && !place && html`<${Overview}><${OwnExamples} /><//>`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
-            ${task && html`<${Task} key=${task} id=${task} />`}
+            ${user && html`<${LoadedTask} id=${task} isLikely=${address !== OVERVIEW} />`}
             ${layout === "beside" && html`<${ChatHeader} />`}
             <${History} key=${owner} shownTask=${task} covered=${covered || layout === "behind"} onOpen=${openFromMessage}>
               ${offersAccounts && html`<${AccountsCard} />`}

@@ -15,9 +15,7 @@ import { dayOf, zones } from "./times.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
-await Promise.all(
-  ["fields.css", "folder_tree.css"].map((name) => loadStyles(new URL(name, import.meta.url))),
-);
+await loadStyles(new URL("folder_tree.css", import.meta.url));
 
 /** @import { Controls } from "./blocks.js" */
 /** @import { File, FileFields, Folder, Ticks } from "./folder_ticks.js" */

@@ -19,7 +19,7 @@ import { loadStyles } from "./viewer/styles.js";
 /** @import { Filled } from "./filled.js" */
 /** @import { Field, FormBlock, FormValues, GridRow } from "./protocol.js" */
 
-await Promise.all(["fields.css", "form.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
+await loadStyles(new URL("form.css", import.meta.url));
 
 /** The last form that this tab has sent. If the user has done nothing since, a newer form is its reply. */
 let sent = { id: 0, actions: -1 };

@@ -1,14 +1,15 @@
-// The toast with a task's result, or with a message that arrives while the conversation is closed.
+// The toasts: the result of a task or an action, and a message that arrives while the conversation is closed.
 
+import { actions } from "./actions.js";
 import { chat, plainText } from "./chat.js";
 import { Toast } from "./components/notes.js";
 import { otherMeanings } from "./message.js";
 import { CHAT, go, navigation, setTask, shownTask } from "./navigation.js";
 import { outbox, press } from "./outbox.js";
-import { Store, useStore } from "./store.js";
+import { Store, useChanges, useStore } from "./store.js";
 import { mustBeRead } from "./tasks/steps.js";
 import { _ } from "./texts.js";
-import { html } from "./ui.js";
+import { html, useState } from "./ui.js";
 
 const TASKS_MAX = 50;
 
@@ -82,5 +83,31 @@ export function Notice() {
         ${message.place && otherMeanings(message).map(({ label, data }) => button(label, () => press(data, id)))}
         ${undo && button(undo.label, () => press(undo.data))}
       <//>
+    </div>`;
+}
+
+/** Offers to undo the last action of a place. A command's result has its own button. */
+export function UndoOffer() {
+  const [data, setData] = useState("");
+  useChanges(actions, (before) => {
+    const { done } = actions.state;
+    if (done === before.done) return;
+    if (!done) setData("");
+    else if (!done.item.isTransient) setData((!done.item.hasOwnUndo && done.outcome.undo) || "");
+  });
+  useChanges(navigation, (before) => {
+    const { address, task } = navigation.state;
+    if (address !== before.address || (task && task !== before.task)) setData("");
+  });
+  return html`
+    <div role="status">
+      ${
+        data &&
+        html`<div class="arrived">
+          <${Toast} text=${_("Saved")} onClose=${() => setData("")}>
+            <button type="button" class="button" onClick=${() => press(data)}>${_("Undo")}</button>
+          <//>
+        </div>`
+      }
     </div>`;
 }

@@ -9,7 +9,7 @@ import { works } from "./hand_in/begun.js";
 import { current } from "./poll/current.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useEffect, useState } from "./ui.js";
+import { html, useEffect, useLayoutEffect, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
 Object.assign(MODULES, {
@@ -48,6 +48,22 @@ export function LoadedPoll() {
   }, [poll]);
   if (!poll || !module) return null;
   if (module !== "failed") return html`<${module.Ballot} key=${poll.id} poll=${poll} />`;
+  return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
+}
+
+/**
+ * Its code loads as soon as the user leaves the first screen, so that a task opens at once.
+ * @param {{id: string, isLikely: boolean}} props
+ */
+export function LoadedTask({ id, isLikely }) {
+  const [module, setModule] = useState(
+    /** @type {typeof import("./tasks/task.js") | "failed" | null} */ (null),
+  );
+  useLayoutEffect(() => {
+    if (id || isLikely) import("./tasks/task.js").then(setModule, () => setModule("failed"));
+  }, [id, isLikely]);
+  if (!id || !module) return null;
+  if (module !== "failed") return html`<${module.Task} key=${id} id=${id} />`;
   return html`<p class="banner" role="alert">${_("This part cannot be shown. Reload the page.")}</p>`;
 }
 

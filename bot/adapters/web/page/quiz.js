@@ -52,7 +52,7 @@ import { loadStyles } from "./viewer/styles.js";
  * @property {string} words what its inputs show
  */
 
-await Promise.all(["fields.css", "quiz.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
+await loadStyles(new URL("quiz.css", import.meta.url));
 
 /** While the user types, a field is saved so often. */
 const TYPING_MILLISECONDS = { number: 2000, line: 2000, essay: 10_000 };

@@ -73,7 +73,7 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     await expect(ada.place("Materials")).to_have_text("Materials")
     await ada.place("Assignments").tap()
     await is_at(ada, "#assignments")
-    await expect(page.locator(".bar a")).to_have_text(["Overview", "Course6", "Chat", "Grades", "Questions"])
+    await expect(page.locator(".bar a")).to_have_text(["Overview", "Course5", "Chat", "Grades", "Questions"])
     await ada.place("Overview").tap()
     await is_at(ada, "")
 

@@ -61,7 +61,7 @@ import { dropTyped, typed, typedAt } from "./typed.js";
 /** @import { Button } from "../protocol.js" */
 /** @import { Desk, DeskAnswer, DeskWork } from "../action_types.js" */
 
-await Promise.all(["../fields.css", "desk.css"].map((name) => loadStyles(new URL(name, import.meta.url))));
+await loadStyles(new URL("desk.css", import.meta.url));
 followVisits();
 
 /** The controls of the component that shows the work. */
