@@ -1,9 +1,8 @@
 // The blocks of a reply: text, lists, facts and tables. Those with fields load their own module.
 
 import { importInTurn } from "./api.js";
-import { Avatar, Progress, StateLabel } from "./components/labels.js";
+import { Avatar, StateLabel } from "./components/labels.js";
 import { Menu } from "./components/menu.js";
-import { DataTable } from "./components/table.js";
 import { SignIn } from "./credentials.js";
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
@@ -12,7 +11,7 @@ import { _ } from "./texts.js";
 import { whenText } from "./times.js";
 import { html, useEffect, useState } from "./ui.js";
 
-/** @import { Block, Button, Cell, Column, Fact, Row, Span } from "./protocol.js" */
+/** @import { Block, Button, Column, Fact, Row, Span } from "./protocol.js" */
 
 /**
  * What a block can do in the place where it is shown.
@@ -123,7 +122,8 @@ export function buttonsIn(value) {
 export function Listing({ block, controls, isLive }) {
   const { rows, heading, note, columns } = block;
   if (rows.length === 0) return null;
-  if (columns?.length) return html`<${ListingTable} groups=${[block]} controls=${controls} />`;
+  if (columns?.length)
+    return html`<${Loaded} block=${{ ...block, kind: "TableListing" }} controls=${controls} />`;
   return html`
     <div class="listing">
       ${heading && html`<h3 key=${heading}>${heading}${note && html` <span class="group-note">${note}</span>`}</h3>`}
@@ -132,29 +132,11 @@ export function Listing({ block, controls, isLive }) {
 }
 
 /**
- * Listings with the same columns, as one table.
- * @param {{groups: (Group & {attributes?: object})[], controls: Controls}} props
- */
-export function ListingTable({ groups, controls }) {
-  /** @param {Row} row */
-  const drawn = (row) => ({ ...rowParts(row, controls), cells: (row.cells ?? []).map(cellContent) });
-  return html`<${DataTable} columns=${groups[0].columns ?? []}
-    groups=${groups.map((group) => ({ ...group, rows: group.rows.map(drawn) }))} />`;
-}
-
-/** @param {Cell} cell */
-function cellContent({ text, when, badge, share }) {
-  const words = [when && whenText(when), text].filter(Boolean).join(" ");
-  if (share !== null) return html`<${Progress} share=${share}>${words}<//>`;
-  return badge ? html`${words && `${words} `}<${StateLabel} ...${badge} />` : words;
-}
-
-/**
  * What a row has in a list and in a table.
  * @param {Row} row
  * @param {Controls} controls
  */
-function rowParts({ title, body, button, actions, actionLabel, menu = [], picture }, controls) {
+export function rowParts({ title, body, button, actions, actionLabel, menu = [], picture }, controls) {
   const target = button && controls.offers(button) && { label: title, data: button.data };
   const offered = actions.filter(controls.offers);
   const name = /** @type {import("./icons.js").IconName} */ (picture);

@@ -24,6 +24,7 @@ Object.assign(MODULES, {
   RatingGrid: () => import("./ratings.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
+  TableListing: () => import("./listing_table.js"),
   Writers: () => import("./writers.js"),
 });
 

@@ -1,9 +1,10 @@
 // The rows of a place, with their search. Further parts are read as the user scrolls.
 
 import { linkOf } from "../addresses.js";
-import { Listing, ListingTable, ReplyButton } from "../blocks.js";
+import { Listing, ReplyButton } from "../blocks.js";
 import { Chips, SearchField, Toolbar } from "../components/filters.js";
 import { EmptyState } from "../components/notes.js";
+import { ListingTable } from "../listing_table.js";
 import { openPlace } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { _ } from "../texts.js";

@@ -1,0 +1,33 @@
+// Listings that have columns. The first screen has none, so this loads on demand.
+
+import { rowParts } from "./blocks.js";
+import { Progress, StateLabel } from "./components/labels.js";
+import { DataTable } from "./components/table.js";
+import { whenText } from "./times.js";
+import { html } from "./ui.js";
+
+/** @import { Controls, Group } from "./blocks.js" */
+/** @import { Cell, Row } from "./protocol.js" */
+
+/** @param {{block: Group, controls: Controls}} props */
+export function TableListing({ block, controls }) {
+  return html`<${ListingTable} groups=${[block]} controls=${controls} />`;
+}
+
+/**
+ * Listings with the same columns, as one table.
+ * @param {{groups: (Group & {attributes?: object})[], controls: Controls}} props
+ */
+export function ListingTable({ groups, controls }) {
+  /** @param {Row} row */
+  const drawn = (row) => ({ ...rowParts(row, controls), cells: (row.cells ?? []).map(cellContent) });
+  return html`<${DataTable} columns=${groups[0].columns ?? []}
+    groups=${groups.map((group) => ({ ...group, rows: group.rows.map(drawn) }))} />`;
+}
+
+/** @param {Cell} cell */
+function cellContent({ text, when, badge, share }) {
+  const words = [when && whenText(when), text].filter(Boolean).join(" ");
+  if (share !== null) return html`<${Progress} share=${share}>${words}<//>`;
+  return badge ? html`${words && `${words} `}<${StateLabel} ...${badge} />` : words;
+}
