@@ -159,9 +159,7 @@ ROWS = Rows(
     _words_of,
     N_("Add a penalty"),
     LATE_STEPS_MAX,
-    hint=N_(
-        "Either one rate for every period started, or steps. Of steps, only the last one reached counts."
-    ),
+    hint=N_("Deduct per day or hour, or in steps. Example: 10% after one day, 25% after three."),
     from_released=_from_released,
 )
 

@@ -122,8 +122,8 @@ def require_instructor(chat: Chat, words: str, example: str) -> None:
 
 def unknown_users(usernames: Sequence[str]) -> str:
     return ngettext(
-        "There is no user {usernames}. /users finds people.",
-        "There are no users {usernames}. /users finds people.",
+        "There is no user {usernames}. You can search in /users.",
+        "There are no users {usernames}. You can search in /users.",
         len(usernames),
         usernames=", ".join(usernames),
     )

@@ -69,7 +69,7 @@ def find_section(words: str, names: Collection[str]) -> str:
     if len(found) == 1:
         return found[0]
     if not names:
-        raise BadValue(_("The course has no sections. /sections explains how to add them."))
+        raise BadValue(_("The course has no sections. You can add them in /sections."))
     if found:
         raise BadValue(_("Which section? {sections}", sections=listed(found)))
     raise BadValue(

@@ -216,7 +216,7 @@ CONDITIONS: tuple[Arg, ...] = (
     ),
     arguments.list_arg(
         "names",
-        N_("Which students? One name, or several with commas."),
+        N_("Which students? Separate the names with commas."),
         str,
         People("students", several=True, harmless=True),
     ),
@@ -378,7 +378,7 @@ async def _assignment_label(chat: Chat, assignment_id: str) -> str:
         return (await chat.lms.get(Assignment, assignment_id)).label
     raise BadArgument(
         "assignment",
-        _("There is no assignment {assignment}. /assignments lists them.", assignment=assignment_id),
+        _("There is no assignment {assignment}. See /assignments.", assignment=assignment_id),
     )
 
 

@@ -33,7 +33,7 @@ PICKER = Rows(
 )
 STUDENT_LIST = PeopleArg(
     "students",
-    N_("Which students? One name, or several with commas."),
+    N_("Which students? Separate the names with commas."),
     parse=usernames,
     check=names_of,
     people=People("students", with_commas=True),

@@ -34,6 +34,10 @@ LANGUAGES = {ENGLISH: "English", "de": "Deutsch"}
 _language: ContextVar[str] = ContextVar("language", default=ENGLISH)
 _time_zone: ContextVar[tuple[str, bool]] = ContextVar("time_zone", default=("", False))
 
+texts_with_commands: set[str] = set()
+"""The translations used so far that may name a command, with their placeholders. By these the web chat tells
+the bot's sentences from what users wrote."""
+
 
 class LazyText:
     """A text that `str()` translates; `values` fill its placeholders."""
@@ -83,6 +87,8 @@ def _(message: str, **values: object) -> str:
 
 
 def _filled(text: str, values: dict[str, object]) -> str:
+    if " /" in text or "{command}" in text:
+        texts_with_commands.add(text)
     spoken = {key: as_spoken(value) for key, value in values.items() if isinstance(value, StoredName)}
     return text.format_map(values | spoken)
 

@@ -41,8 +41,8 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
     if any(is_loopback(urlsplit(each).hostname or "") for each in addresses):
         lines.append(
             _(
-                "The address for the browser works only on this computer. For other devices, the operator "
-                "must give the web chat a public address."
+                "The browser link works only on this computer. For other devices, ask your IT "
+                "support for a public address."
             )
         )
     if len(addresses) > 1:

@@ -32,7 +32,7 @@ def only_for_staff() -> str:
 def hidden_until(chat: Chat, at: datetime | None) -> str:
     if at is None:
         return only_for_staff()
-    return _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(at))
+    return _("It will be published {when}. Until then, only staff see it.", when=chat.calendar.due(at))
 
 
 def unless_unpublished(assignment: Assignment | None, who_is_notified: str) -> str:

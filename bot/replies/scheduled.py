@@ -14,7 +14,7 @@ def name_of(content: NewMaterial | NewAnnouncement | None) -> str:
 
 
 def waits_for_week() -> str:
-    return _("Students get it when its week is published.")
+    return _("Students see it when you publish its week.")
 
 
 def scheduled_label(item: Scheduled) -> str:

@@ -57,7 +57,7 @@ class Spot:
 def _parse(word: str) -> Spot:
     found = _SPOT.fullmatch(word)
     if not (word and found):
-        raise BadValue(_("I cannot open this place. Please search again."))
+        raise BadValue(_("This passage cannot be opened. Please search again."))
     return Spot(*(int(number) if number else None for number in found.groups()))
 
 

@@ -321,7 +321,7 @@ class NodeAttempts:
             await self.engine.resume(chat, changed)
         elif closed:
             with using_locale(state):
-                text = _("Your draft was handed in or deleted meanwhile. /submissions shows your work.")
+                text = _("Your draft was handed in or deleted meanwhile. Your work is in /submissions.")
                 await self.engine.send(chat, Reply(plain(text)))
 
 

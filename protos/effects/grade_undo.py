@@ -4,9 +4,7 @@ RESTORED = {
     "SAW_RELEASED_GRADES": "Students who have already seen their grade, as far as we know: {count}.",
     "RESTORES_NO_GRADE": "{student} has no grade for {assignment} again.",
     "RESTORES_DRAFT_GRADE": "{student} has the draft grade {points} / {points_max} for {assignment} again.",
-    "RESTORES_RELEASED_GRADE": (
-        "{student} has the released grade {points} / {points_max} for {assignment} again."
-    ),
+    "RESTORES_RELEASED_GRADE": ("{student} sees the grade {points} / {points_max} for {assignment} again."),
     "RESTORES_DRAFT_EXCUSE": "{student} is excused from {assignment} again, as a draft grade.",
     "RESTORES_RELEASED_EXCUSE": "{student} is excused from {assignment} again.",
     "RESTORES_NO_GRADES": "Students who have no grade for {assignment} again: {count}.",

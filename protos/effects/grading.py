@@ -17,8 +17,8 @@ LISTED = {
         "To save them, open the submission and choose “Change the grade”."
     ),
     "IGNORES_HELD_WORK": (
-        "{student} has work under “Sent earlier” in /pending that nobody has accepted. "
-        "This grade is not for that work."
+        "{student} has work that nobody has accepted yet, under “Sent earlier” in /pending. This "
+        "grade is not for that work."
     ),
     "IGNORES_DELAYED_ANSWER": (
         "{student} has a delayed answer to this quiz in a message to the instructors. "

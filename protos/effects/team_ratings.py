@@ -3,7 +3,7 @@
 LISTED = {
     "GRADES_RATINGS": "Students who get a new draft grade: {count}.",
     "LEAVES_OUT_RATINGS": (
-        "Grades that do not include the current ratings of teammates: {count}. To include them, use /ratings "
-        "first."
+        "Grades that do not include the current ratings of teammates: {count}. To include them, "
+        "first open /ratings."
     ),
 }

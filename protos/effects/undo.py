@@ -2,8 +2,8 @@
 
 FINAL = {
     "FINAL_ERASURE": "An erasure cannot be undone.",
-    "FINAL_MESSAGE": "A message that was sent cannot be taken back.",
-    "FINAL_MAIL": "E-mail that was sent cannot be taken back.",
+    "FINAL_MESSAGE": "Sent messages cannot be recalled.",
+    "FINAL_MAIL": "Sent e-mail cannot be recalled.",
     "FINAL_TERM": "A term that has ended cannot be reopened.",
     "FINAL_PASSWORD": "The old password cannot be restored.",
     "FINAL_ANSWER": "An answer that students have seen cannot be hidden again.",

@@ -26,7 +26,7 @@ ERRORS = {
     ),
     "HELD_WORK_REPLACED": (
         Code.FAILED_PRECONDITION,
-        "More of this attempt has arrived since {submission}. /pending has all of it under “Sent earlier”.",
+        "More of this attempt has arrived since {submission}. All of it is under “Sent earlier” in /pending.",
     ),
     "SUBMISSION_HELD": (
         Code.FAILED_PRECONDITION,
@@ -140,12 +140,12 @@ ERRORS = {
     ),
     "FEEDBACK_WITHOUT_GRADE": (
         Code.FAILED_PRECONDITION,
-        "{submission} has no grade yet. Feedback goes with a grade.",
+        "{submission} has no grade yet. Grade it first, then add feedback.",
     ),
     "NOTHING_TO_RELEASE": (Code.FAILED_PRECONDITION, "{submission} has no grade to release."),
     "EARLIER_ATTEMPT": (
         Code.FAILED_PRECONDITION,
-        "{submission} is an earlier attempt; the newest one, {newest}, is the one to grade.",
+        "{submission} is an earlier attempt. Grade the newest one instead: {newest}.",
     ),
     "GRADE_SUPERSEDED": (
         Code.FAILED_PRECONDITION,
@@ -175,7 +175,7 @@ ERRORS = {
     ),
     "NO_RELEASED_GRADE": (
         Code.FAILED_PRECONDITION,
-        "No grade of {assignment} was released to you yet, so there is none to look at again.",
+        "You can request a regrade of {assignment} once you have your grade.",
     ),
     "TOO_MANY_MESSAGES": (
         Code.FAILED_PRECONDITION,

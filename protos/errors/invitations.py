@@ -21,8 +21,8 @@ ERRORS = {
     "NO_INVITATION": (Code.FAILED_PRECONDITION, "There is no invitation."),
     "ROSTER_NEEDS_APPROVAL": (
         Code.FAILED_PRECONDITION,
-        "Students on the roster have not signed in yet. A name alone must not open their accounts, so "
-        "requests need approval.",
+        "Some students on the roster have not signed in yet. To protect their accounts, requests "
+        "need your approval.",
     ),
     "ACCOUNT_HAS_LINK": (
         Code.PERMISSION_DENIED,

@@ -3,7 +3,10 @@
 from google.rpc.code_pb2 import Code
 
 ERRORS = {
-    "MAIL_OFF": (Code.FAILED_PRECONDITION, "This course sends no e-mail. The operator can turn it on."),
+    "MAIL_OFF": (
+        Code.FAILED_PRECONDITION,
+        "E-mail is not set up for this course. Your IT support can turn it on.",
+    ),
     "MAIL_SIGN_IN_OFF": (
         Code.FAILED_PRECONDITION,
         "This course mails no sign-in links on request. Ask an administrator for a link.",

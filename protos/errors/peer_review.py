@@ -17,7 +17,7 @@ ERRORS = {
     "REVIEWS_DONE": (Code.FAILED_PRECONDITION, "You have written all your reviews for {assignment}."),
     "NOTHING_TO_REVIEW": (
         Code.FAILED_PRECONDITION,
-        "There is no further work that you can review now. Ask again when more has been handed in.",
+        "There is nothing more to review right now. Check again when more students have handed in.",
     ),
     "REVIEW_PAUSED": (
         Code.FAILED_PRECONDITION,
@@ -25,7 +25,7 @@ ERRORS = {
     ),
     "REVIEW_VOID": (
         Code.FAILED_PRECONDITION,
-        "You can no longer review this work. /review gives you another.",
+        "You can no longer review this work. For another, use /review.",
     ),
     "FILE_NOT_PREPARED": (
         Code.FAILED_PRECONDITION,

@@ -7,7 +7,7 @@ ERRORS = {
     "NO_TEAMMATES": (Code.FAILED_PRECONDITION, "You have no teammates to rate in {assignment}."),
     "NOT_A_TEAMMATE": (
         Code.FAILED_PRECONDITION,
-        "That person is not in your team for {assignment}. /rateteam shows whom you can rate.",
+        "That person is not in your team for {assignment}. Your teammates are in /rateteam.",
     ),
     "RATINGS_CLOSED": (
         Code.FAILED_PRECONDITION,

@@ -66,7 +66,7 @@ async def test_after_three_refused_answers_the_command_is_cancelled(chatting: Ch
     (last,) = await chatting.say("c")
     assert "“c” is not a number" in last
     assert "Cancelled /grade" in last
-    assert await chatting.say("18") == ["I did not understand that. Type /help for a list of commands."]
+    assert await chatting.say("18") == ["I did not understand that. To see what I can do, open /help."]
     assert chatting.classroom.done == []
 
 
@@ -85,7 +85,7 @@ async def test_cancel_ends_it(chatting: Chatting) -> None:
     await chatting.sign_in("grace")
     await chatting.say("/grade S1")
     assert await chatting.say("/cancel") == ["Cancelled /grade. Nothing was saved."]
-    assert await chatting.say("18") == ["I did not understand that. Type /help for a list of commands."]
+    assert await chatting.say("18") == ["I did not understand that. To see what I can do, open /help."]
 
 
 async def test_another_command_that_has_something_to_ask_leaves_it(chatting: Chatting) -> None:
@@ -117,7 +117,7 @@ async def test_what_expired_is_named_before_the_next_command_is_done(chatting: C
     await chatting.say("/submit A1", "essay.md")
     chatting.now += 601
     assert await chatting.say("/help") == [
-        "/submit expired after ten minutes; nothing was saved.",
+        "Nothing was saved, because ten minutes passed without an answer to /submit.",
         "Done: help",
     ]
     assert await chatting.say("/help") == ["Done: help"]

@@ -64,7 +64,7 @@ async def test_an_unknown_command_suggests_the_closest_of_ones_own(chatting: Cha
 
 
 async def test_plain_words_get_a_hint_but_not_in_a_group(chatting: Chatting) -> None:
-    assert await chatting.say("hm") == ["I did not understand that. Type /help for a list of commands."]
+    assert await chatting.say("hm") == ["I did not understand that. To see what I can do, open /help."]
     assert await chatting.say("hello", private=False) == []
     assert await chatting.say("hello " * 2000, private=False) == []
     for private in (True, False):
@@ -97,7 +97,7 @@ async def test_of_what_nobody_typed_the_classrooms_own_sentence_is_said(chatting
 async def test_the_ended_session_makes_the_dialogue_wait_for_the_next_login(chatting: Chatting) -> None:
     await chatting.sign_in("grace")
     chatting.classroom.failures = [ENDED]
-    assert await chatting.say("/grade S1 18") == ["Your session ended. Please /login again."]
+    assert await chatting.say("/grade S1 18") == ["Your session ended. To continue, use /login."]
     assert chatting.sessions[-1] == ("c1", None)
     await chatting.say("/login grace")
     assert await chatting.say("password of grace") == ["Welcome, grace.", "Done: grade S1 18 None"]
@@ -173,7 +173,7 @@ async def test_the_buttons_of_what_waits_for_a_sign_in_say_so(chatting: Chatting
     confirm, cancel = chatting.button("Confirm").data, chatting.button("Cancel").data
     chatting.classroom.failures = [ENDED]
     for _ in range(2):
-        assert await press(chatting, confirm) == ["Your session ended. Please /login again."]
+        assert await press(chatting, confirm) == ["Your session ended. To continue, use /login."]
     assert await press(chatting, cancel) == ["Cancelled /submit. Nothing was saved."]
     await chatting.sign_in("ada")
     assert chatting.classroom.done == []

@@ -23,7 +23,7 @@ async def test_they_are_kept_though_what_was_under_way_has_expired(chatting: Cha
     await chatting.say("/submit A1", "old.md")
     chatting.now += 601
     assert await chatting.say("", "new.md") == [
-        "/submit expired after ten minutes; nothing was saved.",
+        "Nothing was saved, because ten minutes passed without an answer to /submit.",
         "Which assignment?",
     ]
 

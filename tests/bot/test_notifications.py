@@ -166,8 +166,8 @@ def question_with(**changes: object) -> Thread:
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_WITHDRAWN,
             replace(ASSIGNMENT, withdrawn=True),
-            "🔔 “Elections” was withdrawn Nobody can hand it in any more. Your work and your grade stay "
-            "readable, but count in no total. [Assignments]",
+            "🔔 “Elections” was withdrawn It no longer accepts submissions. You can still see your work and "
+            "your grade, but they do not count toward your total. [Assignments]",
         ),
         (
             lms_pb2.EVENT_KIND_TOTALS_CORRECTED,

@@ -105,7 +105,7 @@ async def test_a_question_that_cannot_be_made_ends_the_dialogue_in_the_words_of_
     await grading.say("/score")
     grading.classroom.failures = [LmsError("NOT_FOUND", "NO_SUCH_ITEM", "It is gone.")]
     assert await grading.say("3") == ["It is gone."]
-    assert await grading.say("3") == ["I did not understand that. Type /help for a list of commands."]
+    assert await grading.say("3") == ["I did not understand that. To see what I can do, open /help."]
 
 
 async def test_what_a_card_was_made_from_is_what_is_done(grading: Chatting) -> None:

@@ -356,7 +356,7 @@ async def test_what_has_been_done_before_it_is_read_is_not_told(
     assert bot.told == ["Announcement by grace\nalone"]
 
 
-@pytest.mark.parametrize(("settings", "told"), [(EVENING, ["The class has 2 new threads"]), (NIGHT, [])])
+@pytest.mark.parametrize(("settings", "told"), [(EVENING, ["2 new threads in the forum"]), (NIGHT, [])])
 async def test_a_student_hears_of_new_threads_only_in_the_digest_and_once(
     bot: Bot, feed: Feed, clock: Clock, settings: Settings, told: list[str]
 ) -> None:

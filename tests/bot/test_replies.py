@@ -141,7 +141,7 @@ async def test_a_look_aside_that_finds_the_session_over_lets_it_wait(chatting: C
     await chatting.sign_in("grace")
     await chatting.say("/grade S2")
     chatting.classroom.failures.append(LmsError("UNAUTHENTICATED", "SESSION_ENDED", "over"))
-    assert await chatting.say("/show S1") == ["Your session ended. Please /login again."]
+    assert await chatting.say("/show S1") == ["Your session ended. To continue, use /login."]
     await chatting.say("/login grace")
     welcome, asked = await chatting.say("password of grace")
     assert (welcome, asked) == ("Welcome, grace.", "How many points?")

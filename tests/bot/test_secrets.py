@@ -133,7 +133,7 @@ async def test_the_third_wrong_password_ends_the_command(chatting: Chatting) -> 
     await chatting.say("one")
     await chatting.say("two")
     (reply,) = await chatting.say("three")
-    assert reply.endswith("Cancelled /login after three invalid answers. Nothing was saved.")
+    assert reply.endswith("Cancelled /login, after three invalid answers. Nothing was saved.")
 
 
 async def test_a_password_typed_once_more_after_that_is_deleted_and_not_repeated(chatting: Chatting) -> None:
@@ -172,11 +172,11 @@ async def test_so_is_one_typed_after_any_refusal(chatting: Chatting) -> None:
     assert chatting.place.deleted[-1] == "message 5"
     await chatting.say("/adduser di")
     await chatting.say("new password")
-    assert await chatting.say("hm") == ["I did not understand that. Type /help for a list of commands."]
+    assert await chatting.say("hm") == ["I did not understand that. To see what I can do, open /help."]
 
 
 async def test_after_cancel_an_ordinary_line_is_one_again(chatting: Chatting) -> None:
-    unknown = "I did not understand that. Type /help for a list of commands."
+    unknown = "I did not understand that. To see what I can do, open /help."
     await chatting.say("/login ada")
     await chatting.say("one")
     assert await chatting.say("/cancel") == ["Cancelled /login. Nothing was saved."]
@@ -193,7 +193,7 @@ async def test_after_signing_in_an_ordinary_line_is_one_again(chatting: Chatting
     for word in ("one", "two", "three"):
         await chatting.say(word)
     await chatting.say("/start code-of-ada")
-    assert await chatting.say("hm") == ["I did not understand that. Type /help for a list of commands."]
+    assert await chatting.say("hm") == ["I did not understand that. To see what I can do, open /help."]
 
 
 async def test_the_right_password_forgets_the_wrong_ones(chatting: Chatting) -> None:
@@ -214,7 +214,7 @@ async def test_a_lost_password_is_asked_for_again_after_a_restart(chatting: Chat
 async def test_another_chats_password_is_no_part_of_it(chatting: Chatting) -> None:
     await chatting.say("/login ada", chat="c1")
     replies = await chatting.hear(Incoming("place", "c2", "1", "password of ada"))
-    assert as_shown(replies) == ["I did not understand that. Type /help for a list of commands."]
+    assert as_shown(replies) == ["I did not understand that. To see what I can do, open /help."]
 
 
 def everything_in(folder: Path) -> bytes:

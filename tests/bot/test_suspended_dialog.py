@@ -52,7 +52,7 @@ async def test_of_two_that_find_the_session_over_the_first_waits_and_the_other_i
     await chatting.say("/upload Title")
     chatting.classroom.failures.append(LmsError("UNAUTHENTICATED", "SESSION_ENDED", "over"))
     assert await chatting.say("/note S1 hi") == [
-        "Your session ended. Please /login again.",
+        "Your session ended. To continue, use /login.",
         "Cancelled /note. Nothing was saved.",
     ]
     await chatting.say("/login grace")

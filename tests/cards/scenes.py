@@ -112,7 +112,7 @@ SCENES = {
     "release, new draft": Scene("grace: /release A2", "alan: /grade S4 clarity:0,proof:0", "Edsger gets 0"),
     "release, feedback": Scene("grace: /release A2", "alan: /feedback S3 replaces=v1 Copied?", "Copied?"),
     "resolve, button": Scene("grace: /questions Q3", "edsger: /followup Q3 Which floor?", "", "Resolve"),
-    "missing": Scene("grace: /missing A1", "linus: /submit A1 Late. | [Hand in]", "has a submission"),
+    "missing": Scene("grace: /missing A1", "linus: /submit A1 Late. | [Hand in]", "just handed in"),
     "setteams": Scene("grace: /setteams A3 ada edsger", "alan: /setteams A3 edsger dora | [Confirm]", "Dora"),
     "tests": Scene("grace: /tests A5 remove", "alan: /tests A5 seconds=7 | [Confirm]", "by Alan"),
     "tests, settings": Scene(

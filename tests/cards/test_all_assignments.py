@@ -69,7 +69,7 @@ async def test_extensions_late_periods_and_held_work_get_neither_zeros_nor_a_rel
     await edsger.submit("sent in time", "A3", "Mine.", (), sent_at=sent_at)
     for command in ("missing", "release"):
         left_out = (await said(course, f"grace: /{command} *")).partition("Left out")[2]
-        assert "Proofs\nExtended, still has time: Barbara" in left_out
+        assert "Proofs\nNot due yet, because of an extension: Barbara" in left_out
         assert "Once\nIt is still open." in left_out
         assert "Project\nWork waits under" in left_out
         await course.play("grace: [confirm:]")

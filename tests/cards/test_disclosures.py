@@ -38,7 +38,7 @@ CASES = {
         ["/newassignment Final 10 +9d paper=yes Why?"],
         ["/newassignment Final 10 2026-11-01 paper=yes Why?", "/newassignment Final 10 +9d Why?"],
     ),
-    "It opens only at the end of that day.": (
+    "It opens at the end of that day.": (
         [
             "/newassignment Final 10 +9d opens=+1d Why?",
             "/copyassignment A2 Again +9d opens=+1d",
@@ -47,7 +47,7 @@ CASES = {
         ],
         ['/newassignment Later 10 +9d opens="tomorrow 8:00" Why?'],
     ),
-    "Students get it at once.": (
+    "Students see it right away.": (
         ["exam.zip /sync | assign exam.md 10 2026-12-01 10:00 | publish exam.md | new exam.md"],
         [],
     ),

@@ -79,7 +79,7 @@ async def test_a_colleagues_later_change_stays():
 
 
 async def test_a_final_change_says_so_on_its_card_and_shields_the_one_before():
-    final = "A message that was sent cannot be taken back."
+    final = "Sent messages cannot be recalled."
     async with mid_term() as course:
         card = await last(course, f"grace: {extend('ada')} | /message ada Come by.")
         assert card.text.plain.count(final) == 1
@@ -97,10 +97,10 @@ async def test_a_final_change_says_so_on_its_card_and_shields_the_one_before():
         ("", "root: /teach", "This cannot be undone."),
         (WRITING, "grace: /addtime A8 5", "Added time cannot be taken back."),
         (WRITING, "grace: /addtime A8 5 ada", "Added time cannot be taken back."),
-        ("grace: /release S5", "grace: /resolve R1", "cannot be taken back."),
-        ("", "grace: /resolve R1 close=no Which page?", "cannot be taken back."),
+        ("grace: /release S5", "grace: /resolve R1", "cannot be recalled."),
+        ("", "grace: /resolve R1 close=no Which page?", "cannot be recalled."),
         ("", "grace: /allowattempt A6 ada", "This cannot be undone."),
-        ("", 'grace: /decide Q4 "2026-11-15 12:00"', "cannot be taken back."),
+        ("", 'grace: /decide Q4 "2026-11-15 12:00"', "cannot be recalled."),
         ("", "root: /resetpassword ada", "cannot be restored."),
         ("", "root: /erase linus", "cannot be undone."),
         ("", "grace: /scheduled P1 cancel", "cannot be restored."),
@@ -155,7 +155,7 @@ async def test_undo_cancels_an_open_card_and_nothing_else():
 async def test_a_students_undo_neither_asks_the_tutor_nor_changes_a_draft():
     async with mid_term() as course:
         before = course.rows()
-        assert "hand it in again" in (await last(course, "ada: undo")).text.plain
+        assert "hand in again" in (await last(course, "ada: undo")).text.plain
         assert not course.change_since(before)
         await course.play("ada: /submit A7 Mine. | undo")
         assert course.store.load("ada").dialog.words["text"] == "Mine."

@@ -122,7 +122,7 @@ async def test_a_request_to_join_leaves_nothing_in_a_shared_browser(
     for room.folder in (tmp_path / "bot", tmp_path / "another"):
         await room.restart(ways=WAYS)
         await page.load()
-        assert "Nobody is signed in" in text_of(await page.say("/whoami"))
+        assert "You are not signed in" in text_of(await page.say("/whoami"))
     assert "Signed in as first" in await come_back(page, await leave(page, provider, person("first")))
 
 
@@ -246,7 +246,7 @@ async def test_a_request_by_invitation_can_be_ended_in_a_shared_browser(
         assert "Signed in as ada" in await come_back(page, await leave(page, provider, person("ada")))
     await (page.press("Withdraw my request") if way_out == "button" else page.say("/logout"))
     assert "Signed out" in text_of(page.last)
-    assert "Nobody waits" in text_of(await grace.say("/approve"))
+    assert "There are no requests to join" in text_of(await grace.say("/approve"))
     assert "Please /login first" in text_of(await page.say("/grades"))
 
 

@@ -18,7 +18,7 @@ from tests.transcripts.shown_ids import shown_ids
 pytestmark = pytest.mark.slow
 
 ERRORS = {
-    "UNAUTHENTICATED": ("disabled", "Your session ended. Please /login again"),
+    "UNAUTHENTICATED": ("disabled", "Your session ended. To continue, use /login"),
     "PERMISSION_DENIED": ("not_your_role", "Only instructors can use /"),
     "INVALID_ARGUMENT with field violations": ("rubric", "The maximum is 20, you sent 25"),
     "NOT_FOUND": ("handing_in", "There is no assignment A[0-9]+. Open assignments: Clocks"),

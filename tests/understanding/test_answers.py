@@ -71,7 +71,7 @@ async def first_line(person: Person, message: str) -> str:
             "/stats A1 about=released": "Released grades for Clocks on paper: 2 of 4",
             "/stats A2 about=released": "No. No grade for A counter that counts once is released.",
             "/stats A4 about=released": "Yes. Released grades for Replication check: 1 of 1",
-            "/approve request=list": "Nobody waits for approval.",
+            "/approve request=list": "There are no requests to join.",
             "what did bilal get on hw1": "Bilal Hussain: Clocks on paper, 14 / 20, draft",
         },
     }.items(),

@@ -109,7 +109,7 @@ async def test_a_sentence_that_would_change_nothing_gets_no_card(course: Course)
     for sentence, words in (
         ("switch to English", "Settings of this chat"),
         ("turn notifications on", "Settings of this chat"),
-        ("approve all requests", ("Nobody waits", "No requests for more time")),
+        ("approve all requests", ("There are no requests to join", "No requests for more time")),
     ):
         assert (await okonkwo.say(sentence)).startswith(words)
         assert (okonkwo.state.dialog, okonkwo.state.settings) == (None, before)

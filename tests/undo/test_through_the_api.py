@@ -52,7 +52,7 @@ async def test_nobody_else_reads_what_an_undo_restores(root: Person, grace: Pers
 async def test_a_preview_says_that_a_write_is_final(root: Person, grace: Person) -> None:
     message = lms.NewStaffMessage(usernames=["linus"], text="Please see me.")
     report = (await grace.post(staff_message=message, preview=True, preview_effects=True)).report
-    assert (report.final.english, report.notifies) == ("A message that was sent cannot be taken back.", True)
+    assert (report.final.english, report.notifies) == ("Sent messages cannot be recalled.", True)
     reset = await root.post(password_reset=lms.NewPasswordReset(username="linus"), preview_effects=True)
     assert reset.report.final.reason == "FINAL_PASSWORD"
     added = await grace.post(register=lms.NewRegister(name="Labs"), preview=True, preview_effects=True)

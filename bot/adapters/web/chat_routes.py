@@ -19,6 +19,7 @@ from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
 from bot.adapters.web.field_times import FieldTimes, typed_at
 from bot.adapters.web.limits import Rate
+from bot.adapters.web.named_commands import command_titles
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
 from bot.adapters.web.texts import translations
 from bot.adapters.web.upload_routes import file_bytes_max
@@ -124,6 +125,7 @@ class ChatRoutes:
                 "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),
+                "commandTitles": command_titles(adapter.registry),
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],

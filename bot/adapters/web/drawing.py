@@ -12,6 +12,7 @@ from itertools import groupby, pairwise
 from types import UnionType
 from typing import Any
 
+from bot.adapters.web.named_commands import named_commands
 from bot.core.blocks import Attached, Blocks, InPanel, Rearranged
 from bot.core.declarations.args import Choice
 from bot.core.i18n import LazyText
@@ -22,6 +23,7 @@ from bot.state.history import Json
 from documents.formulas.typed import typed_formulas
 
 _BREAK = Span("\n")
+_OWN_WORDS = frozenset({Style.PLAIN, Style.BOLD, Style.ITALIC})
 _NEXT_WORD = re.compile("_(.)")
 
 
@@ -33,6 +35,8 @@ def _span(span: Span) -> Json:
     """A quote with formulas also has `pieces`. A span with marks has `runs` instead: the `pieces` of each
     marked or unmarked part."""
     shown: Json = {"text": span.text, "style": span.style.value, "detail": span.detail}
+    if span.style in _OWN_WORDS and (commands := named_commands(span.text)):
+        shown["commands"] = commands
     formulas = typed_formulas(span.text) if span.style is Style.QUOTE else []
     if span.marks:
         shown["runs"] = [

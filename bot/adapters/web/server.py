@@ -219,7 +219,7 @@ def _refusal(error: Exception) -> Refusal:
         case BadValue():
             return Refusal(400, str(error))
         case LmsError(code="UNAUTHENTICATED"):
-            return Refusal(403, _("Your session ended. Please /login again."))
+            return Refusal(403, _("Your session ended. To continue, use /login."))
         case LmsError(code="UNAVAILABLE" | "UNKNOWN" | "RESOURCE_EXHAUSTED"):
             text = _("The course servers are not available right now. Please try again in a moment.")
             text = str(error.message) if error.reason in {"NODES_OUTDATED", "PREPARING_COPY"} else text

@@ -175,7 +175,7 @@ async def preview_announcement(chat: Chat, values: AnnounceArgs) -> Reply:
             (await chat.lms.get_part(User, ListSlice(0, 1), enabled_role=role.value)).total
             for role in (Role.STUDENT, Role.INSTRUCTOR)
         ]
-    when = [_("It is sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
+    when = [_("It will be sent {when}.", when=chat.calendar.due(values["at"]))] if values["at"] else []
     if sections:
         question = ngettext(
             "Send this announcement to {count} student?",

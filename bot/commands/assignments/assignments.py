@@ -250,7 +250,11 @@ async def assignment_card(
     has_key_figures = chat.role is Role.INSTRUCTOR and not with_content
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
     details: list[Content] = [
-        *([_("Withdrawn: it accepts no work and counts in no total.")] if assignment.withdrawn else []),
+        *(
+            [_("Withdrawn: it accepts no submissions and does not count toward the total.")]
+            if assignment.withdrawn
+            else []
+        ),
         *_hidden_line(chat, assignment),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
         await _facts(chat, assignment, about, with_state=not (is_hidden or has_key_figures)),

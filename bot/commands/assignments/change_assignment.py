@@ -436,7 +436,7 @@ def _points_follow_rubric(chat: Chat, assignment: Assignment, current: Assignmen
 
 def _kept(assignment: Assignment) -> list[str]:
     return unless_zero(
-        "{count} student has handed in work. It stays readable, with its grade, but counts in no total.",
-        "{count} students have handed in work. It stays readable, with its grades, but counts in no total.",
+        "{count} student has handed in. The work and its grade are kept, but do not count toward the total.",
+        "{count} students have handed in. Their work and grades are kept, but do not count toward the total.",
         assignment.submissions,
     )

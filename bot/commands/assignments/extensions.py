@@ -108,7 +108,9 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
         assignment = await chat.lms.assignment_for(assignment.id, student)
     if assignment.attempts_left == 0:
         name = await student_name(chat, student)
-        warnings.append(_("{student} has no attempts left. /allowattempt gives another one.", student=name))
+        warnings.append(
+            _("{student} has no attempts left. To allow one more, use /allowattempt.", student=name)
+        )
     return warnings
 
 

@@ -109,7 +109,7 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     """A typed day without a time still means 23:59, or an old script would open its exam 16 hours early."""
     if opens is None or opens.astimezone(calendar.zone).time() != END_OF_DAY:
         return []
-    return [bold(_("It opens only at the end of that day. To open it earlier, add a time, such as 8:00."))]
+    return [bold(_("It opens at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
 async def _likely_group(chat: Chat, values: NewAssignmentArgs) -> str:

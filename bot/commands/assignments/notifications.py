@@ -56,7 +56,8 @@ def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
 def withdrawn(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("{assignment} was withdrawn", assignment=phrases.quoted(assignment.title))
     details = _(
-        "Nobody can hand it in any more. Your work and your grade stay readable, but count in no total."
+        "It no longer accepts submissions. You can still see your work and your grade, but they do "
+        "not count toward your total."
     )
     return Notice(headline, details, menu_button("assignments"))
 

@@ -41,7 +41,10 @@ async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime
     reopens = assignment.closed_since and not (until and chat.calendar.is_past(until))
     if reopens and assignment.questions and assignment.rules.attempts_max and assignment.submissions:
         warnings.append(
-            _("Attempts that were graded at the closing cannot be continued. /allowattempt gives a new one.")
+            _(
+                "Attempts that were graded when the quiz closed cannot be continued. For a new one, "
+                "use /allowattempt."
+            )
         )
     return warnings
 
@@ -49,7 +52,7 @@ async def reopening_warnings(chat: Chat, assignment: Assignment, until: datetime
 def new_date_line(chat: Chat, due: datetime) -> str:
     if chat.calendar.is_past(due):
         return _("The new date has passed: {when}", when=chat.calendar.deadline(due))
-    return _("It will be due {when}", when=chat.calendar.due(due))
+    return _("New due date: {when}", when=chat.calendar.due(due))
 
 
 async def preview_for(chat: Chat, assignment: Assignment, section: Section, due: datetime) -> Reply:

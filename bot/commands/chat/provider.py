@@ -62,7 +62,7 @@ def how_to_sign_in(chat: Chat) -> list[Text | str]:
     """For somebody who is not signed in, in a course with a provider."""
     if chat.has_history:
         return [
-            _("This chat is the course's classroom. Sign in with your university account."),
+            _("Sign in with your university account."),
             _("If the university shows somebody else's name, come back and sign them out first."),
         ]
     words = _(

@@ -57,7 +57,9 @@ from protos.errors import ERRORS
 from protos.shared.mail_addresses import is_mailable
 from protos.shared.name_order import as_spoken
 
-_NO_PASSWORD_YET = N_("You have no password yet. Choose one with /password: a sign-in link works only once.")
+_NO_PASSWORD_YET = N_(
+    "You have no password yet, and a sign-in link works only once. To sign in again later, use /password."
+)
 _CALENDAR_REVOKED = N_(
     "Your calendar's address is revoked too. For a new one, send /assignments subscribe=yes."
 )
@@ -86,14 +88,14 @@ _OPEN_LINK_AGAIN = {
 }
 _START_DETAILS = {
     NOT_SIGNED_IN: N_(
-        "This chat is the course's classroom. To get in, open the link that you got from your instructor, or "
-        "sign in with your user name and password. If you have neither, ask your instructor for a link."
+        "Open the link from your instructor, or sign in with your user name and password. If you "
+        "have neither, ask your instructor for a link."
     ),
     STUDENTS: N_("Read materials, hand in work, see your grades, ask the tutor or an instructor."),
     INSTRUCTORS: N_("Publish materials and assignments, grade, release, answer, announce."),
     ASSISTANTS: N_("Grade, answer questions, and write to your sections."),
     ADMINISTRATORS: N_(
-        "Add users and monitor the course servers. If you also teach this course, type /teach."
+        "Add users and monitor the course servers. If you are also the instructor, choose /teach."
     ),
     GROUP: N_(
         "Here everybody can see due dates and materials, and ask the tutor. For your own work and your "
@@ -542,7 +544,7 @@ class WhoamiArgs(TypedDict):
 )
 async def whoami(chat: Chat, values: WhoamiArgs) -> Reply:
     if chat.role is Role.ANYONE:
-        return card(_("Nobody is signed in here."), buttons=[menu_button("login")])
+        return card(_("You are not signed in."), buttons=[menu_button("login")])
     if values["export"] == provider.LINK:
         return await provider.own_link(chat)
     if values["export"] == provider.UNLINK:
@@ -587,7 +589,7 @@ async def cancel(chat: Chat, values: object) -> Reply:
             with suppress(LmsError):
                 await waiting.listener.on_leave(chat, words_of_call(waiting, chat.expected))
         left = card(
-            _("Stopped. Nothing that you have saved is lost."),
+            _("Stopped. Your saved grades and comments are kept."),
             buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)],
         )
         return left.ending_question()
@@ -610,7 +612,7 @@ def waiting_card(
 ) -> Reply:
     """The reply to somebody whose request to join waits for approval."""
     waits = _(
-        "Your request has the number {id}. I will write here as soon as an instructor has approved it.",
+        "Your request number is {id}. You will be notified here when an instructor approves it.",
         id=request_id,
     )
     if not chat.has_history:

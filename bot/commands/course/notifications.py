@@ -16,6 +16,6 @@ def term_changed(event: Event, term: Term, calendar: Calendar) -> Notice:
     if term.ended_at is not None:
         details = _("You can still read your work, feedback and grades.")
         return Notice(_("The term has ended"), details, menu_button("grades"))
-    details = _("The lists show the new term. /term shows the past one.")
+    details = _("The lists show the new term. The past one is in /term.")
     headline = _("The term {name} has started", name=term.name)
     return Notice(headline, details, menu_button("assignments"))

@@ -38,7 +38,7 @@ async def teach(chat: Chat, values: object) -> Reply:
     return saved_card(
         receipt,
         _("You can now teach this course, too."),
-        _("You have the commands of instructors and administrators. /help lists them."),
+        _("You can now do everything that instructors and administrators can. See /help."),
         MAY_REVEAL,
         buttons=first_steps(chat.roles),
     )

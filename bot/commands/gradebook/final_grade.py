@@ -51,7 +51,7 @@ async def _total(chat: Chat, values: _Student) -> tuple[str, CourseTotal]:
     """Returns the student's name, and their total with drafts. Raises BadValue."""
     progress = await progress_of(chat, values["student"])
     if progress.draft_total is None:
-        raise BadValue(_("A final grade needs a course total. /weights defines it."))
+        raise BadValue(_("A final grade needs a course total. Set it up in /weights."))
     return progress.student_name, progress.draft_total
 
 

@@ -84,7 +84,9 @@ async def import_zeros(chat: Chat, zeros: Sequence[ImportedGrade]) -> Receipt[Gr
     except LmsError as error:
         if error.code != "ABORTED":
             raise
-        changed = _("Somebody now has a submission, a grade or more time. Nothing was saved.")
+        changed = _(
+            "Nothing was saved: one of these students has just handed in, or got a grade or an extension."
+        )
         raise LmsError(error.code, error.reason, changed) from error
 
 

@@ -342,7 +342,9 @@ def _as_file(book: Gradebook, form: str) -> Reply:
         ]
     places = ((student.username, each.id) for student in book.students for each in book.assignments)
     if form == CSV and any(place not in book.grades for place in places):
-        notes.append(_("In Canvas, an empty cell clears a grade. The files of /gradebook canvas have none."))
+        notes.append(
+            _("In Canvas, an empty cell clears a grade. The usual export for Canvas has no empty cells.")
+        )
     return card(
         ngettext("{name}: {count} row", "{name}: {count} rows", len(rows) - 1, name=f"{name}.{suffix}"),
         *notes,

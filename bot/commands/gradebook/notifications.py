@@ -24,7 +24,7 @@ from protos.shared.name_order import by_family_name
 @router.notification(GradeWeights, lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED)
 def weights_changed(event: Event, weights: GradeWeights, calendar: Calendar) -> Notice:
     if not weights.groups:
-        return Notice(_("There is no course total any more"), "", menu_button("grades"))
+        return Notice(_("The course total was removed"), "", menu_button("grades"))
     details = lines(*describe_weights(weights))
     return Notice(_("How your course total is calculated"), details, menu_button("grades"))
 

@@ -74,7 +74,7 @@ async def preview_zeros(chat: Chat) -> Card:
         Listing(rows),
         *_left_out(left_out),
         *await joined_later_note(chat),
-        _("A zero ends if the student gets more time or hands in."),
+        _("The zero is removed if the student hands in or gets an extension."),
         ARE_DRAFTS,
     )
     return Card(reply, " ".join(zeros))
@@ -189,7 +189,7 @@ async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[
     if assignment.is_open and (assignment.closes or not assignment.past_due):
         return _("It is still open.")
     if extended := [each for each in missing if each.has_more_time and assignment.past_due]:
-        return _("Extended, still has time: {students}", students=_names(extended))
+        return _("Not due yet, because of an extension: {students}", students=_names(extended))
     if await sent_earlier.waiting_students(chat, assignment.id):
         return _("Work waits under “Sent earlier” in /pending.")
     if begun := [each for each in missing if each.has_begun]:

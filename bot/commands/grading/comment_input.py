@@ -80,7 +80,7 @@ async def the_comment(chat: Chat, values: DeductionsArgs, name: _Naming = "comme
     """Raises BadValue if the argument no longer means exactly one comment."""
     found = await comments_called(chat, values, name)
     if len(found) != 1:
-        raise BadValue(_("The comments have changed meanwhile. /deductions lists them."))
+        raise BadValue(_("The comments have changed meanwhile. The current ones are in /deductions."))
     return found[0]
 
 
@@ -233,7 +233,7 @@ COMMENT = ItemArg.like(_comment_arg("comment", N_("Which comment? Type some of i
 MERGE = _comment_arg("merge", N_("Which comment takes its place? Type some of its words."))
 POINTS = Option(
     "points",
-    N_("How many points? -1 deducts a point, +1 is a bonus, and 0 leaves only the words."),
+    N_("How many points? -1 deducts a point, +1 is a bonus, and 0 is a comment without points."),
     parse_amounts,
     choices=_points_choices,
     parts=_points_question,

@@ -75,7 +75,7 @@ def _replacement(old: Comment, values: DeductionsArgs, assignment: Assignment) -
         with arguments.blaming("points"):
             new = repriced(new, values["points"], assignment)
     if new == old:
-        raise BadValue(_("The comment is like that already: {comment}", comment=comment_line(old)))
+        raise BadValue(_("The comment is unchanged: {comment}", comment=comment_line(old)))
     return Comment(text=new.text, deductions=new.deductions, bonuses=new.bonuses)
 
 

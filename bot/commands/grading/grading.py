@@ -78,13 +78,13 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-CONTINUE_ANYWAY_PROMPT = N_("Continue anyway? (/cancel keeps the current grade.)")
+CONTINUE_ANYWAY_PROMPT = N_("Continue anyway? To keep the current grade, cancel.")
 
 FEEDBACK_SHOWN = 1_000
 """Characters of the current feedback, which is overwritten."""
 FEEDBACK_OR_FILES_PROMPT = N_("Send your feedback: a text, or files. Choose Done after the last file.")
 
-NOT_YET_RELEASED = N_("This is a draft grade: the student sees it after its release.")
+NOT_YET_RELEASED = N_("This is a draft grade: the student sees it once you release it.")
 
 
 async def ungraded_submissions(chat: Chat) -> list[Submission]:
@@ -362,7 +362,7 @@ def grade_saved(grade: Grade, students: str) -> str:
 
 
 VERSION_TO_OVERWRITE = VersionArgument(
-    "replaces", grade_of_work, N_("Overwrite it? (/cancel keeps the current grade.)"), for_teams=True
+    "replaces", grade_of_work, N_("Overwrite it? To keep the current grade, cancel."), for_teams=True
 )
 
 

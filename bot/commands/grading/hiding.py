@@ -77,7 +77,10 @@ async def preview_hiding(chat: Chat, values: HideArgs) -> Reply:
             assignment=assignment.label,
         ),
         *await _named(chat, request),
-        _("They become drafts again, and leave the students' totals. Waiting notifications are dropped."),
+        _(
+            "They become drafts again, and no longer count in the students' totals. Unsent "
+            "notifications are cancelled."
+        ),
         _seen(hidden),
     )
 

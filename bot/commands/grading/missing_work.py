@@ -133,7 +133,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
     if not students:
         raise BadValue(
             _(
-                "Everybody has handed in {assignment}, has a grade for it, or still has time.",
+                "No work is missing for {assignment}.",
                 assignment=title,
             )
         )
@@ -150,7 +150,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
         *first_rows(
             shown,
             STUDENTS_SHOWN,
-            _("Without a grade") if assignment.rules.on_paper else _("Handed in nothing"),
+            _("Without a grade") if assignment.rules.on_paper else _("No submission"),
         ),
         *left_out,
         *_still_with_time(missing),
@@ -159,7 +159,7 @@ async def preview_missing(chat: Chat, values: MissingArgs) -> Card:
             if assignment.extra_credit
             else []
         ),
-        _("A zero ends if the student gets more time or hands in."),
+        _("The zero is removed if the student hands in or gets an extension."),
         ARE_DRAFTS,
     )
     return Card(reply, ",".join(each.username for each in students))
@@ -220,8 +220,8 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
         students=listed(waiting),
     )
     unfinished = _(
-        "Left out, because they may have begun the quiz: {students}. An answer may be missing, or be in "
-        "the instructors' /inbox. Ask them before you give points with /grade.",
+        "Left out, because they may have begun the quiz: {students}. An answer may be missing, or be "
+        "in the /inbox. Ask them before you give points.",
         students=listed(begun),
     )
     return [line for line, students in ((sent, waiting), (unfinished, begun)) if students]
@@ -229,5 +229,7 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
 
 def _still_with_time(missing: Sequence[User]) -> list[str]:
     students = [each.name for each in users_in_order(missing) if each.has_more_time]
-    line = _("Extended, still has time: {students}", students=name_list(students[:STUDENTS_SHOWN]))
+    line = _(
+        "Not due yet, because of an extension: {students}", students=name_list(students[:STUDENTS_SHOWN])
+    )
     return [line, *phrases.and_more(len(students) - STUDENTS_SHOWN)] if students else []

@@ -68,7 +68,7 @@ def recalculated(event: Event, grade: Grade, calendar: Calendar) -> Notice:
 @router.notification(Assignment, lms.EVENT_KIND_ZERO_ENDED)
 def zero_ended(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("Your 0 points for {title} no longer count", title=assignment.title)
-    return Notice(headline, _("They were for missing work, and it is no longer missing."))
+    return Notice(headline, _("The work no longer counts as missing."))
 
 
 def _grade_notice(grade: Grade, headline: str, details: Text | str) -> Notice:

@@ -31,7 +31,7 @@ async def own_mark(chat: Chat, assignment_id: str, mark_id: str) -> tuple[Grade,
                 return grade, mark
     raise BadValue(
         _(
-            "Your grade for {assignment} does not have this comment. /grades shows the current one.",
+            "Your grade for {assignment} does not have this comment. The current grade is in /grades.",
             assignment=phrases.item_label(assignment_id),
         )
     )

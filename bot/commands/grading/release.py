@@ -152,8 +152,8 @@ async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     if not with_drafts:
         raise BadValue(
             _(
-                "There are no draft grades to release. Students already see their released grades and their "
-                "course total. /gradebook has all totals, and exports them."
+                "There are no draft grades to release. Students already see their released grades "
+                "and their course total. You can see and export all totals in the /gradebook."
             )
         )
     return choices_with_drafts(with_drafts)

@@ -472,7 +472,7 @@ async def put_grade(
         if given.earned <= maximum or given.bonus:
             raise  # the nodes have another reason, and name it
         why = _(
-            "The maximum is {points_max}, you sent {points}. For a bonus, type {example}.",
+            "The maximum is {points_max}. To give {points} with a bonus, type {example}.",
             points_max=phrases.format_points(maximum),
             points=phrases.format_points(given.earned),
             example=_as_typed(given.earned, maximum),

@@ -122,7 +122,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
     if not chosen:
         return None
     details = first_rows([*map(request_row, [*exact, *new])], LISTED_MAX)
-    to_check = _("Not quite as on the roster, so please check:")
+    to_check = _("These names differ from the roster. Please check:")
     details.append(Listing([*map(request_row, similar[:SIMILAR_MAX])], to_check))
     if any(each.has_link for each in chosen):
         details.append(_("Personal sign-in links of these students stop working."))
@@ -206,7 +206,7 @@ async def _rejection_card(chat: Chat, values: RejectArgs) -> Card | NoCard:
         return NoCard(" ".join([(await require_request(chat, each)).id for each in values["requests"]]))
     requests = sorted(await waiting_requests(chat), key=lambda each: each.match not in CLEAR)
     if not requests:
-        raise BadValue(_("Nobody waits for approval."))
+        raise BadValue(_("There are no requests to join."))
     question = card(
         ngettext("Reject {count} request?", "Reject {count} requests?", len(requests)),
         *first_rows([*map(request_row, requests)], LISTED_MAX),

@@ -32,9 +32,9 @@ _action = arguments.translated(
     N_("Choose on, off, new or missing. For the last day, type for example /invite until=fri."),
 )
 _ADMISSIONS = {
-    Admission.ROSTER: N_("Students say who they are. You compare that with the roster in /approve."),
+    Admission.ROSTER: N_("Students give their name, and you check it against the roster in /approve."),
     Admission.APPROVAL: N_(
-        "There is no roster of new students. They give their name, and you let them in with /approve."
+        "There is no roster of new students. They give their name, and you let them in under /approve."
     ),
     Admission.OPEN: N_("Everybody who has the link gets in at once, without approval."),
 }
@@ -116,7 +116,7 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
         "{part} of {whole}", part=invitation.students - invitation.not_arrived, whole=invitation.students
     )
     counts = (
-        (_("Students who have arrived"), arrived if invitation.students else None),
+        (_("Students who have joined"), arrived if invitation.students else None),
         (_("Waiting for approval"), str(invitation.waiting) if invitation.waiting else None),
     )
     buttons = [menu_button("approve").primary] if invitation.waiting else []

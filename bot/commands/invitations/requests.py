@@ -40,7 +40,7 @@ async def require_request(chat: Chat, id_: str) -> JoinRequest:
     """Raises BadValue."""
     with ignoring("NOT_FOUND"):
         return await chat.lms.get(JoinRequest, id_)
-    raise BadValue(_("{id} does not wait for approval. /approve shows who does.", id=id_))
+    raise BadValue(_("{id} is not waiting for approval. Open requests are in /approve.", id=id_))
 
 
 def _typed(request: JoinRequest) -> str:
@@ -127,7 +127,7 @@ def approvable_in_bulk(chat: Chat, requests: Sequence[JoinRequest]) -> list[Join
 def request_list(chat: Chat, requests: Sequence[JoinRequest], page: int | None) -> Reply:
     """Requests that need a decision of their own come first, and those for one student are together."""
     if not requests:
-        return card(_("Nobody waits for approval."), buttons=[missing_button()])
+        return card(_("There are no requests to join."), buttons=[missing_button()])
     ordered = sorted(requests, key=_place_in_list)
     shown = paginate(ordered, page, "approve", LIST)
     return card(

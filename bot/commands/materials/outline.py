@@ -215,7 +215,8 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     unpublishing = unpublish_buttons(chat, id_) if any(each.is_published for each in items) else []
     if week.publish_at:
         note = _(
-            "Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(week.publish_at)
+            "It will be published {when}. Until then, only staff see it.",
+            when=chat.calendar.due(week.publish_at),
         )
         buttons = [
             now,

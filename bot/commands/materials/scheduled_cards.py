@@ -37,10 +37,10 @@ def when_published(chat: Chat, item: Scheduled) -> list[str]:
     at = item.delayed_until or item.at
     if at is None or at <= chat.calendar.now():
         return []
-    details = [_("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(at))]
+    details = [_("It will be published {when}. Until then, only staff see it.", when=chat.calendar.due(at))]
     if item.delayed_until:
         details += [
-            _("That is later than you chose, so that work for the due date just before it can arrive."),
+            _("This is a little later than you chose, so that last-minute submissions arrive first."),
             _(
                 "Only a material that is named like a solution also waits for extensions and the cut-off. "
                 "Without a cut-off, students can still hand in after it appears."

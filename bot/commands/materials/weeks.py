@@ -169,7 +169,7 @@ async def _find(chat: Chat, word: str) -> tuple[int, OutlineGroup]:
 async def _unpublished_weeks(chat: Chat, values: object) -> list[Choice]:
     weeks = [each for each in (await read_outline(chat)).weeks if each.note]
     if not weeks:
-        raise BadValue(_("No week has anything unpublished. Add files with /week."))
+        raise BadValue(_("Everything in the weeks is published. You can add files in /week."))
     return [Choice(week_id(each.week or 0), each.name) for each in weeks]
 
 
@@ -218,7 +218,7 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
         return card(group.name, group.note)
     if isinstance(when, datetime):
         receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), at=when))
-        note = _("Students get it {when}. Until then, only staff see it.", when=chat.calendar.due(when))
+        note = _("It will be published {when}. Until then, only staff see it.", when=chat.calendar.due(when))
         return saved_card(receipt, _("Scheduled {item}", item=phrases.quoted(group.name)), note)
     if when == NOT_YET:
         return await _remove_time(chat, number, group)
@@ -241,7 +241,7 @@ async def _remove_time(chat: Chat, number: int, group: OutlineGroup) -> Reply:
     receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number)))
     count = sum(item.is_published for item in group.items)
     if not count:
-        return saved_card(receipt, _("“{week}” waits until you publish it", week=group.name))
+        return saved_card(receipt, _("“{week}” stays unpublished for now", week=group.name))
     kept = ngettext(
         "Students still get {count} item of “{week}”",
         "Students still get {count} items of “{week}”",

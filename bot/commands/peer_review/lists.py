@@ -125,7 +125,7 @@ async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
         buttons = [button(_("Continue your review"), "review", unfinished.id).primary]
     summary: list[Content] = [_state(chat, assignment), facts(_deadline(chat, assignment))]
     if received and assignment.maximum:
-        summary.append(_("The points in a review are not your grade."))
+        summary.append(_("Points from peer reviews are not your grade."))
     elif assignment.submissions and assignment.past_due and not received:
         summary.append(_("Your work has no review yet."))
     if assignment.can_hand_in and not (assignment.submissions or assignment.questions):

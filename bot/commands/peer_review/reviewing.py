@@ -39,7 +39,7 @@ async def editable_review(chat: Chat, review_id: str) -> tuple[PeerReview, Assig
     """Raises BadValue."""
     review = await chat.lms.get(PeerReview, review_id)
     if not review.editable:
-        raise BadValue(_("You cannot open this work now. /reviews shows what you can do."))
+        raise BadValue(_("You cannot open this work now. See /reviews."))
     return review, await chat.lms.get(Assignment, review.assignment_id)
 
 
@@ -171,7 +171,7 @@ async def _without_points(chat: Chat, values: ReviewSoFar) -> str | None:
 async def _unfinished(chat: Chat, values: object) -> list[Choice]:
     found = [each for each in await chat.lms.get_all(PeerReview) if each.editable and not each.sent]
     if not found:
-        raise BadValue(_("You have no unfinished review. /review gives you work to review."))
+        raise BadValue(_("You have no unfinished review. To begin one, use /review."))
     return [Choice(each.id, phrases.item_label(each.assignment_id)) for each in found]
 
 

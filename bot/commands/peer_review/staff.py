@@ -111,13 +111,13 @@ async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply:
         return card(
             _("Give points for writing the reviews?"),
             facts((_("Column"), column), (_("Points"), str(new.points))),
-            _("Students get the share of their reviews that they have written. Hidden reviews earn nothing."),
+            _("The grade is the share of reviews completed. Hidden reviews do not count."),
             *notes,
         )
     disputed = [", ".join(work.author_names) for work in report.works if work.disputed]
     too_few = [", ".join(work.author_names) for work in report.works if work.too_few]
     return card(
-        _("Make the median of the reviews the draft grade for {assignment}?", assignment=assignment.label),
+        _("Use the median of the reviews as the draft grade for {assignment}?", assignment=assignment.label),
         *_medians(report.works, assignment.maximum),
         facts(
             (_("Reviewers disagree"), "; ".join(phrases.first_lines(disputed, NAMES_SHOWN))),
@@ -168,7 +168,7 @@ async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
     return saved_card(
         receipt,
         ngettext(
-            "Made {count} draft grade from the reviews", "Made {count} draft grades from the reviews", count
+            "Saved {count} draft grade from the reviews", "Saved {count} draft grades from the reviews", count
         ),
         *notes,
         *ungrouped,

@@ -118,10 +118,10 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
         *_below(_("Check that these are the same people:"), changed_identities(roster, users)),
         *await _doubtful_owners(chat, roster, users),
         *([LOST_ZEROS] if loses_zeros(roster, users) else []),
-        *_below(_("These change their section:"), changed_sections(roster, users)),
+        *_below(_("These students move to another section:"), changed_sections(roster, users)),
         *_left_as_is(roster, users),
         *_remarks(counts, roster),
-        _("Either all rows are imported or none."),
+        _("If one row fails, nothing is imported."),
     ]
     if counts.added and chat.ways.provider:
         details.append(_("New users can sign in with {provider}.", provider=chat.ways.provider))

@@ -265,8 +265,8 @@ def one_link(chat: Chat, link: LinkCode) -> ShownLinks:
 
 def _are_disabled(usernames: Sequence[str]) -> str:
     return ngettext(
-        "{usernames} is disabled and cannot sign in. Use /enable first.",
-        "{usernames} are disabled and cannot sign in. Use /enable first.",
+        "{usernames} is disabled and cannot sign in. First use /enable.",
+        "{usernames} are disabled and cannot sign in. First use /enable.",
         len(usernames),
         usernames=", ".join(usernames),
     )

@@ -41,7 +41,7 @@ async def _register(chat: Chat, values: InRegister) -> Register:
     if not any(
         lecture.counts and lecture.register_id == register.id for lecture in await chat.lms.lectures()
     ):
-        raise BadValue(_("No meeting counts for attendance yet. Use /takeattendance, or open a poll."))
+        raise BadValue(_("No attendance has been taken yet. Use /takeattendance, or open a poll."))
     return register
 
 
@@ -104,21 +104,21 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     if not await is_unused_poll_share(chat, str(percent)):
         required_polls = percentage(percent) if percent else _("at least one")
     return card(
-        _("Put the attendance so far into the gradebook?"),
+        _("Add the attendance so far to the gradebook?"),
         facts(
             (
                 _("Column"),
                 item_label(column.assignment_id) if column.assignment_id else await _title(chat, register),
             ),
             (_("Points"), points),
-            (_("Absences that cost nothing"), str(free)),
+            (_("Absences allowed"), str(free)),
             (_("Polls to answer in each meeting"), required_polls),
             (
                 _("Credit for right answers"),
                 percentage(register.right_percent) if register.right_percent else None,
             ),
         ),
-        _("Students get the share of the meetings that they attended. Excused ones are left out."),
+        _("The grade is the share of meetings attended. Excused absences do not count."),
     )
 
 
@@ -141,7 +141,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         arguments.whole_number(0, FREE_ABSENCES_MAX),
         required=False,
         known=_free_of_column,
-        label=N_("Absences that cost nothing"),
+        label=N_("Absences allowed"),
     ),
     PollShare(
         "answered",
@@ -170,7 +170,7 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     notes, to_group = await total_group.offer(chat, column.assignment_id if column else "")
     return saved_card(
         receipt,
-        _("The gradebook has the attendance so far."),
+        _("The attendance in the gradebook is up to date."),
         _("Students see the grades when you release them. Repeat this after further meetings."),
         *notes,
         buttons=[

@@ -53,7 +53,7 @@ async def _changeable_polls(chat: Chat, values: object) -> list[Choice]:
     found = await chat.lms.get_part(PreparedPoll, ListSlice(0, OFFERED_POLLS))
     choices = [Choice(poll.id, question_title(poll.question)) for poll in found.items if poll.changeable]
     if not choices:
-        raise BadValue(_("You have no prepared poll. Write one with /preparepoll."))
+        raise BadValue(_("You have no prepared polls. To write one, use /preparepoll."))
     return choices
 
 

@@ -151,10 +151,11 @@ async def change_register(chat: Chat, values: ChangeArgs) -> Reply:
     if _changes_nothing(chat, values):
         removal = button(_("Remove the register"), "changeregister", "remove=yes", register.id).dangerous
         example = f"/changeregister {register_name(register)} right=50%"
+        how = _("To change it, add name=, sections= or right=. For example: {example}", example=example)
         return card(
             register_name(register),
             _settings(register),
-            _("To change it, add name=, sections= or right=. For example: {example}", example=example),
+            *([] if chat.incoming.draws_blocks else [how]),
             buttons=[] if register.id == FIRST_ID else [removal],
         )
     if values["remove"]:

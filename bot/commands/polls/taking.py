@@ -175,7 +175,7 @@ class TakeArgs(Meeting):
     STAFF,
     PeopleArg(
         "present",
-        N_("Who was present? Names, with commas."),
+        N_("Who was present? Separate the names with commas."),
         _usernames,
         required=False,
         rest=True,

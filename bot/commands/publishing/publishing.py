@@ -77,7 +77,7 @@ async def preview_unpublishing(chat: Chat, values: UnpublishArgs) -> Card:
     guessed = [each.id for each in target.guessed.items if each.is_published] if target.guessed else []
     result = (await chat.lms.previewing.post(chat.request_id, _unpublishing(target, guessed))).item
     if not result.changes:
-        raise BadValue(_("Students do not see {item} anyway.", item=target.label))
+        raise BadValue(_("Students cannot see {item} at the moment.", item=target.label))
     shown = card(
         _("Restore {item} as unpublished?", item=target.label)
         if _was_withdrawn(result)
@@ -107,7 +107,9 @@ async def unpublish(chat: Chat, values: UnpublishArgs) -> Reply:
         with outside_undo():
             await store_guessed_weeks(chat, [target.guessed])
     if not receipt.item.changes:
-        return card(_("Students do not see {item} anyway.", item=target.label), buttons=[target.button])
+        return card(
+            _("Students cannot see {item} at the moment.", item=target.label), buttons=[target.button]
+        )
     return saved_card(
         receipt,
         _("Unpublished {item}", item=target.label),

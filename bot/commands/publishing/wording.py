@@ -24,7 +24,7 @@ def _was_visible(result: PublicationResult) -> bool:
 
 def what_students_lose(target: Target, result: PublicationResult) -> str:
     if not _was_visible(result):
-        return _("It then waits until you publish it.")
+        return _("It stays unpublished until you publish it.")
     if any(each.item_id.startswith("A") for each in result.changes):
         return _("Students no longer see it, and cannot hand in. Their work is kept. Nobody is notified.")
     return _("Students no longer see it, and the tutor no longer uses it. Nobody is notified.")

@@ -237,7 +237,7 @@ async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> PartQuestion | None:
     if values["step"] is not ThreadStep.EDIT or values["text"] is not None:
         return None
     old = _post_of(await chat.lms.get(Thread, values["question"]), values["post"]).text
-    return PartQuestion(_("The text is:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
+    return PartQuestion(_("Current text:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
 
 
 async def _latest(chat: Chat, values: object) -> list[Choice]:

@@ -58,7 +58,7 @@ _ALONE_WITH_FILES = "alone_with_files"
 
 async def _own_choices(chat: Chat, values: object) -> list[Choice]:
     if not (threads := await read_latest(chat)):
-        raise BadValue(_("You have no questions yet. Ask one with /ask."))
+        raise BadValue(_("You have no questions yet. To start, use /ask."))
     return as_choices(threads)
 
 

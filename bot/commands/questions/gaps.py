@@ -30,7 +30,7 @@ from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 LINE_CHARACTERS = 160
 EXAMPLE_CHARACTERS = 500
-GAPS_HINT = N_("/gaps lists the questions for which the tutor had no sure answer.")
+GAPS_HINT = N_("Questions that the tutor could not answer for sure are in /gaps.")
 _WHICH_GAP = N_("Which gap?")
 _ONLY_PRIVATE = N_("This was only asked privately, so the FAQ needs the question in your own words.")
 _NO_GAPS = N_("There are no gaps in the materials.")
@@ -39,7 +39,7 @@ _NO_GAPS = N_("There are no gaps in the materials.")
 async def _gap(chat: Chat, query_id: str) -> Gap:
     with ignoring("NOT_FOUND"):
         return await chat.lms.gap(query_id)
-    raise BadValue(_("{query} is in no gap. /gaps lists them.", query=phrases.item_label(query_id)))
+    raise BadValue(_("{query} is not listed in /gaps.", query=phrases.item_label(query_id)))
 
 
 async def _choices(chat: Chat, values: object) -> list[Choice]:

@@ -262,7 +262,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
             _("Answered {student}", student=thread.asker_name),
             quote(words),
             _notice(thread),
-            *([_("The request for more time still waits for your decision.")] if decisions else []),
+            *([_("You have not granted or declined the request yet.")] if decisions else []),
             buttons=[*decisions, menu_button("inbox")],
         )
     publish = (

@@ -191,7 +191,7 @@ def started(event: Event, thread: Thread, calendar: Calendar) -> Notice:
 
 
 def new_threads(count: int) -> Notice:
-    headline = ngettext("The class has a new thread", "The class has {count} new threads", count)
+    headline = ngettext("New thread in the forum", "{count} new threads in the forum", count)
     return Notice(headline, buttons=view_button("unread"))
 
 
@@ -218,12 +218,15 @@ def moderated(event: Event, thread: Thread, calendar: Calendar) -> Notice:
     if thread.merged_into:
         return Notice(_("{thread} was merged into another thread", thread=label), buttons=links(thread)[0])
     states = (
-        (any(each.state is PostState.HIDDEN for each in own), _("A post of yours is hidden from the class.")),
+        (
+            any(each.state is PostState.HIDDEN for each in own),
+            _("One of your posts was hidden from the class."),
+        ),
         (thread.endorsed and any(each.endorsed for each in own), _("Your answer is endorsed.")),
     )
     return Notice(
         _("The staff have reviewed your post in {thread}", thread=label),
-        " ".join(words for applies, words in states if applies) or _("The post is shown."),
+        " ".join(words for applies, words in states if applies) or _("The post is visible to the class."),
         open_item_button("questions", thread.id, thread.title),
     )
 

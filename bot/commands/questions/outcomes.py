@@ -147,7 +147,7 @@ async def resolve(chat: Chat, values: ResolveArgs) -> Reply:
         if chat.role is Role.INSTRUCTOR:
             return await reply_to_regrade(chat, values)
         if values["text"] or values["close"] is not None:
-            raise BadValue(_("/resolve only withdraws your request. To add a comment, use /regrade."))
+            raise BadValue(_("This only withdraws your request. To add a comment, use /regrade."))
         return await withdraw_regrade(chat, values["item"])
     instructor = chat.role is Role.INSTRUCTOR
     if values["text"] or values["close"] is not None:

@@ -28,6 +28,7 @@ from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
+from bot.core.richtext import code, join
 from bot.core.messages import Reply, Role
 from bot.replies import (
     PAGE,
@@ -88,7 +89,7 @@ async def list_questions(chat: Chat, values: QuestionsArgs) -> Reply:
         thread = await chat.lms.get(Thread, values["question"])
         return card(
             _("Only an administrator can find out who asked, and the audit log records it."),
-            _("They type {command} with the reason.", command=f"/reveal {thread.id}"),
+            join((_("They type this line and a reason:"), code(f"/reveal {thread.id}")), " "),
             buttons=[button(_("Open the question"), "questions", thread.id)],
         )
     if values["question"]:

@@ -122,7 +122,7 @@ def state_badge(thread: Thread) -> Badge | None:
         )
     states = (
         (thread.needs_review, Badge(_("To review"), Tone.BAD)),
-        (thread.posts[0].state is PostState.HELD, Badge(_("Waits for approval"), Tone.WARNING)),
+        (thread.posts[0].state is PostState.HELD, Badge(_("Awaiting approval"), Tone.WARNING)),
         (bool(thread.merged_into), Badge(_("Merged"))),
         (thread.unanswered, Badge(_("Unanswered"), Tone.WARNING)),
         (thread.endorsed, Badge(_("Endorsed"), Tone.GOOD)),

@@ -100,7 +100,7 @@ def post_badges(post: ThreadPost) -> list[Badge]:
 def _state_badges(post: ThreadPost) -> list[Badge]:
     badges = (
         (post.endorsed, Badge(_("Endorsed"), Tone.GOOD)),
-        (post.state is PostState.HELD, Badge(_("Waits for approval"), Tone.WARNING)),
+        (post.state is PostState.HELD, Badge(_("Awaiting approval"), Tone.WARNING)),
         (post.state is PostState.HIDDEN, Badge(_("Hidden from the class"), Tone.WARNING)),
         (post.state is PostState.PRIVATE, Badge(_("Private"), Tone.WARNING)),
         (bool(post.reports), Badge(_("Reported"), Tone.BAD)),

@@ -69,7 +69,7 @@ async def result_card(
     hidden = (
         []
         if quiz.right_answers or not quiz.finished or all(q.essay or q.opinion for q in quiz.questions)
-        else [_("The right answers follow when the quiz has closed for everybody.")]
+        else [_("You will see the correct answers once the quiz has closed for everyone.")]
     )
     buttons = [menu_button("grades"), menu_button("assignments")]
     if quiz.finished and assignment.can_hand_in:

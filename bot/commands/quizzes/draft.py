@@ -71,7 +71,7 @@ async def draft(chat: Chat, values: DraftQuizArgs) -> Reply:
     label = phrases.item_label(material.id, material.title)
     questions = draft_questions(material.title, material.text)
     if not questions:
-        raise BadValue(_("I found no sentences in {material} that make a question.", material=label))
+        raise BadValue(_("I could not make any questions from {material}.", material=label))
     text = source(questions)
     return card(
         ngettext(
@@ -80,7 +80,7 @@ async def draft(chat: Chat, values: DraftQuizArgs) -> Reply:
             len(questions),
             material=label,
         ),
-        _("Nothing is published yet. Correct the questions, then send them with /newquiz."),
+        _("Nothing is published yet. Edit the questions, then paste them into /newquiz."),
         "",
         text,
         buttons=[menu_button("newquiz")],

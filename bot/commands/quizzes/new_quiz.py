@@ -392,13 +392,14 @@ def describe_new(chat: Chat, quiz: Quiz, values: QuizPlan, group: str) -> list[C
         right_answers = _("Students get no points and no right answers before it has closed.")
     elif any(each.essay and each.maximum for each in quiz.questions):
         right_answers = _(
-            "Students get their grade when you have graded their essays with /gradenext and released it. "
-            "They get the points for other questions at once, and the right answers when it has closed for "
-            "everybody."
+            "Students get their grade when you have graded their essays and released it. They see "
+            "the points for other questions right away, and the correct answers once the quiz has "
+            "closed for everyone."
         )
     else:
         right_answers = _(
-            "Students get their points at once, and the right answers when it has closed for everybody."
+            "Students see their points right away, and the correct answers once the quiz has closed "
+            "for everyone."
         )
     about = facts(
         (_("Opens"), chat.calendar.due(opens) if opens else None),

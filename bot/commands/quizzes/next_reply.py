@@ -139,7 +139,7 @@ def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
     closes = assignment.closes or assignment.due
     late_period = [
         _("Due {when}", when=chat.calendar.until(assignment.due)),
-        _("An answer after the due date makes the whole quiz late."),
+        _("If you answer after the due date, the whole quiz counts as late."),
     ]
     return [
         _("{quiz} closes {when}", quiz=assignment.label, when=chat.calendar.until(closes)),
@@ -147,7 +147,7 @@ def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:
         _("Each answer is saved at once, and you can change it until you hand in.")
         if quiz.can_change and not quiz.practice
         else _("Each answer is saved at once, and cannot be changed."),
-        _("/cancel leaves the quiz, and /quiz continues it."),
+        _("To take a break, use /cancel. To continue later, open /quiz."),
         *_which_counts(assignment, quiz),
     ]
 

@@ -132,7 +132,9 @@ class _QuizAnswers(AnswerListener):
             return _("Your attempt at {quiz} has ended, so this message is not part of it.", quiz=label)
         if "ask" in words and not quiz.limit_seconds and undecided_texts.asks_something_else(chat):
             await undecided_texts.leave(chat, quiz)
-            return _("This message is not part of your answer to {quiz}. /quiz continues it.", quiz=label)
+            return _(
+                "This message is not part of your answer to {quiz}. To continue, open /quiz.", quiz=label
+            )
         return ""
 
     async def on_leave(self, chat: Chat, words: Words) -> None:

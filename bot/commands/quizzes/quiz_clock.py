@@ -70,7 +70,7 @@ def start_card(
         granted = _("You have {time}.", time=time)
     late_from, end = assignment.late_from, calendar.now() + timedelta(seconds=seconds)
     if assignment.closes != assignment.due and late_from and late_from < end:
-        remarks = [*remarks, _("An answer after the due date makes the whole quiz late.")]
+        remarks = [*remarks, _("If you answer after the due date, the whole quiz counts as late.")]
     reply = card(
         _("Start {quiz}?", quiz=assignment.title),
         bold(granted),

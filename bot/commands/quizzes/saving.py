@@ -253,7 +253,7 @@ async def keep_text(
             error.reason == "ATTEMPT_FINISHED" and assignment.is_open and not assignment.limit_minutes
         ):
             return await undecided_texts.already_saved(chat, assignment, quiz, place, words)
-        hint = _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz.")
+        hint = _("I have not used this message. To see where you are, open /quiz. To leave, use /cancel.")
         raise MayBeAnswer(f"{why_not or error.message}\n{hint}") from None
     if receipt.item is not None and receipt.item.unmatched:
         return as_saved(_passed_on_card(assignment, place), receipt)

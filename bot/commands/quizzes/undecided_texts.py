@@ -240,7 +240,7 @@ async def already_saved(chat: Chat, assignment: Assignment, quiz: Quiz, place: i
             number=place + 1,
             text=excerpt(text),
         ),
-        _("I have not used this message. /quiz shows where you are, and /cancel leaves the quiz."),
+        _("I have not used this message. To see where you are, open /quiz. To leave, use /cancel."),
     ]
     if len(text) <= QUESTION_CHARACTERS_MAX:
         buttons.append(repeatable.instead(chat, _("Send it to an instructor"), PERSONAL, {"text": text}))

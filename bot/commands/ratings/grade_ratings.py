@@ -72,7 +72,7 @@ async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
         return NoCard(_NO_DRAFTS)
     title = phrases.item_label(ratings.id, ratings.assignment_title)
     if request.column_points:
-        headline = _("Put the ratings of {assignment} into a column?", assignment=title)
+        headline = _("Add the ratings of {assignment} as a separate grade?", assignment=title)
         rule = _("A factor of 1 or more earns all points.")
     else:
         headline = _("Multiply the grades of {assignment} by the factors?", assignment=title)
@@ -129,7 +129,7 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
     members = members_of(ratings)
     skipped = facts(
         (
-            _("No grade to multiply yet"),
+            _("Not graded yet"),
             names_of([each for each in members if each.username in plan.ungraded]),
         ),
         (_("Changed by staff, and kept"), names_of([each for each in members if each.username in plan.kept])),
@@ -178,7 +178,9 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
         plan = (await chat.lms.previewing.post(chat.request_id, request)).item
         grade = [menu_button("pending", ratings.id).primary] if plan.ungraded else []
         is_done = ratings.column_id if request.column_points else ratings.is_multiplied
-        headline = _("The ratings change no further grade.") if is_done else _("The ratings change no grade.")
+        headline = (
+            _("No other grades are affected.") if is_done else _("The ratings do not affect any grade.")
+        )
         return card(headline, *_left_out(ratings, plan), buttons=[*grade, back])
     receipt = await chat.lms.post(chat.request_id, request)
     target = ratings.id
@@ -190,7 +192,7 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(
         receipt,
-        ngettext("Made {count} draft grade", "Made {count} draft grades", receipt.changed),
+        ngettext("Saved {count} draft grade", "Saved {count} draft grades", receipt.changed),
         _("Students see the grades when you release them."),
         *notes,
         buttons=[*release, button(_("Gradebook"), "gradebook"), back, *to_group],

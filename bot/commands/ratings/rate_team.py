@@ -104,7 +104,7 @@ class _CommentListener(Listener):
         if found is not None and not any(each.id == id_ and each.teams and each.is_open for each in found):
             return None  # the command says why it takes no comment
         return MayBeAnswer(
-            _("Is that your comment on your team?"), _("Save it as my comment"), f"rateteam:{id_}"
+            _("Save this as your comment on the team?"), _("Save it as my comment"), f"rateteam:{id_}"
         )
 
 

@@ -203,7 +203,7 @@ def _team_row(ratings: TeamRatings, team: RatedTeam) -> Row:
 
 def _team_card(ratings: TeamRatings) -> Reply:
     if not ratings.teams:
-        raise BadValue(_("That team no longer exists. /ratings lists the current ones."))
+        raise BadValue(_("That team no longer exists. The current teams are in /ratings."))
     (team,) = ratings.teams
     details: list[Content] = [facts(*((member.display_name, _factor(member)) for member in team.members))]
     if disputed := [member for member in team.members if member.is_disputed]:

@@ -183,7 +183,7 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
     if not (instructor or wanted):
         search = shown.option_search(_("Search by title"), "")
     if words and not shown.total:
-        nothing = _("No submission is by “{words}”.", words=phrases.shorten(words))
+        nothing = _("No submission matches “{words}”.", words=phrases.shorten(words))
         return card(nothing, *named, *search, buttons=[menu_button("submissions", *of)])
     drafts, draft_buttons = await describe_drafts(chat)
     waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)

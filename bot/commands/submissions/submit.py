@@ -517,7 +517,7 @@ def _receipt_headline(submission: Submission, assignment: str) -> str:
 def _invitations(teams: Sequence[Team]) -> list[str]:
     """A student who has joined no team hands in alone."""
     return [
-        _("For you alone. To hand in with {names}, first join the team with /teams.", names=names)
+        _("For you alone. To hand in with {names}, first join the team in /teams.", names=names)
         for names in (member_names(team.joined) for team in teams)
     ]
 

@@ -40,7 +40,7 @@ async def preview(chat: Chat, values: LettersArgs) -> Reply | None:
     rules = (await _set_scale(chat, chat.lms.previewing, values)).item.rules
     scale = rules.letters
     if rules.number_grades:
-        raise BadValue(_("This course has number grades. /scale changes or removes them."))
+        raise BadValue(_("This course has number grades. You can edit or remove them in /scale."))
     if not scale.letters:
         return card(_("Remove the letter grades?"), _("The students are notified.")).dangerous
     return card(
@@ -103,7 +103,7 @@ async def _preview_numbers(chat: Chat, values: ScaleArgs) -> Reply | None:
         return None
     rules = (await _set_numbers(chat, chat.lms.previewing, values)).item.rules
     if rules.letters.letters:
-        raise BadValue(_("This course has letter grades. /letters changes or removes them."))
+        raise BadValue(_("This course has letter grades. You can edit or remove them in /letters."))
     if rules.number_grades is None:
         return card(_("Remove the number grades?"), _("The students are notified.")).dangerous
     return card(
@@ -174,8 +174,8 @@ async def _needs_total(chat: Chat, *, has_numbers: bool = False) -> list[str]:
     if await chat.lms.grade_weights() is not None:
         return []
     if has_numbers:
-        return [_("Students get a final grade once there is a course total. /weights defines it.")]
-    return [_("Students get a letter once there is a course total. /weights defines it.")]
+        return [_("Students get a final grade once you set up the course total in /weights.")]
+    return [_("Students get a letter grade once you set up the course total in /weights.")]
 
 
 def _next_step(chat: Chat) -> Button:

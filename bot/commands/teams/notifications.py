@@ -33,7 +33,7 @@ def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
     else:
         headline = own_members(team)
     shared = len(team.joined) > 1 or team.invited
-    details = _("What one of you hands in counts for all.") if shared else ""
+    details = _("One of you hands in for the whole team.") if shared else ""
     if any(member.separate_submission_id for member in team.members):
         details = str(SEPARATE_WORK)
     invited = [member for member in team.members if member.invited]
@@ -45,7 +45,7 @@ def team_changed(event: Event, team: Team, calendar: Calendar) -> Notice:
 @router.notification(Assignment, lms.EVENT_KIND_TEAM_SIZE_CHANGED)
 def size_changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     if assignment.team_max < 2:
-        return Notice(_("Everybody hands in {assignment} alone", assignment=assignment.label))
+        return Notice(_("{assignment} is now an individual assignment", assignment=assignment.label))
     headline = _("You can hand in {assignment} as a team", assignment=assignment.label)
     details = _("Up to {count} students can work together.", count=assignment.team_max)
     return Notice(headline, details, menu_button("team", assignment.id))

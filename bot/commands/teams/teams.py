@@ -146,7 +146,7 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
     if shown.total:
         headline = ngettext("{count} team", "{count} teams", shown.total)
     elif words:
-        headline = _("No team has “{words}”.", words=phrases.shorten(words))
+        headline = _("No team matches “{words}”.", words=phrases.shorten(words))
     else:
         headline = _("There are no teams yet.")
     return shown.card(
@@ -219,7 +219,7 @@ async def _nothing_to_edit(chat: Chat, values: TeamArgs) -> Present | None:
     ),
     NameArg(
         "partners",
-        N_("Who hands in with you? Type their names or user names, with commas between them."),
+        N_("Who is in your team? Type their names, separated by commas."),
         parse=arguments.bounded(QUESTION_CHARACTERS_MAX),
         rest=True,
         label=N_("Partners"),
@@ -305,8 +305,8 @@ async def preview_teams(chat: Chat, values: SetTeamsArgs) -> Card:
         details = [*team_size(replace(assignment, team_max=team_max)), *_pair_warning(assignment, [team_max])]
         buttons = [draw_button(assignment.id, team_max)]
     else:
-        headline = _("Let every student hand in {assignment} alone?", assignment=title)
-        details = [_("Existing teams end. What they have handed in stays.")]
+        headline = _("Make {assignment} an individual assignment?", assignment=title)
+        details = [_("The teams are dissolved. Their submissions are kept.")]
     return Card(
         card(
             headline,
@@ -395,7 +395,7 @@ async def set_teams(chat: Chat, values: SetTeamsArgs) -> Reply:
     assignment_id = values["assignment"]
     assignment = await chat.lms.get(Assignment, assignment_id)
     headline = _("Changed the teams for {assignment}", assignment=phrases.item_label(assignment_id))
-    rule = team_size(assignment) or [_("Every student hands in alone.")]
+    rule = team_size(assignment) or [_("Students hand in individually.")]
     details = _describe(receipt.item) if receipt.item else rule
     return saved_card(
         receipt, headline, *details, buttons=[menu_button("teams", assignment_id), open_button(assignment)]
@@ -613,7 +613,7 @@ def _separate_work(teams: Sequence[Team]) -> list[str]:
 
 
 def _without_team(names: Sequence[str], count: int) -> list[str]:
-    return [_("Without a partner: {names}", names=_listed(names, count))] if count else []
+    return [_("Not in a team: {names}", names=_listed(names, count))] if count else []
 
 
 def _listed(names: Sequence[str], count: int) -> str:
@@ -640,8 +640,8 @@ def _invited(receipt: Receipt[Team]) -> Reply:
         receipt,
         _("Invited {names} to your team for {assignment}", names=member_names(waiting), assignment=title),
         _(
-            "What one of you hands in counts for everybody who has accepted. You can hand in now: whoever "
-            "accepts later gets it as well."
+            "One of you hands in for the whole team. You can do that now: it also counts for those "
+            "who accept later."
         ),
         buttons=_next_steps(team),
     )
@@ -661,7 +661,7 @@ def _joined(receipt: Receipt[Team], username: str) -> Reply:
     elif own.separate_submission_id:
         details = str(SEPARATE_WORK)
     else:
-        details = _("What one of you hands in from now on counts for all.")
+        details = _("From now on, one of you hands in for the whole team.")
     return saved_card(
         receipt,
         own_members(team),

@@ -315,7 +315,9 @@ def _environment_called(name: str, existing: Sequence[TestEnvironment]) -> tuple
 def _environment_notes(name: str, existing: Sequence[TestEnvironment]) -> list[str]:
     """Whether the environment with this name is missing, and the others."""
     if not existing:
-        return [_("No runner has connected yet, so no test can run. Ask the operator to start one.")]
+        return [
+            _("Tests cannot run yet, because no test runner is connected. Ask your IT support to start one.")
+        ]
     names, notes = _environment_names(existing), []
     if not names.pop(name, ""):
         notes.append(_("There is no environment {name}, so no test can run.", name=phrases.quoted(name)))

@@ -162,7 +162,7 @@ class AssignmentReader:
         rules = replace(rules, files=tuple(map(described, attachments)))
         content = AssignmentContent(title, text, task.points, task.due, rules)
         is_early = old is None and rules.opens is None and is_private(str(source.path))
-        remarks = (_("Students get it at once."),) if is_early else ()
+        remarks = (_("Students see it right away."),) if is_early else ()
         return FolderAssignment(
             content, attachments, source, str(source.path), task.entry_id, None, week, remarks=remarks
         )

@@ -135,7 +135,7 @@ async def carry_out(
                 with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
                     await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
             except EffectsChanged:
-                why = _("It would now do more than the list has shown. Sync again to see that.")
+                why = _("The course has changed. Sync again to review the new list.")
                 refusals.append(f"{step.name}: {why}")
             except LmsError as error:
                 refusals.append(f"{step.name}: {plan.refusal(error)}")

@@ -246,7 +246,7 @@ def _key_lines(question: QuizQuestion) -> list[Text | str]:
     elif question.opinion:
         how = _("No answer is right or wrong. Students choose one:")
     elif question.choose_all:
-        how = _("Students choose all right ones:")
+        how = _("Students select all that apply:")
     else:
         how = _("Students choose one, and each right one counts:") if len(question.right) > 1 else ""
     return [*([how] if how else []), *marked_choices(question)]

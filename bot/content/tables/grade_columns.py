@@ -195,7 +195,7 @@ class GuessedColumns:
             return [ask]
         students, skipped = _("the students"), _("not imported")
         return [
-            _("I do not know these columns. Is this right?"),
+            _("Please check how the columns are matched."),
             *([f"{phrases.shorten(self.student)}: {students}"] if self.student else []),
             *(
                 f"{phrases.shorten(name)}: {phrases.item_label(each.id, each.title) if each else skipped}"

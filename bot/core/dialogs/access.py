@@ -33,7 +33,7 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
     withdraws_request = command.name == "logout" and bool(state.join_token)
     if not (roles & command.roles or withdraws_request):
         if state.join_token and not state.session:
-            return _("You can use {command} as soon as your request is approved.", command=f"/{command.name}")
+            return _("Once your request is approved, you can use {command}.", command=f"/{command.name}")
         return wrong_role(command, roles) if state.session else sign_in_first(command)
     if signs_in(command) and now < state.locked_until:
         return _(
@@ -49,9 +49,9 @@ def sign_in_first(command: Command) -> str:
 
 def wrong_role(command: Command, roles: frozenset[Role]) -> str:
     if command.roles == NOT_SIGNED_IN:
-        signed_in = _("You are already signed in here. /whoami shows as whom.")
+        signed_in = _("You are already signed in here. See /whoami.")
         to_return = _(
-            "If your term has ended and you take the course again, /logout and open the invitation."
+            "If your term has ended and you take the course again, use /logout, then open the invitation."
         )
         return f"{signed_in} {to_return}" if Role.STUDENT in roles else signed_in
     if Role.ASSISTANT in roles and (needed := command.roles & PERMISSIONS):
@@ -66,7 +66,7 @@ def wrong_role(command: Command, roles: frozenset[Role]) -> str:
         "Only {people} can use {command}.", people=_(" and ").join(people), command=f"/{command.name}"
     )
     if needs_teaching(command, roles):
-        return f"{refusal} " + _("To become an instructor as well, type /teach.")
+        return f"{refusal} " + _("To become an instructor as well, choose /teach.")
     return refusal
 
 

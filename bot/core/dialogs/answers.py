@@ -37,7 +37,7 @@ from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
 _FILE_WANTED = N_("Please send a file.")
-_NO_FEEDBACK = N_("That seems to be meant for me, so I did not use it as feedback. To go back, type /cancel.")
+_NO_FEEDBACK = N_("That seems to be meant for me, so I did not use it as feedback. To go back, use /cancel.")
 UNREADABLE = N_("I can only read plain text, photos and files.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 _BEFORE_REMARK = re.compile(r"[,;:.!]\s+|\s[-–—]\s|\s(?=(?:because|weil)\b)", re.IGNORECASE)
@@ -99,7 +99,9 @@ class AnswerHandler:
             await self._runner.cancel(dialog)
         elif dialog.doubtful:
             # "Yes" could mean either.
-            await self._runner.advance(dialog, error or (_("Please choose a button first.") if line else ""))
+            await self._runner.advance(
+                dialog, error or (_("Please choose one of the options first.") if line else "")
+            )
         elif self._incoming.unreadable:
             await self._runner.advance(dialog, UNREADABLE, asked)
         elif line and not error and await self._runner.checks.repeats_item(dialog, line):

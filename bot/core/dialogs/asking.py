@@ -105,7 +105,7 @@ class Asking:
         has_feedback = command.grades and steps.has_text(command, dialog)
         if invalid >= steps.INVALID_ANSWERS_MAX and not (dialog.files or dialog.origin or has_feedback):
             cancelled = _(
-                "Cancelled {command} after three invalid answers. Nothing was saved.",
+                "Cancelled {command}, after three invalid answers. Nothing was saved.",
                 command=f"/{command.name}",
             )
             await self._replies.refuse(f"{error}\n{cancelled}")

@@ -81,7 +81,7 @@ class DialogRunner(DialogReplies):
             self._conversation.state = replace(state, waiting=None)
         cancelled = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
         if any(each.confirmed for each in retries):
-            cancelled = _("Deleted the draft. /submissions shows whether it was handed in before.")
+            cancelled = _("Deleted the draft. To see whether it was handed in before, open /submissions.")
         await self._show(dialog, Reply(plain(cancelled)))
 
     async def advance(

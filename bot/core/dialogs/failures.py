@@ -29,10 +29,10 @@ from protos.shared.logs import Logger
 log = Logger(__name__)
 
 NOT_LINKED = N_("This group is not linked to the course. An instructor can link it with /linkgroup.")
-SESSION_ENDED = N_("Your session ended. Please /login again.")
+SESSION_ENDED = N_("Your session ended. To continue, use /login.")
 _NO_QUORUM = N_(
-    "The course servers are not available right now. Nothing was saved. Please try again in a moment; "
-    "/status shows their state."
+    "The course servers are not available right now. Nothing was saved. Please try again in a "
+    "moment, or check /status."
 )
 
 # The codes whose message is meant for the user. Any other code is a bug.

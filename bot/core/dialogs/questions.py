@@ -120,7 +120,7 @@ class Questions:
             return arg, value
         if isinstance(arg, DecidingArg) and confirms(line, command) and not arg.takes(line):
             if not dialog.on_yes:
-                raise BadValue(_("Please choose a button first."))
+                raise BadValue(_("Please choose one of the options first."))
             return arg, dialog.on_yes
         # The choices are not everybody: the only Lee among them may not be the one who is meant.
         if arg.people and await self.part(command, dialog, arg):

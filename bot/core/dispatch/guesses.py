@@ -29,7 +29,7 @@ from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.deletion import delete_incoming
 from bot.core.turn.passwords import without_passwords
 
-NOT_UNDERSTOOD = N_("I did not understand that. Type /help for a list of commands.")
+NOT_UNDERSTOOD = N_("I did not understand that. To see what I can do, open /help.")
 LOOKS_LIKE_PASSWORD = N_(
     "That looks like a password, so I did not keep it. If it was a question, send it again with a question "
     "mark."

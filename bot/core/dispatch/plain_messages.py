@@ -45,7 +45,7 @@ from protos.shared.scripts import word_count
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 _NO_UNDO = N_(
-    "I cannot undo that for you. To replace work, hand it in again. For anything else, ask your instructor."
+    "This cannot be undone. To replace a submission, hand in again. For anything else, ask your instructor."
 )
 
 SURE = 0.7
@@ -602,7 +602,7 @@ class PlainMessages:
         elif commands:
             await self.guesses.ask_what_files_are_for(commands)
         else:
-            hint = _("I do not know what this file is for. Please start with a command; /help lists them.")
+            hint = _("I do not know what this file is for. Please tell me first, or look in /help.")
             await self.runner.refuse(hint, *self.guesses.first_steps())
 
     async def _named_item(self, commands: Sequence[Command], caption: str) -> dict[str, str]:

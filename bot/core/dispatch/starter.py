@@ -111,7 +111,10 @@ class CommandStarter:
         )
         if expired is not None and expired.username and not is_continued:
             await self._runner.send(
-                _("{command} expired after ten minutes; nothing was saved.", command=f"/{expired.command}")
+                _(
+                    "Nothing was saved, because ten minutes passed without an answer to {command}.",
+                    command=f"/{expired.command}",
+                )
             )
         error = access.permission_error(command, self._conversation.state, self._incoming, self._now)
         if not error and given.surplus and not takes_secret:

@@ -44,7 +44,7 @@ def as_result(chat: AnyChat, reply: Reply, writes: Sequence[WriteReport]) -> Rep
         return reply
     # Its sentences would say what has happened. Its blocks show the stored values, or their form.
     blocks = [part for part in reply.text.parts if isinstance(part, Block)]
-    text = lines(bold(_("Nothing has changed: it was already like that.")), *blocks)
+    text = lines(bold(_("Nothing has changed.")), *blocks)
     return without_tick(chat, replace(reply, text=text, brief=None))
 
 

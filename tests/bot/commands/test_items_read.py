@@ -102,8 +102,8 @@ async def test_commands_read_only_the_students_that_they_show(
         (grace, "importfeedback", {"files": ("back.zip", feedback)}, "1 feedback file for 2 students"),
         (grace, "grade", {"submission": "S1", "points": Marks(500)}, "The team already has grades"),
         (grace, "grade", {"submission": "A1 linus", "points": Marks(400)}, "This grade is now 7"),
-        (grace, "missing", {"assignment": "A1"}, "Handed in nothing\n• Edsger\n"),
-        (grace, "setteams", {"assignment": "A1", "teams": "ada edsger"}, "Without a partner: Linus\n"),
+        (grace, "missing", {"assignment": "A1"}, "No submission\n• Edsger\n"),
+        (grace, "setteams", {"assignment": "A1", "teams": "ada edsger"}, "Not in a team: Linus\n"),
         (
             grace,
             "setteams",
@@ -198,7 +198,7 @@ async def test_the_students_without_a_team_are_counted_beyond_those_shown(
     await confirmed(grace, "setteams", assignment="A2", teams="ada s39")
     shown = await confirmed(grace, "setteams", assignment="A2", teams="s00 s39, s01 s02")
     names = ", ".join(["Ada", "Edsger", "Linus", *(f"Student {name}" for name in OTHERS[3:20])])
-    assert f"Without a partner: {names} … and 19 more" in shown
+    assert f"Not in a team: {names} … and 19 more" in shown
 
 
 async def test_only_the_counts_of_the_class_can_be_left_out(

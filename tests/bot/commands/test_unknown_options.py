@@ -89,7 +89,7 @@ async def test_nothing_is_sent_until_the_instructor_has_decided(grace: Chatting,
     (asked,) = await grace.say('/announce on="mon 9:00" Lab moves.')
     assert QUESTION in asked
     assert "The options of /announce are section=, at=." in asked
-    assert "Please choose a button first." in (await grace.say("yes"))[0]
+    assert "Please choose one of the options first." in (await grace.say("yes"))[0]
     await grace.say("/whoami")
     assert 'on="mon 9:00" Lab moves.' in (await grace.press("Keep as text"))[0]
     await grace.press("Confirm")

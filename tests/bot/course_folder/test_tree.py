@@ -117,7 +117,7 @@ async def test_an_assignment_releases_no_file_that_is_held_back(chat: Chats) -> 
     assert (await planned(grace, files, line, asks=True)).changes == []
     (step,) = (await planned(grace, files, line, "publish misc/exam.md", asks=True)).changes
     assert step.name == "Assignment “exam”"
-    assert "Students get it at once." in step.details
+    assert "Students see it right away." in step.details
     assert (await planned(grace, files, "assign misc/b.md 10 2026-01-01", asks=True)).changes == []
     for words in ("misc/b.md 10", "misc/* 10 2026-11-20", "misc/b.md 10 2026-02-30", "c.md 1 2026-11-20"):
         with pytest.raises(BadValue):

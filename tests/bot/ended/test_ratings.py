@@ -9,7 +9,7 @@ from bot.client import TeamRatings
 
 pytestmark = pytest.mark.slow
 
-DOUBT = "Is that your comment on your team?"
+DOUBT = "Save this as your comment on the team?"
 FINISHED = "You can change this until"
 
 

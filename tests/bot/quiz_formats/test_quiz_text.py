@@ -90,7 +90,7 @@ def test_errors_name_the_line(words: str, problem: str) -> None:
 def test_the_card_says_how_two_right_choices_count() -> None:
     for marks, line in (
         ("**", "Students choose one, and each right one counts:"),
-        ("[x][x]", "Students choose all"),
+        ("[x][x]", "Students select all"),
     ):
         first, second = marks[: len(marks) // 2], marks[len(marks) // 2 :]
         questions = parse_questions(f"Which?\n{first} a\n{second} b")

@@ -320,7 +320,7 @@ async def test_a_sign_out_that_the_nodes_have_missed_holds_and_reaches_them(
     ended = classroom.kinds["end_session"]
     async with bot("first"):
         ada.say("/whoami")
-        await ada.hears("Nobody is signed in")
+        await ada.hears("You are not signed in")
         await server.until(lambda: classroom.kinds["end_session"] > ended)
 
 

@@ -140,7 +140,7 @@ async def test_the_notice_of_a_hidden_reply_does_not_call_it_endorsed(room) -> N
     await grace.say("/thread Q1 endorse post=2")
     await ada.shows("Your answer is endorsed.")
     await grace.say("/thread Q1 hide post=2")
-    assert "endorsed" not in text_of(await ada.shows("A post of yours is hidden"))
+    assert "endorsed" not in text_of(await ada.shows("One of your posts was hidden"))
 
 
 async def test_words_after_the_command_are_a_search(room) -> None:

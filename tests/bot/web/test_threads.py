@@ -131,7 +131,7 @@ async def test_no_private_reply_reaches_the_class_because_its_thread_is_shown_ag
     notice = await ada.shows("Did you copy it?")
     assert "Only the asker and the staff" in text_of(await ada.say(LINE, blocks=True))
     await grace.say("/thread Q1 show")
-    await ada.shows("The post is shown.")
+    await ada.shows("The post is visible to the class.")
     await ada.press("Send")
     assert "The class can read" in text_of(await ada.say("From my brother.", replyTo=notice["id"]))
     await ada.press("Reply privately")

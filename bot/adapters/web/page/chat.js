@@ -170,7 +170,7 @@ async function readSnapshot() {
   } else if (!snapshot.user) {
     await probe();
   }
-  setLanguage(snapshot.language, texts);
+  setLanguage(snapshot.language, { ...texts, ...snapshot.commandTitles });
   setZones(zones);
   sentZone = headers["Homeroom-Zone"];
   needsSnapshot = false;

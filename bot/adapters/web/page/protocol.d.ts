@@ -4,6 +4,8 @@ export interface Span {
   text: string;
   style: string;
   detail: string;
+  /** The commands in the text that are shown by their titles. */
+  commands?: string[];
   /** Of a quote with formulas: its text, cut so that every second piece is a formula. */
   pieces?: string[];
   /** Of a quote or code with marks: its marked and unmarked parts. */
@@ -211,6 +213,7 @@ export interface Snapshot {
   pageVersion?: string;
   language: string;
   texts: Record<string, string>;
+  commandTitles?: Record<string, string>;
   zones?: { own: string; course: string };
   user: string;
   owner: string;

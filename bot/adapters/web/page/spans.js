@@ -1,6 +1,6 @@
 // The text of a message. Its spans become elements, so users' text is never read as markup.
 
-import { _ } from "./texts.js";
+import { _, commandTitle } from "./texts.js";
 import { html, useEffect, useMemo, useRef, useState } from "./ui.js";
 import { directionOf, ExternalLink, Formula, Scroller } from "./viewer/parts.js";
 
@@ -108,7 +108,10 @@ function highlighted(content) {
  */
 export function spokenText(spans) {
   return spans
-    .flatMap(({ text, runs }) => runs ?? [{ pieces: [text], marked: false }])
+    .flatMap(({ text, runs, commands = [] }) => {
+      const titled = text.replace(/\/[a-z]+/g, (each) => (commands.includes(each) ? commandTitle(each) : each));
+      return runs ?? [{ pieces: [titled], marked: false }];
+    })
     .map(({ pieces, marked }) =>
       marked ? `${_("Highlighted:")} ${pieces.join("")} ${_("End of the highlight.")}` : pieces.join(""),
     )
@@ -141,12 +144,12 @@ export function table([head, ...rows]) {
  * @param {FormulaScope} scope
  * @param {OnCommand} [onCommand]
  */
-function inline({ text, style, detail }, scope, onCommand) {
+function inline({ text, style, detail, commands }, scope, onCommand) {
   switch (style) {
     case "bold":
-      return html`<strong>${tappable(text, onCommand)}</strong>`;
+      return html`<strong>${tappable(text, onCommand, commands)}</strong>`;
     case "italic":
-      return html`<em>${tappable(text, onCommand)}</em>`;
+      return html`<em>${tappable(text, onCommand, commands)}</em>`;
     case "code":
       return html`<code>${/^https?:\/\/\S+$/.test(text) ? tappable(text) : text}</code>`;
     case "spoiler":
@@ -157,7 +160,7 @@ function inline({ text, style, detail }, scope, onCommand) {
       if (text === ` (${detail})`) return tappable(text);
       return html`<${ExternalLink} address=${detail}>${text}<//>`;
     default:
-      return tappable(text, onCommand);
+      return tappable(text, onCommand, commands);
   }
 }
 
@@ -165,8 +168,9 @@ function inline({ text, style, detail }, scope, onCommand) {
  * The text with its addresses as links, and its commands as buttons.
  * @param {string} text
  * @param {OnCommand} [onCommand] quotes have none: a tap must not run what somebody else wrote
+ * @param {string[]} [titled] the commands that are shown by their titles
  */
-export function tappable(text, onCommand) {
+export function tappable(text, onCommand, titled) {
   const parts = [];
   let end = 0;
   for (const { 1: written, 2: before, 3: command, index } of text.matchAll(TAPPABLE)) {
@@ -174,8 +178,11 @@ export function tappable(text, onCommand) {
       const address = withoutPunctuation(written);
       parts.push(text.slice(end, index), html`<${ExternalLink} address=${address}>${address}<//>`);
       end = index + address.length;
-    } else if (onCommand) {
-      const button = html`<button type="button" class="command" onClick=${() => onCommand(command)}>${command}</button>`;
+    } else if (onCommand || titled?.includes(command)) {
+      const words = titled?.includes(command) ? commandTitle(command) : command;
+      const button = onCommand
+        ? html`<button type="button" class="command" onClick=${() => onCommand(command)}>${words}</button>`
+        : words;
       parts.push(text.slice(end, index + before.length), button);
       end = index + before.length + command.length;
     }

@@ -5,7 +5,7 @@ let translations = new Map();
 
 /**
  * @param {string} language
- * @param {Record<string, string>} texts translations by their English
+ * @param {Record<string, string>} texts translations by their English, and titles by their commands
  */
 export function setLanguage(language, texts) {
   document.documentElement.lang = language;
@@ -20,6 +20,11 @@ export function setLanguage(language, texts) {
 export function _(english, values = {}) {
   const text = translations.get(english) ?? english;
   return text.replace(/\{(\w+)\}/g, (placeholder, name) => String(values[name] ?? placeholder));
+}
+
+/** @param {string} command such as "/login" */
+export function commandTitle(command) {
+  return translations.get(command) ?? command;
 }
 
 /** For dates and numbers: the browser's region, if it has the chat's language. */

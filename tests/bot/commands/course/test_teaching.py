@@ -89,7 +89,7 @@ async def test_teaching_again_needs_no_confirmation(speaker: Speaker) -> None:
     await speaker.sign_in("root")
     await speaker.teach()
     again = await speaker.say("/teach")
-    assert again.text.plain.startswith("Nothing has changed: it was already like that.")
+    assert again.text.plain.startswith("Nothing has changed.")
 
 
 @pytest.mark.parametrize("username", ["grace", "ada"])

@@ -134,7 +134,7 @@ async def test_a_past_term_lists_its_own_class_but_changes_go_to_the_current_one
     )
     await client.as_user(root.token).post("keep-out-ada", NewDisabling(username="ada", disabled=True))
     PAST_TERM.set(1)
-    assert "Without a partner: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
+    assert "Not in a team: Edsger" in (await grace.run("teams", assignment="A1")).text.plain
     assert "Ada: " in (await grace.run("progress", student="ada")).text.plain
     with pytest.raises(BadValue, match="There is no student barbara"):
         await grace.run("submissions", student="barbara")

@@ -117,7 +117,7 @@ async def test_an_unclear_comment_sign_or_criterion_is_asked_about(course: Cours
         "delete=yes": "Which comment?",
         "comment=yeast": "No comment matches “yeast”",
         "comment=C1 merge=C1": "No comment matches",
-        "comment=C1 points=-2": "like that already",
+        "comment=C1 points=-2": "is unchanged",
         "comment=C1 points=-1 delete=yes": "separate steps",
         'comment=C1 points="taste -1"': "proof -1, style -1",
         'comment=C1 points="proof -1, style +1"': "either deducts",

@@ -56,7 +56,7 @@ async def test_right_answers_are_shown_after_the_quiz_has_closed(
     await answer(ada, 1, "a")
     result = await answer(ada, 2, "2")
     assert "Question 1\nWho elects a leader?\nYour answer: the client\n• " in result
-    assert "The right answers follow" in result
+    assert "You will see the correct answers" in result
     clock.pass_by(timedelta(hours=3))
     for student, line in (
         (ada, "Wrong\nWho elects a leader?\nYour answer: the client"),
@@ -70,7 +70,7 @@ async def test_a_survey_promises_no_right_answers(chat: Chats) -> None:
     await publish(chat, questions="The pace?\n[opinion]\n- slow\n- fast")
     result = await answer(await chat("ada"), 1, "a")
     assert "Question 1\nThe pace?\nYour answer: slow" in result
-    assert "right answers" not in result
+    assert "correct answers" not in result
 
 
 async def test_a_topic_for_practice_cannot_be_as_long_as_an_essay(chat: Chats) -> None:

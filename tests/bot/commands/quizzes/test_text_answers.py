@@ -246,7 +246,7 @@ async def test_the_button_says_so_if_it_makes_a_timely_text_late(ada, clock):
 
 
 async def test_a_quiz_that_closes_after_its_due_date_names_both_before_the_first_answer(ada, clock):
-    warning = "An answer after the due date makes the whole quiz late."
+    warning = "If you answer after the due date, the whole quiz counts as late."
     assert warning not in (await ada.say("/quiz A1"))[-1]
     await ada.say("/login grace", chat="staff")
     await ada.say("correct horse grace", chat="staff")

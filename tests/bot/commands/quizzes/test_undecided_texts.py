@@ -564,5 +564,5 @@ async def test_an_unmatched_answer_prevents_a_zero_and_is_named_before_a_release
     await delayed_past_change(course, monkeypatch, b"Far?\n= 5 km", ["b)"])
     assert "Ada" in (await said(course, "grace: /missing A9")).partition("Left out")[2]
     await course.play("grace: /cancel | /grade A9 ada 0")
-    assert "Ada has work under “Sent earlier”" in await said(course, "grace: /release A9 count=1")
+    assert "Ada has work that nobody has accepted" in await said(course, "grace: /release A9 count=1")
     assert "Released 1 grade" in await said(course, "grace: [Confirm]")

@@ -59,11 +59,10 @@ async def test_teams_are_typed_by_name_or_user_name(chat: Chats, clock: Clock, t
 
 async def test_the_students_without_a_team_are_named(chat: Chats, clock: Clock) -> None:
     assignment = await assign(chat, clock)
-    assert "Without a partner: Edsger" in await set_teams(chat, assignment, "ada linus")
-    assert "Without a partner: Linus" in await set_teams(chat, assignment, "ada edsger")
+    assert "Not in a team: Edsger" in await set_teams(chat, assignment, "ada linus")
+    assert "Not in a team: Linus" in await set_teams(chat, assignment, "ada edsger")
     assert (
-        "Without a partner: Linus"
-        in (await (await chat("grace")).run("teams", assignment=assignment)).text.plain
+        "Not in a team: Linus" in (await (await chat("grace")).run("teams", assignment=assignment)).text.plain
     )
 
 

@@ -51,7 +51,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await points.fill("20")
     await form.get_by_label("Percent").fill("10")
     await form.get_by_label("Opens: time").fill("23:59")
-    card = await grace.press("Publish", "It opens only at the end of that day")
+    card = await grace.press("Publish", "It opens at the end of that day")
     await expect(card).to_contain_text("Tue 3 Nov 2037 18:00 JST; course time: Tue 09:00")
     await expect(card).to_contain_text("task.txt")
     await grace.screenshot("form-card-phone")
