@@ -271,7 +271,10 @@ class _RecipientArg(Arg):
         if await _is_off(chat):
             return _("Choose “An instructor” to ask them. Nobody sees who asks.")
         if chat.incoming.draws_blocks:
-            return _("Who should answer: the tutor (right away, from the course materials) or an " "instructor? Nobody sees who asks.")
+            return _(
+                "Who should answer: the tutor (right away, from the course materials) or an "
+                "instructor? Nobody sees who asks."
+            )
         return self.prompt
 
 

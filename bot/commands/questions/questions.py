@@ -28,8 +28,8 @@ from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
-from bot.core.richtext import code, join
 from bot.core.messages import Reply, Role
+from bot.core.richtext import code, join
 from bot.replies import (
     PAGE,
     WORD_SEARCH,
