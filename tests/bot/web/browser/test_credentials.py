@@ -46,7 +46,7 @@ async def test_a_visitor_signs_in_with_one_form_and_no_password_is_kept(site, ca
 
     await tab.say("/logout", "Signed out.")
     await expect(password).to_be_empty()
-    await tab.say("/whoami", "Nobody is signed in")
+    await tab.say("/whoami", "You are not signed in")
     await expect(form).to_have_count(0)
     await tab.replies("Signed out.").get_by_role("button", name="Sign in").click()
     await expect(password).to_be_empty()
