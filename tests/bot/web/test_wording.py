@@ -31,8 +31,8 @@ def words_in(value: object, key: str = "") -> Iterator[str]:
     elif isinstance(value, list):
         for each in value:
             yield from words_in(each, key)
-    elif isinstance(value, dict) and value.get("style") in {"code", "quote"}:
-        return  # a line for somebody else to type, or what a user wrote
+    elif isinstance(value, dict) and value.get("style") in {"code", "link", "quote"}:
+        return  # a line for somebody else to type, an address, or what a user wrote
     elif isinstance(value, dict) and "style" in value:
         titled = value.get("commands", ())
         yield re.sub("/[a-z]+", lambda found: "" if found[0] in titled else found[0], value["text"])

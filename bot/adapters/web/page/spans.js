@@ -109,7 +109,9 @@ function highlighted(content) {
 export function spokenText(spans) {
   return spans
     .flatMap(({ text, runs, commands = [] }) => {
-      const titled = text.replace(/\/[a-z]+/g, (each) => (commands.includes(each) ? commandTitle(each) : each));
+      const titled = text.replace(/\/[a-z]+/g, (each) =>
+        commands.includes(each) ? commandTitle(each) : each,
+      );
       return runs ?? [{ pieces: [titled], marked: false }];
     })
     .map(({ pieces, marked }) =>
