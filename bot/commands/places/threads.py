@@ -43,6 +43,7 @@ from bot.commands.questions.thread_steps import (
 )
 from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.unfiltered_files import hidden_in_attachments
+from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Blocks, Row
 from bot.core.chat_state import INVITED_REPLY
@@ -164,6 +165,8 @@ class PostView:
 @dataclass(frozen=True, slots=True)
 class ThreadView:
     title: str
+    heading: str
+    """What kind of thread it is. The title would repeat the first post."""
     badge: Badge | None
     details: Blocks
     posts: Sequence[PostView]
@@ -207,6 +210,7 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     entry, changes = await threads.faq_entry(chat, thread)
     return ThreadView(
         thread_lists.title_of(thread),
+        _heading(thread),
         thread_lists.state_badge(thread),
         details(
             threads.state_line(thread),
@@ -227,6 +231,18 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         TEXT_CHARACTERS_MAX if is_staff else POST_CHARACTERS_MAX,
         str(REPLY_NOT_READ) if thread.student_disabled else "",
     )
+
+
+def _heading(thread: Thread) -> str:
+    if thread.time_request:
+        return thread_lists.title_of(thread)
+    if thread.is_personal or thread.is_staff_message:
+        return _("Private message")
+    if thread.posts[0].by_staff:
+        return _("Post by the staff")
+    if thread.subject_id:
+        return _("Question about {item}", item=phrases.item_label(thread.subject_id))
+    return _("Question to the tutor") if thread.to_tutor else _("Question")
 
 
 def _post_view(chat: Chat, thread: Thread, post: ThreadPost) -> PostView:

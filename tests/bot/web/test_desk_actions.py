@@ -8,8 +8,9 @@ from uuid import uuid4
 import pytest
 import pytest_asyncio
 
-from bot.client import Grade, NewRegrade, Regrade
+from bot.client import Grade, NewRegrade, Regrade, RubricLine
 from tests.bot.web.client import Json, Page, text_of
+from tests.bot.web.documents import Course
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.work_to_grade import hand_in, points
 from tests.world import sign_in
@@ -122,3 +123,28 @@ async def test_hidden_names_are_in_no_receipt_or_question(desk: Desk) -> None:
     shown = json.dumps([await desk.save(), await desk.take("delete_comment", id="C1")])
     assert "Student: 7" in shown
     assert "Ada" not in shown
+
+
+async def listed(page: Page, part: str = "") -> list[tuple[str, str, str]]:
+    entries = (await page.act("desk_list", {"assignment": "A1", "part": part}))["result"]["entries"]
+    return [(each["label"], each["state"], each["points"]) for each in entries]
+
+
+async def test_the_list_has_a_team_once_and_follows_the_part_and_hidden_names(room: Room) -> None:
+    course, page = Course(room.classroom.client), await room.open("grace")
+    rubric = (RubricLine(criterion="clarity", points=8), RubricLine(criterion="proof", points=12))
+    await course.assign(rubric=rubric)
+    await page.say("/setteams A1 ada edsger")
+    await page.press("Confirm")
+    await course.hand_in("linus", "A1", {}, "Alone.")
+    assert [each[1] for each in await listed(page)] == ["Not handed in", "Not handed in", "To grade"]
+    await course.hand_in("edsger", "A1", {}, "Together.")
+    desk = await Desk.open(page)
+    await desk.take("open_piece", piece={"submissionId": "S2", "part": "proof"})
+    await desk.save()
+    assert await listed(page) == [("Ada and Edsger", "To grade", ""), ("Linus", "To grade", "")]
+    await desk.take("open_piece", hidesNames=True)
+    assert await listed(page, "proof") == [
+        ("Submission 1", "To grade", ""),
+        ("Submission 2", "Graded", "12 / 12"),
+    ]

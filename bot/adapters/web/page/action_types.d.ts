@@ -67,6 +67,7 @@ export interface Queries {
   checklist: { data: ChecklistRequest; result: Checklist };
   course: { data: PlaceRequest; result: PlaceView };
   current_poll: { data: Record<string, never>; result: Ballot };
+  desk_list: { data: Pile; result: DeskList };
   filter_fields: { data: Record<string, never>; result: FilterFields };
   gradebook: { data: GridRequest; result: GridView };
   gradebook_menu: { data: WhichMenu; result: GridMenu };
@@ -335,6 +336,11 @@ export interface DeskComment {
   isChosen: boolean;
   onlyHere: boolean;
   places: DeskPlace[];
+}
+
+export interface DeskList {
+  hidesNames: boolean;
+  entries: ListedWork[];
 }
 
 export interface DeskMessage {
@@ -713,6 +719,15 @@ export interface ListedThread {
   id: string;
   row: Row;
   isUnread: boolean;
+}
+
+export interface ListedWork {
+  label: string;
+  submissions: string[];
+  state: string;
+  points: string;
+  isWaiting: boolean;
+  isLate: boolean;
 }
 
 export interface Listing {
@@ -1446,6 +1461,7 @@ export interface ThreadList {
 
 export interface ThreadView {
   title: string;
+  heading: string;
   badge: Badge | null;
   details: Block[];
   posts: PostView[];

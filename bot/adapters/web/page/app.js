@@ -64,7 +64,7 @@ function App() {
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
             ${layout && !place && html`<${Overview}><${OwnExamples} /><//>`}
-            ${user && place && html`<${LoadedPlace} key="${generation} ${withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
+            ${user && place && html`<${LoadedPlace} key="${generation} ${isThreads(place) ? "questions" : withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
             ${user && html`<${LoadedTask} id=${task} isLikely=${address !== OVERVIEW} />`}
             ${layout === "beside" && html`<${ChatHeader} />`}
             <${History} key=${owner} shownTask=${task} covered=${covered || layout === "behind"} onOpen=${openFromMessage}>

@@ -23,6 +23,7 @@ SCREENSHOTS = os.environ.get("HOMEROOM_SCREENSHOTS")
 
 _BACKGROUND_QUERIES = (
     "assignments|materials|grades|pending|gradebook_rows|current_poll|work_sheet|offline_summary|push_state"
+    "|desk_list"
 )
 _BACKGROUND = re.compile(rf"api/(overview|actions/({_BACKGROUND_QUERIES})$)")
 _DRAFT = re.compile(r'"(draftFile|upload)":|"item":"draft-')

@@ -47,6 +47,11 @@ async def keys(tab: Tab, typed: str, score: int) -> None:
     await expect(tab.page.locator(".desk-save[aria-busy=false]")).to_contain_text(f" {score} / ")
 
 
+async def from_menu(tab: Tab, label: str, menu: str = "More actions") -> None:
+    await tab.page.locator(".desk").get_by_role("button", name=menu).click()
+    await tab.page.get_by_role("group", name=menu).get_by_role("button", name=label, exact=True).click()
+
+
 async def read_dialog(tab: Tab, words: str) -> None:
     dialog = tab.page.get_by_role("dialog")
     await expect(dialog).to_contain_text(words)
@@ -172,7 +177,7 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
     tab = await at_desk(site, **PHONE)
     await tab.button("Hide names").click()
     await expect(tab.page.locator(".desk")).not_to_contain_text("ada", ignore_case=True)
-    await tab.button("proof 12 / 12").click()
+    await from_menu(tab, "proof", "Grade by question")
     await expect(tab.button("Save 12 / 12")).to_be_enabled()
     await tab.type("⌥c-2 clarity: Messy.\n")
     await expect(tab.page.locator(".field-error")).to_contain_text("would count for proof")

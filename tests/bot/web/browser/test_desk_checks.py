@@ -8,7 +8,7 @@ from pypdfium2 import PdfDocument
 
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import DESKTOP, PHONE
-from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
+from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, from_menu, keys, pile
 from tests.bot.web.browser.test_grid import open_grid, scores
 from tests.bot.web.documents import Course
 from tests.bot.work_to_grade import points
@@ -33,7 +33,7 @@ async def test_every_paper_opens_at_the_questions_region_and_hides_its_name_fiel
         )
     tab = await at_desk(site, **DESKTOP)
     page, picker = tab.page, tab.page.get_by_role("dialog").get_by_role("application")
-    await tab.button("Outline the questions and the name").click()
+    await from_menu(tab, "Outline the questions and the name")
     await picker.drag_to(picker, source_position={"x": 300, "y": 100}, target_position={"x": 30, "y": 30})
     await expect(tab.button("clarity not outlined")).to_have_attribute("aria-pressed", "true")
     await tab.check_screen("desk-regions")
@@ -54,7 +54,7 @@ async def test_every_paper_opens_at_the_questions_region_and_hides_its_name_fiel
     copy = PdfDocument(await (await download.value).path())
     assert [each.get_textpage().get_text_bounded() for each in copy] == ["", "Proof", "End"]
 
-    await tab.button("Outline the questions and the name").click()
+    await from_menu(tab, "Outline the questions and the name")
     await page.get_by_label("The name field is on every page").check()
     await tab.check_screen("desk-every-page")
     await tab.button("Done").click()
@@ -64,7 +64,7 @@ async def test_every_paper_opens_at_the_questions_region_and_hides_its_name_fiel
     copy = PdfDocument(await (await download.value).path())
     assert [each.get_textpage().get_text_bounded() for each in copy] == ["", "", ""]
 
-    await tab.button("proof 12 / 12").click()
+    await from_menu(tab, "proof", "Grade by question")
     await tab.button("Save 12 / 12").click()
     await tab.desk_shows("S2")
     await page.wait_for_function(SHOWS_REGION)

@@ -12,7 +12,7 @@ from playwright.async_api import expect
 from bot.client import AssignmentRules, GradedWork, NewQuizAnswer, QuizQuestion
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, keys, pile
+from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, from_menu, keys, pile
 from tests.bot.web.documents import LAB, NOTES, SORT, Course, in_days, png, report
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import pdf, slides, zipped
@@ -46,7 +46,7 @@ HAS_FIRST_SCRIPT = "() => performance.getEntries().some(({ name }) => name.endsW
 CLICKED = ".desk-essays h2, .work-file > :last-child:not(.work-file)"
 FOCUSED = (
     *(".desk-work [tabindex='0']", ".desk-save", ".desk-comments input", ".desk-parts button"),
-    *("#desk-feedback", ".desk-header > :last-child"),
+    *("#desk-feedback", ".desk-stop"),
 )
 
 
@@ -253,7 +253,7 @@ async def test_a_correct_answer_takes_one_key(site: Site, option: str, saved: li
 async def test_any_device_resumes_the_question_and_the_whole_asks_about_unread_parts(site: Site) -> None:
     course = await pile(site, rubric=RUBRIC)
     laptop = await at_desk(site, viewport={"width": 1366, "height": 768})
-    await laptop.button("proof 12 / 12").click()
+    await from_menu(laptop, "proof", "Grade by question")
     await laptop.button("Save 12 / 12").click()
     await laptop.desk_shows("S2")
     await laptop.button("Stop").click()

@@ -126,12 +126,14 @@ async def test_scores_are_typed_pasted_and_undone_with_the_keyboard(site) -> Non
     await grace.button("Release draft grades").click()
     await grace.press("Release", "Released")
     await shows(grace, "2", "7.5", "")
-    await grace.view_button("Hide grades").click()
+    await grace.choose("Hide grades")
     await grace.shows("Hide 2 grades")
     await grace.check_screen("grid-hide-grades")
     await grace.press("Hide", "Hid 2 grades")
     await shows(grace, "2*", "7.5*", "")
+    await expect(await grace.action("Import")).to_be_visible()
     await expect(grace.view_button("Hide grades")).to_have_count(0)
+    await grace.page.keyboard.press("Escape")
 
 
 async def test_an_exam_on_paper_leads_to_its_column_and_then_to_its_resit(site) -> None:
@@ -254,7 +256,7 @@ async def test_a_long_total_keeps_its_first_digit_while_the_import_is_open(site)
         ],
     )
     grace = await open_grid(site)
-    await grace.view.get_by_role("button", name="Import").click()
+    await grace.choose("Import")
     await expect(grace.task).to_contain_text("Please send the grades")
     total = grace.view.locator("[role=gridcell][aria-colindex='2']").first
     await expect(total).to_contain_text("1019.88 / 1020")

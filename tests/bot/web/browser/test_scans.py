@@ -10,6 +10,7 @@ from playwright.async_api import expect
 from bench.copier import Copier, blank_exam, stack_of
 from bot.client import NewPaperMatch
 from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.test_desk import from_menu
 from tests.bot.web.test_scans import stored_scans, uploaded, with_exam
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -63,7 +64,7 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     await expect(page.get_by_role("dialog")).to_contain_text("Ada has a paper already")
     await grace.screenshot("scans-question")
     await grace.button("Confirm").click()
-    await expect(place.locator(".scans-steps .badge")).to_have_text("3")
+    await expect(place.locator(".tabs .option-count")).to_have_text("3")
     await client.post(
         uuid4().hex,
         NewPaperMatch(id="X3", seen_sha256=(await client.paper("X3")).file.sha256, student="edsger"),
@@ -81,7 +82,7 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     await grace.desk_shows("S2")
     await expect(grace.button("Show names")).to_be_visible()
     await expect(page.locator(".leaf[data-at='2'] .name-cover")).to_be_attached()
-    await grace.button("Outline the questions and the name").click()
+    await from_menu(grace, "Outline the questions and the name")
     await grace.button("Add the questions").click()
     await expect(grace.button("Add a criterion")).to_be_in_viewport()
     for number, name in enumerate(("Clocks", "Logs"), 1):

@@ -33,7 +33,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(question).to_contain_text("<b>vote()</b>")
     await expect(question.locator("img")).to_have_js_property("naturalWidth", 120)
 
-    await expect(grace.view.locator(".row.is-unread")).to_be_visible()
+    await expect(grace.view.locator(".thread-rows .is-unread")).to_be_visible()
     await grace.check_screen("threads-staff")
     await ada.view.get_by_label("Your reply").fill("Half a thought")
     await result(linus, "reply_in_thread", thread="Q1", text="Two majorities overlap.", named=True)
@@ -46,7 +46,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(reason).to_be_hidden()
     await grace.view.get_by_role("button", name="To review").press("Enter")
     await expect(grace.view.get_by_role("button", name="To review 1", pressed=True)).to_be_visible()
-    await grace.view.locator(".row-target").press("Enter")
+    await grace.view.locator("#row-Q1").press("Enter")
     await expect(grace.view).to_contain_text("Is it right?")
     await expect(grace.view).not_to_contain_text("ada.png")
     await grace.check_screen("thread-staff")
@@ -76,6 +76,37 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(grace.view.locator(".post").last).to_contain_text("Did you copy it?")
     await expect(grace.view_button("Reply to the class")).to_be_visible()
     assert (await posts(linus))[1:] == ["Two majorities overlap."]
+
+
+async def test_on_a_laptop_the_list_stays_beside_the_thread_and_keeps_its_search(site) -> None:
+    ada = await site.open("ada", fragment="#questions")
+    await expect(ada.view).to_contain_text("No questions yet.")
+    await ada.check_screen("threads-empty")
+    linus = await site.other("linus")
+    for text in ("Which clock is right?", "Where is the exam?", "Can a clock go back?"):
+        await result(linus, "start_thread", text=text, audience="class")
+    rows, search = ada.view.locator(".thread-rows button"), ada.view.get_by_label("Search the questions")
+    await expect(rows).to_have_count(3)
+    await ada.screenshot("threads-unchosen")
+    await search.fill("clock")
+    await expect(rows).to_have_count(2)
+    await ada.view_button("Which clock is right?").click()
+    await ada.view.get_by_label("Your reply").fill("Half a thought")
+    await ada.view_button("Can a clock go back?").click()
+    await expect(ada.view.locator(".post")).to_contain_text("Can a clock go back?")
+    await expect(ada.view.locator("#row-Q3")).to_have_attribute("aria-current", "true")
+    await expect(ada.view.locator("#row-Q3")).to_be_focused()
+    await expect(ada.view.get_by_label("Your reply")).to_have_value("")
+    await ada.page.go_back()
+    await expect(ada.view.get_by_label("Your reply")).to_have_value("Half a thought")
+    await expect(search).to_have_value("clock")
+    await ada.check_screen("threads-beside")
+
+    await ada.resize(PHONE["viewport"])
+    await expect(search).to_be_hidden()
+    await ada.view_button("Questions").click()
+    await expect(ada.view.locator("#row-Q1")).to_be_focused()
+    await expect(rows).to_have_count(2)
 
 
 async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site) -> None:
@@ -146,7 +177,7 @@ async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
     )
     await expect(ada.view).to_contain_text("Attachments may show who you are")
     await ada.view_button("Reply to the class").tap()
-    await ada.view_button("Delete my posts").tap()
+    await ada.choose("Delete my posts")
     await ada.check_screen("thread-delete-phone")
     await ada.view.get_by_role("button", name="Delete", exact=True).tap()
     await expect(ada.view.locator("#row-Q1")).to_be_visible()

@@ -27,12 +27,12 @@ async def test_a_form_saves_at_once_and_its_result_undoes_it(site: Site) -> None
 
 async def test_a_place_offers_to_undo_its_action(site: Site) -> None:
     grace = await site.open("grace", fragment="#questions", **DESKTOP)
-    mode = grace.view.get_by_label("Students' posts to the class")
-    await mode.select_option("off")
+    await grace.choose("Turn posts off")
+    await expect(grace.view).to_contain_text("Students cannot post to the class.")
     await expect(grace.button("Undo")).to_be_visible()
     await grace.screenshot("undo-offer")
     await grace.press("Undo", "Undone")
-    await expect(mode).to_have_value("open")
+    await expect(grace.view).not_to_contain_text("Students cannot post to the class.")
     await expect(grace.button("Undo")).to_be_hidden()
 
 

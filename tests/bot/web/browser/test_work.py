@@ -96,7 +96,7 @@ async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Sit
     shown = tab.page.locator(".work")
 
     async def point(*keys: str) -> None:
-        await tab.button("Choose a place").press("Enter")
+        await tab.button("Place a comment").press("Enter")
         for key in (*keys, "Enter"):
             await tab.page.keyboard.press(key)
 
@@ -173,7 +173,7 @@ async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     await page.tap()
     await expect(tab.page.locator(".pinned.point .pin")).to_be_visible()
     assert await chosen(tab, "x", "y") == pytest.approx((5000, 5000), abs=50)
-    await tab.button("Choose a place").tap()
+    await tab.button("Place a comment").tap()
     await expect(tab.page.locator(".pending")).to_be_visible()
     await tab.screenshot("work-phone")
     (x, y), screen = await middle(page), await tab.page.context.new_cdp_session(tab.page)

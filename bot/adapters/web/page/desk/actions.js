@@ -317,13 +317,13 @@ export function save() {
  * Leaves the piece without saving it. Its marks and words stay with it.
  * @type {typeof take}
  */
-function leave(name, data) {
+function leave(name, data, note = {}) {
   if (isLeaving()) return;
   closeEditor();
   missedDigits.clear();
   // Words that the bot refuses must not keep the grader here.
   if (!sitting.state.isRefused) sendFields();
-  take(name, data, { leaves: true });
+  take(name, data, { ...note, leaves: true });
 }
 
 /** @param {Pile} pile */
@@ -338,6 +338,12 @@ export function goToChecked(at) {
   if (!check || !at || isLeaving()) return;
   setBookmark({ check: { ...check, at } });
   leave("open_piece", { piece: { submissionId: at, part: check.part } });
+}
+
+/** @param {string} submissionId */
+export function goToListed(submissionId) {
+  const part = sitting.state.desk?.part ?? "";
+  leave("open_piece", { piece: { submissionId, part } }, { isListed: true });
 }
 
 /** The result is not known in advance, so Save has to wait until the grader can see it. */

@@ -1,5 +1,7 @@
 // The card beside the work: the regrade request, the parts, the comments, the fields, and Save.
 
+import { StateLabel } from "../components/labels.js";
+import { Menu } from "../components/menu.js";
 import { IconButton, icon } from "../icons.js";
 import { Spans } from "../spans.js";
 import { _ } from "../texts.js";
@@ -62,7 +64,7 @@ export function Card({ desk, work, comments, onShow }) {
     }
     <div>
       <h2>${_("Comments")}</h2>
-      ${comments.length === 0 && html`<p class="desk-hint">${_("Click on the work to write a comment there. It gets a digit, for the next submissions.")}</p>`}
+      ${comments.length === 0 && html`<p class="desk-hint">${_("Click on the work to add a comment. To use it again, press its number.")}</p>`}
       ${groupsOf(desk, work, comments).map(
         ({ title, part, rows }) => html`<div key=${title}>
           ${title && html`<${GroupTitle} desk=${desk} title=${title} part=${part} />`}
@@ -84,14 +86,14 @@ export function Card({ desk, work, comments, onShow }) {
         ${icon("more")}${_("New comment")}${keyCap("Alt+C")}
       </button>
     </div>
-    ${hasPartFields && html`<${PartFields} work=${work} />`}
-    ${work.passPercent > 0 && html`<${PassOrFail} work=${work} />`}
-    <div class="desk-row">
+    <div class="desk-points">
+      ${hasPartFields && html`<${PartFields} desk=${desk} work=${work} />`}
       <${Adjustment} key=${keyOf("adjustment")} work=${work} hasParts=${work.parts.length > 1 && !desk.part} />
-      <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} />
+      <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} maximum=${work.maximum} />
+      ${work.passPercent > 0 && html`<${PassOrFail} work=${work} />`}
     </div>
     <${Field} name="feedback" label=${_("Feedback")} shortcut="Alt+F" stored=${work.ownFeedback} />
-    ${work.parts.length > 1 && html`<${Parts} desk=${desk} work=${work} />`}`;
+    ${work.parts.length > 1 && !hasPartFields && html`<${Parts} desk=${desk} work=${work} />`}`;
 }
 
 /**
@@ -176,17 +178,34 @@ function Request({ regrade }) {
     </div>`;
 }
 
-/** @param {{work: DeskWork}} props */
-function PartFields({ work }) {
+/** @param {DeskWork} work */
+const mayChoosePart = (work) => work.parts.length > 1 && !work.regrade && followsPile();
+
+/** @param {{desk: Desk, work: DeskWork}} props */
+function PartFields({ desk, work }) {
   const byHand = work.parts.filter((part) => !part.isFilledByTests);
-  return html`<div class="desk-part-fields">
-    ${byHand.map((part) => html`<${Field} key=${part.name} name=${fieldOfPart(part)} label="${part.name} (0–${shownPoints(part.maximum)})" stored=${shownPoints(part.earned)} />`)}
-  </div>`;
+  const label = _("Grade by question");
+  return html`
+    <div class="desk-heading">
+      <h2>${_("Rubric")}</h2>
+      ${
+        mayChoosePart(work) &&
+        html`<${Menu} label=${label} class="action" opener=${[label, icon("down")]}>
+          ${byHand.map(({ name }) => html`<button type="button" onClick=${() => goToPile({ assignment: desk.assignment, part: name })}>${name}</button>`)}
+        <//>`
+      }
+    </div>
+    ${work.parts.map((part) =>
+      part.isFilledByTests
+        ? html`<p class="desk-tested" key=${part.name}><bdi>${part.name}</bdi>${" "}<span>${shownScore(part)}</span></p>`
+        : html`<${Field} key=${part.name} name=${fieldOfPart(part)} maximum=${part.maximum} stored=${shownPoints(part.earned)}
+            label=${html`<bdi>${part.name}</bdi><span class="visually-hidden"> (0–${shownPoints(part.maximum)})</span>`} />`,
+    )}`;
 }
 
 /** @param {{desk: Desk, work: DeskWork}} props */
 function Parts({ desk, work }) {
-  const isChoice = !work.regrade && followsPile();
+  const isChoice = mayChoosePart(work);
   // A grader who goes by parts can open a whole submission without having chosen all parts.
   const isChosen = (/** @type {string} */ name) => desk.part === name && !work.undecidedParts?.length;
   /** @type {(name: string, canBeChosen: boolean, content: unknown) => unknown} */
@@ -196,7 +215,7 @@ function Parts({ desk, work }) {
       : name && html`<div>${content}</div>`;
   return html`
     <div role="group" aria-labelledby="desk-parts">
-      <h2 id="desk-parts">${isChoice ? _("What you grade, for the whole class") : _("Points")}</h2>
+      <h2 id="desk-parts">${isChoice ? _("Grade by question") : _("Points")}</h2>
       <div class="desk-parts">
         ${choice("", true, _("All parts"))}
         ${work.parts.map((part) => {
@@ -216,11 +235,11 @@ function Parts({ desk, work }) {
 }
 
 /** @param {{comment: Numbered}} props */
-export function CommentText({ comment: { label, hasKey, points, price, words, content } }) {
+export function CommentText({ comment: { label, hasKey, price, words, content } }) {
   return html`
     <span class="desk-digit ${hasKey ? "" : "keyless"}">${label}</span>
     <div key=${price + words}>
-      ${price && html`<b class=${points > 0 ? "bonus" : "deduction"}>${price}${" "}</b>`}
+      ${price && html`<b>${price}${" "}</b>`}
       <${Spans} spans=${content} />
     </div>`;
 }
@@ -243,8 +262,8 @@ function CommentRow({ comment, isDisputed, onShow }) {
       </label>
       <${IconButton} name="edit" label=${_("Edit comment {number}", { number: label })} onClick=${() => editComment(comment)} />
       <div class="desk-places">
-        ${isDisputed && html`<span class="badge warning">${_("Regrade request")}</span>`}
-        ${onlyHere && html`<span class="badge">${_("Only for this work")}</span>`}
+        ${isDisputed && html`<${StateLabel} words=${_("Regrade request")} tone="warning" />`}
+        ${onlyHere && html`<${StateLabel} words=${_("Only for this work")} />`}
         ${places.map(
           (place, at) => html`<span class="desk-place" key=${JSON.stringify(place.place)}>
             <button type="button" onClick=${() => onShow({ id, at })}>${place.label}</button>
@@ -256,8 +275,8 @@ function CommentRow({ comment, isDisputed, onShow }) {
     </li>`;
 }
 
-/** @param {{name: FieldName, label: string, shortcut?: string, stored: string}} props */
-function Field({ name, label, shortcut, stored }) {
+/** @param {{name: FieldName, label: unknown, shortcut?: string, stored: string, maximum?: number}} props */
+function Field({ name, label, shortcut, stored, maximum }) {
   const key = keyOf(name);
   const isNumber = name !== "feedback" && name !== "answer";
   const field = useRef(/** @type {HTMLInputElement | null} */ (null));
@@ -270,7 +289,7 @@ function Field({ name, label, shortcut, stored }) {
     if (isNumber && key === "Enter" && !ctrlKey && !metaKey && sendField(name)) field.current?.blur();
   }
   return html`
-    <label class="field">
+    <label class="field" data-out-of=${maximum === undefined ? undefined : `/ ${shownPoints(maximum)}`}>
       <span class="field-label">${label}${shortcut && keyCap(shortcut)}</span>
       <${isNumber ? "input" : "textarea"} key=${key} ref=${field} id="desk-${name}" class="input" dir="auto" autocomplete="off"
         inputmode=${isNumber && name !== "adjustment" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : undefined}

@@ -5,7 +5,7 @@ import { entrance } from "./entrance.js";
 
 /** @import { WorkToCheck } from "../action_types.js" */
 
-/** The list is null until it is read. `changes` counts the steps that have made it outdated. */
+/** The list is null until it is read. `changes` counts the steps that have made it, and the desk's list, outdated. */
 export const checked = new Store({ list: /** @type {WorkToCheck | null} */ (null), changes: 0 });
 
 /** @param {string} id */

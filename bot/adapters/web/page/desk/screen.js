@@ -2,6 +2,7 @@
 
 import { actions } from "../actions.js";
 import { chat } from "../chat.js";
+import { Menu } from "../components/menu.js";
 import { Composer } from "../composer.js";
 import { input } from "../focus.js";
 import { IconButton, icon } from "../icons.js";
@@ -34,6 +35,7 @@ import {
 import { Card, Footer, keyCap } from "./card.js";
 import { beginCheck, CheckBar } from "./check_bar.js";
 import { checked } from "./checked_work.js";
+import { ClassList } from "./class_list.js";
 import { Dialog, Interruption } from "./dialogs.js";
 import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
@@ -117,13 +119,16 @@ function resumeTyping() {
 }
 
 /**
- * After a click on a button, Enter still saves.
+ * After a click on a button, Enter still saves. An open menu keeps the focus.
  * @param {MouseEvent & {target: Element}} event
  */
 function onClick({ detail, target }) {
   if (detail > 0) isChoosingByKeys = false;
-  if (detail > 0 && target.closest("button") === document.activeElement && !target.closest("dialog, form"))
-    focusWork();
+  const focused = document.activeElement;
+  const isDone = target.closest(".menu-items")
+    ? focused?.matches(".menu > button")
+    : target.closest("button") === focused && !target.closest("dialog, form, .menu");
+  if (detail > 0 && isDone) focusWork();
 }
 
 export function Screen() {
@@ -137,6 +142,7 @@ export function Screen() {
   const { check } = useStore(entrance).bookmark;
   const [explains, setExplains] = useState(false);
   const [isFolded, setFolded] = useState(false);
+  const [outlines, setOutlines] = useState(false);
   const desk = steps().some(({ note }) => note.opens) ? null : shownDesk();
   const work = desk?.work;
   // If a new piece took the focus, the rest of the message would be keys that grade it.
@@ -185,20 +191,28 @@ export function Screen() {
   useLayoutEffect(() => {
     if (document.activeElement === document.body) placeFocus();
   });
+  function closeRegions() {
+    setOutlines(false);
+    if (work) take("open_piece", { piece: work.piece }, { leaves: true });
+  }
   return html`
     <div class="desk" onClick=${onClick}>
-      <${Header} desk=${desk} onExplain=${() => setExplains(true)} />
+      <${Header} desk=${desk} onExplain=${() => setExplains(true)} onOutline=${() => setOutlines(true)} />
       ${check && html`<div onChange=${() => isChoosingByKeys || focusWork()}><${CheckBar} check=${check} hidesNames=${Boolean(sitting.state.desk?.hidesNames)} /></div>`}
       <div class="desk-banners" role="status">${(isWaiting || failure) && html`<p class="banner">${_("No connection. Trying again…")}</p>`}<${StorageWarning} /></div>
-      ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
+      <div class="desk-body">
+        ${desk && html`<${ClassList} desk=${desk} />`}
+        ${work ? html`<${Piece} desk=${desk} work=${work} isFolded=${isFolded} onFold=${setFolded} />` : html`<${End} desk=${desk} />`}
+      </div>
       ${!secret && html`<footer class="desk-box"><${Composer} label=${_("Message to Homeroom")} /></footer>`}
-      ${explains && html`<${Dialog} title=${_("Keys")} onClose=${() => setExplains(false)}><${KeyTable} /><//>`}
+      ${explains && html`<${Dialog} title=${_("Keyboard shortcuts")} onClose=${() => setExplains(false)}><${KeyTable} /><//>`}
+      ${outlines && work && html`<${Dialog} title=${_("Outline the questions and the name")} onClose=${closeRegions}><${Regions} desk=${desk} work=${work} onDone=${closeRegions} /><//>`}
       <${Interruption} />
     </div>`;
 }
 
-/** @param {{desk: Desk | null, onExplain: () => void}} props */
-function Header({ desk, onExplain }) {
+/** @param {{desk: Desk | null, onExplain: () => void, onOutline: () => void}} props */
+function Header({ desk, onExplain, onOutline }) {
   const title = desk?.work ? desk.title : _("Grading desk");
   const names = desk?.hidesNames ? _("Show names") : _("Hide names");
   const { check, origin } = entrance.state.bookmark;
@@ -208,21 +222,22 @@ function Header({ desk, onExplain }) {
   return html`
     <header class="desk-header">
       <${IconButton} name=${entrance.state.bookmark.isFromChat ? "chat" : "previous"} label=${exitLabel()} onClick=${leaveDesk} />
-      <div class="titles" aria-live="polite">
+      <div class="desk-titles" aria-live="polite">
         <h1 key=${title} title=${title}>${title}</h1>
         ${desk?.work && html`<p key=${desk.progress}>${[desk.part, desk.progress].filter(Boolean).join(" · ")}</p>`}
       </div>
       ${
         desk?.work &&
         html`
-          ${!check && html`<button type="button" class="button quiet" title=${_("Check graded work")} onClick=${beginCheck}>${icon("tasks")}<span class="label">${_("Check graded work")}</span></button>`}
-          <button type="button" class="button quiet" title=${names} onClick=${toggleNames}>
-            ${icon(desk.hidesNames ? "people" : "hidden")}<span class="label">${names}</span>
+          <button type="button" class="button desk-names" title=${names} onClick=${toggleNames}>
+            ${icon(desk.hidesNames ? "people" : "hidden")}<span>${names}</span>
           </button>
-          <button type="button" class="button quiet desk-explain" aria-keyshortcuts="?" onClick=${onExplain}>
-            ${icon("help")}<span class="label">${_("Keys")}</span>
-          </button>
-          <button type="button" class="button" onClick=${() => giveBack("stop")}>${origin === "gradebook" ? _("Back to the gradebook") : _("Stop")}</button>`
+          <button type="button" class="button desk-stop" onClick=${() => giveBack("stop")}>${origin === "gradebook" ? _("Back to the gradebook") : _("Stop")}</button>
+          <${Menu} label=${_("More actions")} class="button">
+            ${!check && html`<button type="button" onClick=${beginCheck}>${_("Check graded work")}</button>`}
+            ${desk.work.paper && html`<button type="button" onClick=${onOutline}>${_("Outline the questions and the name")}</button>`}
+            <button type="button" aria-keyshortcuts="?" onClick=${onExplain}>${_("Keyboard shortcuts")}</button>
+          <//>`
       }
     </header>`;
 }
@@ -251,11 +266,6 @@ function Piece({ desk, work, isFolded, onFold }) {
   const reading = readingOf(desk);
   const answers = work.answers.filter(({ criterion }) => !desk.part || criterion === desk.part);
   const start = desk.part && answers[0] ? positionOf(answers[0]) : undefined;
-  const [marksRegions, setMarksRegions] = useState(false);
-  function closeRegions() {
-    setMarksRegions(false);
-    take("open_piece", { piece: work.piece }, { leaves: true });
-  }
   const cover =
     desk.hidesNames && work.nameField
       ? { ...work.nameField, sha256: work.paper, onEveryPage: work.nameOnEveryPage }
@@ -316,7 +326,6 @@ function Piece({ desk, work, isFolded, onFold }) {
           }
           <${Card} desk=${desk} work=${work} comments=${comments} onShow=${show} />
           <div class="desk-links">
-            ${work.paper && html`<button type="button" class="action" onClick=${() => setMarksRegions(true)}>${_("Outline the questions and the name")}</button>`}
             ${desk.buttons.map((each) => chatButton(each, "action"))}
           </div>
         </div>
@@ -327,7 +336,6 @@ function Piece({ desk, work, isFolded, onFold }) {
         </div>
         <p class="visually-hidden" role="status">${[shownScore(work), ...chosen.map(textOf)].join(". ")}</p>
       </section>
-      ${marksRegions && html`<${Dialog} title=${_("Outline the questions and the name")} onClose=${closeRegions}><${Regions} desk=${desk} work=${work} onDone=${closeRegions} /><//>`}
     </main>`;
 }
 

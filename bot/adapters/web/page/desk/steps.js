@@ -22,6 +22,7 @@ import { dropTyped, typed } from "./typed.js";
  * @property {import("./typed.js").Typed} [typed] what the grader has entered for it
  * @property {boolean} [leaves] its result is not known, so no step may follow
  * @property {boolean} [opens] it does not depend on the steps before
+ * @property {boolean} [isListed] the grader has chosen its piece in the list, and stays with their own if it is refused
  * @property {string} [receipt] that of the save which has led to it
  * @property {PieceKeyData} [reopens] the piece to show when it has succeeded
  * @property {string} [asks] the headline of its question about effects
@@ -198,6 +199,7 @@ function settle(step, outcome) {
     const { submissionId, part } = step.data.piece;
     sitting.set({ undo: { button: outcome.undo, piece: { submissionId, part }, note: result?.note ?? "" } });
   }
+  if (step.note.isListed && settleListed(step, refusal)) return;
   if (result && !refusal && step.note.reopens) return reopen(step.note.reopens);
   if (result && !refusal && !asks && showsDesk() && goesOn(step, result)) return;
   if (isDecided && refusal && result?.desk && !result.desk.work) showLostPiece(saving.seen);
@@ -215,6 +217,23 @@ function settle(step, outcome) {
     sitting.set({ interruption: { step, outcome: { refusal: why } } });
   }
   if (showsDesk()) for (const each of allSteps()) if (each.failure && !each.label) dismiss(each);
+}
+
+/**
+ * Returns whether the desk stays as it is, such as when a colleague has the chosen piece.
+ * @param {Step} step
+ * @param {string} [refusal]
+ */
+function settleListed(step, refusal) {
+  const { check } = entrance.state.bookmark;
+  if (!refusal) {
+    if (check) setBookmark({ check: { ...check, at: step.data.piece.submissionId } });
+    return false;
+  }
+  checked.set({ changes: checked.state.changes + 1 });
+  sitting.set({ problem: refusal });
+  for (const each of allSteps()) if (each.failure && !each.label) dismiss(each);
+  return true;
 }
 
 export function undoSave() {

@@ -1,4 +1,4 @@
-// What opens over the grid: a question before a change, a cell's history, a menu, and the keys.
+// What opens over the grid: a question before a change, a cell's history, a choice of assignments or files, and the keys.
 
 import { actions, query } from "../actions.js";
 import { choose } from "../navigation.js";
@@ -115,7 +115,7 @@ export function History({ onClose }) {
 }
 
 /** @param {{menu: "release" | "hide" | "export", title: string, onClose: () => void}} props */
-export function Menu({ menu, title, onClose }) {
+export function Choice({ menu, title, onClose }) {
   useStore(actions);
   // The choices count the score that was typed last.
   const content =
@@ -143,7 +143,7 @@ function Choices({ menu, onClose }) {
 
 /** @param {{onClose: () => void}} props */
 export function Keys({ onClose }) {
-  return html`<${Dialog} title=${_("Keys")} onClose=${onClose}>${table([], keyList())}<//>`;
+  return html`<${Dialog} title=${_("Keyboard shortcuts")} onClose=${onClose}>${table([], keyList())}<//>`;
 }
 
 /**

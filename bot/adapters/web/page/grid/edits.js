@@ -97,7 +97,7 @@ export function paste(text, row, firstColumn) {
   const { values, problems } = readPaste(text, book.state.view?.students ?? [], row, columns);
   if (values.length > EDITS_MAX)
     problems.push(
-      _("You can paste {count} scores at once. For more, use /importgrades.", { count: EDITS_MAX }),
+      _("You can paste {count} scores at once. For more, choose Import in the menu.", { count: EDITS_MAX }),
     );
   editing.set({ editor: null });
   if (problems.length > 0) ask({ title: _("Nothing was saved"), lines: problems });

@@ -1,6 +1,8 @@
 // The gradebook: its filters and menus, the grid, and the bar for the cell at the cursor.
 
 import { actions } from "../actions.js";
+import { PageHeader } from "../components/header.js";
+import { EmptyState } from "../components/notes.js";
 import { focusChat, isWriting } from "../focus.js";
 import { choose, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
@@ -10,7 +12,7 @@ import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { loadStyles } from "../viewer/styles.js";
 import { book, follow, setFilter } from "./book.js";
-import { History, Keys, Menu, Question } from "./dialogs.js";
+import { Choice, History, Keys, Question } from "./dialogs.js";
 import { commit, editing, reverse, unsaved } from "./edits.js";
 import { activate, giveToTeam, openAtDesk, position } from "./keys.js";
 import { describedTotal, focusCursor, Table } from "./table.js";
@@ -21,16 +23,16 @@ await loadStyles(new URL("grid.css", import.meta.url));
 /** @type {unknown} the link whose filter is set; the return from the desk keeps the user's own */
 let followedLink = null;
 
-/** @type {(label: string, onClick: () => void, isOff?: boolean) => unknown} */
-const button = (label, onClick, isOff) =>
-  html`<button key=${label} type="button" class="button" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`;
+/** @type {(label: string, onClick: () => void, look?: string, isOff?: boolean) => unknown} */
+const button = (label, onClick, look = "", isOff = undefined) =>
+  html`<button key=${label} type="button" class="button ${look}" aria-disabled=${isOff} onClick=${onClick}>${label}</button>`;
 
 /** @param {{address: string, isShown: boolean}} props */
 export function Place({ address, isShown }) {
   const { view, failure, filter, shownFilter } = useStore(book);
   const { questions, undo } = useStore(editing);
   useStore(actions);
-  const { link, address: front } = useStore(navigation);
+  const { link, address: front, isBeside: isWide } = useStore(navigation);
   const isInFront = front === address;
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const [dialog, setDialog] = useState(/** @type {unknown} */ (null));
@@ -51,36 +53,42 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => void (showsLinkedColumn && focusCursor()), [showsLinkedColumn]);
 
   const onClose = () => setDialog(null);
-  /** @type {(name: "release" | "hide" | "export", title: string) => unknown} */
-  const menu = (name, title) =>
+  /** @type {(name: "release" | "hide" | "export", title: string, look?: string) => unknown} */
+  const choice = (name, title, look) =>
     button(
       title,
-      () => commit() && setDialog(html`<${Menu} menu=${name} title=${title} onClose=${onClose} />`),
+      () => commit() && setDialog(html`<${Choice} menu=${name} title=${title} onClose=${onClose} />`),
+      look,
     );
+  const exporting = choice("export", _("Totals and export"));
+  const secondary = [
+    button(
+      _("Undo"),
+      inGrid(() => reverse("undo")),
+      "",
+      undo.length === 0,
+    ),
+    isWide && exporting,
+  ];
+  const menu = [
+    !isWide && exporting,
+    !view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades")),
+    view?.mayHide && choice("hide", _("Hide grades")),
+    button(_("Keyboard shortcuts"), () => setDialog(html`<${Keys} onClose=${onClose} />`)),
+  ];
   const showHistory = () => setDialog(html`<${History} onClose=${onClose} />`);
   const isFiltered = Object.keys(shownFilter.conditions).length > 0;
   return html`
     <section id="grid-place" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
       <div class="score-tools">
-        <h2 class="visually-hidden">${_("Gradebook")}</h2>
+        <${PageHeader} title=${_("Gradebook")} secondary=${secondary} menu=${menu}
+          primary=${view?.mayRelease && choice("release", _("Release draft grades"), "primary")} />
         <${FilterBar} conditions=${filter.conditions} view=${view} onChange=${changeConditions} onEnter=${focusResult} />
-        <div class="buttons">
-          ${button(
-            _("Undo"),
-            inGrid(() => reverse("undo")),
-            undo.length === 0,
-          )}
-          ${view?.mayRelease && menu("release", _("Release draft grades"))}
-          ${view?.mayHide && menu("hide", _("Hide grades"))}
-          ${menu("export", _("Totals and export"))}
-          ${!view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades"))}
-          ${button(_("Keys"), () => setDialog(html`<${Keys} onClose=${onClose} />`))}
-        </div>
       </div>
       ${view?.pastTerm && html`<p class="banner">${view.pastTerm}</p>`}
       ${failure && html`<p class="problem" role="alert">${view ? _("This may be out of date. {reason}", { reason: failure }) : failure}</p>`}
       <div role="status">
-        ${view?.students.length === 0 && html`<p class="banner">${isFiltered ? _("No student matches these filters.") : _("There are no students yet.")}</p>`}
+        ${view?.students.length === 0 && html`<${EmptyState} picture=${isFiltered ? "search" : "people"} title=${isFiltered ? _("No student matches these filters.") : _("There are no students yet.")} />`}
       </div>
       <${Table} showHistory=${showHistory} />
       <${CellBar} showHistory=${showHistory} />
@@ -112,7 +120,7 @@ function CellBar({ showHistory }) {
   const scores = student && book.state.rows.get(student.username);
   const maySetTotal = book.state.view?.maySetTotal;
   const isWaiting = unsaved().size > 0 && actions.state.items.some((each) => each.isWaiting);
-  const hint = editing.state.undo.length === 0 && _("Type or paste scores. * marks draft grades.");
+  const hint = editing.state.undo.length === 0 && _("Type or paste scores.");
   const names = team.map((each) => each.student.name).join(", ");
   return html`
     <div class="grid-bar">
@@ -122,6 +130,7 @@ function CellBar({ showHistory }) {
           ${isWaiting && !isProblem ? _("Not saved yet. Trying again…") : text || hint}${names && ` · ${_("Teammates: {names}", { names })}`}
         </p>
       </div>
+      <${Legend} />
       <div class="buttons">
         ${names && button(_("Same for the team"), inGrid(giveToTeam))}
         ${cell?.submissionId && button(_("Open the work"), openAtDesk)}
@@ -130,4 +139,11 @@ function CellBar({ showHistory }) {
         ${student && !column && maySetTotal && button(_("Set the final grade"), () => choose(`finalgrade:${student.username}`))}
       </div>
     </div>`;
+}
+
+function Legend() {
+  const states = { draft: _("Draft grade"), ungraded: _("To grade"), late: _("Late"), missing: _("Missing") };
+  return html`<ul class="grid-legend" aria-label=${_("Legend")}>
+    ${Object.entries(states).map(([name, words]) => html`<li><span class="is-${name}" aria-hidden="true">${name === "draft" ? "*" : "●"}</span> ${words}</li>`)}
+  </ul>`;
 }

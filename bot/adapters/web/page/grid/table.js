@@ -197,8 +197,7 @@ function Row({ number, student: { name, username }, scores, waiting, columns: ne
     const { assignmentId: key } = columns[place];
     const [stored, value, at] = [scores?.cells[place], waiting?.[key], place + FIXED.length];
     const cell = stored && value !== undefined ? withValue(stored, value) : stored;
-    const look =
-      value !== undefined ? "is-unsaved" : cell && cell.states & STATE.draft ? "is-draft" : undefined;
+    const look = value === undefined ? undefined : "is-unsaved";
     return html`<div key=${key} role="gridcell" class=${look} aria-label=${cell ? described(cell, columns[place]) : _("Loading…")} ...${placed(at, cursor)}>
       ${isEditing && at === cursor ? html`<${Editor} />` : cell && content(cell, resultOf(cell, columns[place]))}
     </div>`;
@@ -233,7 +232,8 @@ function Row({ number, student: { name, username }, scores, waiting, columns: ne
  * @param {string} text
  * @param {number} states
  */
-const starred = (text, states) => html`<span>${text}<i>${states & STATE.draft ? "*" : ""}</i></span>`;
+const starred = (text, states) =>
+  html`<span>${text}<i class="is-draft">${states & STATE.draft ? "*" : ""}</i></span>`;
 
 /**
  * @param {GridCell} cell

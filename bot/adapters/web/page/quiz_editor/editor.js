@@ -4,6 +4,7 @@
 
 import { actions, query } from "../actions.js";
 import { randomId } from "../api.js";
+import { PageHeader } from "../components/header.js";
 import { unfinishedDates } from "../form_fields.js";
 import { IconButton, icon } from "../icons.js";
 import { go, navigation, redirect } from "../navigation.js";
@@ -26,7 +27,7 @@ import { kinds, QuestionFields } from "./question.js";
 /** @typedef {{editing: Editing}} Props */
 
 await Promise.all(
-  ["../fields.css", "../form.css", "../places/places.css", "editor.css"].map((name) =>
+  ["../form.css", "../places/places.css", "editor.css"].map((name) =>
     loadStyles(new URL(name, import.meta.url)),
   ),
 );
@@ -60,14 +61,13 @@ export function Place({ address, isShown }) {
     if (isOwn && done.outcome.result)
       redirect(week ? parent : `assignments/${done.outcome.result.assignment}`);
   });
+  const parentLabel = editing?.stored.quiz.settings.title || (week ? _("Materials") : _("Assignments"));
   return html`
     <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${title}>
       <div class="place-content quiz-editor">
-        <div class="summary">
-          <button type="button" class="way-back" onClick=${() => go(parent)}>
-            ${icon("previous")}<span>${editing?.stored.quiz.settings.title || (week ? _("Materials") : _("Assignments"))}</span>
-          </button>
-          <h2 id="edit-heading" tabindex="-1">${title}</h2>
+        <div id="edit-heading" tabindex="-1" role="group" aria-label=${title}>
+          <${PageHeader} title=${title} parent=${{ label: parentLabel, onClick: () => go(parent) }}
+            secondary=${editing && html`<${OtherForms} editing=${editing} />`} />
         </div>
         ${editing ? html`<${Screen} editing=${editing} />` : html`<p role="status">${failure || _("Loading…")}</p>`}
         ${!editing && failure && button(_("Try again"), load)}
@@ -78,6 +78,23 @@ export function Place({ address, isShown }) {
 /** @type {(label: string, onClick: () => unknown, weight?: string) => unknown} */
 const button = (label, onClick, weight = "") =>
   html`<button type="button" class="button ${weight}" onClick=${onClick}>${label}</button>`;
+
+/** @param {Props} props */
+function OtherForms({ editing }) {
+  const { id } = editing;
+  const { preview, isBusy } = useStore(editing);
+  function openFileForm() {
+    const { title, opens, closes, minutes, attempts } = editing.content.settings;
+    const typed = Object.entries({ title, opens, closes, minutes, attempts, week: editing.week }).filter(
+      ([, value]) => value.trim(),
+    );
+    sendCommand(commandLine(["newquiz", ...typed]));
+  }
+  if (preview || isBusy) return null;
+  return html`
+    ${id && button(_("Dates and rules"), () => press(`changeassignment:${id}`))}
+    ${button(_("Use a file or a text"), () => (id ? press(`changequiz:${id}`) : openFileForm()))}`;
+}
 
 /** @param {Props} props */
 function Screen({ editing }) {
@@ -169,20 +186,9 @@ function Form({ editing }) {
     if (Object.keys(unfinished).length > 0) editing.showProblems(unfinished);
     else void editing.preview();
   }
-  function openFileForm() {
-    const { title, opens, closes, minutes, attempts } = editing.content.settings;
-    const typed = Object.entries({ title, opens, closes, minutes, attempts, week: editing.week }).filter(
-      ([, value]) => value.trim(),
-    );
-    sendCommand(commandLine(["newquiz", ...typed]));
-  }
   return html`
     <form novalidate onSubmit=${(/** @type {Event} */ event) => event.preventDefault()}>
       <fieldset class="editor-parts" disabled=${state.isBusy}>
-        <div class="editor-buttons">
-          ${id && button(_("Dates and rules"), () => press(`changeassignment:${id}`))}
-          ${button(_("Use a file or a text"), () => (id ? press(`changequiz:${id}`) : openFileForm()))}
-        </div>
         <${Settings} editing=${editing} />
         <${Questions} editing=${editing} />
         <${Groups} editing=${editing} />
@@ -220,7 +226,7 @@ function Settings({ editing }) {
     ["none", _("No group")],
   ];
   return html`
-    <div class="editor-card">
+    <div class="editor-parts">
       <${Field} ...${bound("title")} label=${_("Title")} required />
       ${
         isNew &&

@@ -59,7 +59,7 @@ export function Names({ exam, first, onEnd }) {
     <${Matching} key=${paper.id + last.id} exam=${exam} paper=${paper} field=${nameField} onMatch=${match}>
       ${button(_("Skip"), () => leave([...last.skipped, paper.id]))}
       ${before && button(_("Back to {paper}", { paper: titleOf(exam, before) }), () => leave(last.skipped, before.id))}
-      ${button(_("Outline the name field"), () => setMarking(true), "quiet")}
+      ${button(_("Outline the name field"), () => setMarking(true))}
     <//>
     <${PaperCard} key=${paper.file.sha256} exam=${exam} paper=${paper} />`;
 }

@@ -1,5 +1,7 @@
 // The second step: the split as thumbnails, and the dialog that corrects a page.
 
+import { StateLabel } from "../components/labels.js";
+import { Menu } from "../components/menu.js";
 import { _ } from "../texts.js";
 import { html, useState } from "../ui.js";
 import { Correction } from "./arranging.js";
@@ -20,7 +22,6 @@ export function Pages({ exam, onName }) {
     <div class="scans-row">
       <p>${_("Papers to check: {count} of {all}. Choose a page to enlarge or correct it.", counts)}</p>
       ${doubtful.length > 0 && button(showsAll ? _("Only those to check") : _("Show all papers"), () => setShowsAll(!showsAll))}
-      ${button(_("Continue to the names"), () => onName(""), doubtful.length ? "" : "primary")}
     </div>
     ${papers.length - doubtful.length > (exam.state.about?.students.length ?? 0) && html`<p class="scans-warning">${_("There are more papers than students. If a stack was scanned twice, remove its file under Upload.")}</p>`}
     ${doubtful.length > Math.max(5, papers.length / 2) && html`<p class="scans-warning">${_("Most papers do not fit. If the number of pages was wrong, remove the file under Upload, and upload it again with the blank exam.")}</p>`}
@@ -34,12 +35,15 @@ export function PaperCard({ exam, paper, onName }) {
   const remove = async () =>
     (await exam.ask(_("Delete {what}? This cannot be undone.", { what: title }))) &&
     correction.delete([...paper.pages.keys()]);
+  const label = paper.student ? _("Change the student") : _("Choose the student");
+  const naming = onName && button(label, () => onName(paper.id));
+  const isChecked = !needsLook(paper);
+  const actions = [!isChecked && naming, !paper.student && button(_("Delete"), remove, "dangerous")];
   return html`<div class="scans-card" role="group" aria-label=${title}>
     <div class="scans-row">
       <h3>${title}</h3>
-      ${needsLook(paper) && button(_("Keep as shown"), () => correction.accept())}
-      ${onName && button(paper.student ? _("Change the student") : _("Choose the student"), () => onName(paper.id), "quiet")}
-      ${!paper.student && button(_("Delete"), remove, "quiet")}
+      ${isChecked ? naming : html`<${StateLabel} words=${_("To check")} tone="warning" />${button(_("Keep as shown"), () => correction.accept())}`}
+      ${actions.some(Boolean) && html`<${Menu} label=${_("More about {title}", { title })}>${actions}<//>`}
     </div>
     <${Thumbnails} exam=${exam} paper=${paper} onOpen=${(/** @type {number} */ index) => exam.set({ opened: { paper, index } })} />
     ${needsLook(paper) && paper.pages.some(({ scan }) => !scan) && html`<p class="field-hint">${_("Check that all pages are by one student: the copier may have skipped from one paper into the next.")}</p>`}

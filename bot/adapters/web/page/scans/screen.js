@@ -1,7 +1,9 @@
 // The scans of an exam, in four steps. It takes the room of a place.
 
 import { actions } from "../actions.js";
-import { icon } from "../icons.js";
+import { Tabs } from "../components/filters.js";
+import { PageHeader } from "../components/header.js";
+import { DataTable } from "../components/table.js";
 import { choose, go, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
@@ -16,9 +18,7 @@ import { Progress, Stacks } from "./stacks.js";
 /** @import { Exam } from "./exam.js" */
 
 await Promise.all(
-  ["../places/places.css", "../fields.css", "scans.css"].map((each) =>
-    loadStyles(new URL(each, import.meta.url)),
-  ),
+  ["../places/places.css", "scans.css"].map((each) => loadStyles(new URL(each, import.meta.url))),
 );
 
 /** @param {{address: string, isShown: boolean}} props */
@@ -29,18 +29,14 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => (isShown ? exam.follow() : undefined), [exam, isShown]);
   useLayoutEffect(() => navigation.set({ title: _("Scans") }), []);
   const [question] = questions;
+  const notes = html`
+    ${failure && html`<p class="scans-warning" role="alert">${failure}</p>`}
+    ${isWaiting && html`<p role="status">${_("Saving…")}</p>`}
+    ${!about && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}`;
   return html`
     <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${_("Scans")}>
       <div class="place-content scans">
-        <div class="summary">
-          <button type="button" class="way-back" onClick=${() => go(`assignments/${exam.assignment}`)}>
-            ${icon("previous")}<span>${about?.title ?? _("Back")}</span>
-          </button>
-          <h2>${_("Scans")}</h2>
-        </div>
-        ${failure && html`<p class="scans-warning" role="alert">${failure}</p>`}
-        ${isWaiting && html`<p role="status">${_("Saving…")}</p>`}
-        ${about ? html`<${Steps} exam=${exam} />` : !failure && html`<p>${_("Loading…")}</p>`}
+        ${about ? html`<${Steps} exam=${exam}>${notes}<//>` : html`<${Header} exam=${exam} />${notes}`}
         ${isShown && opened && html`<${PageDialog} exam=${exam} ...${opened} />`}
         ${isShown && refusal && html`<${Dialog} title=${_("Please check")} onClose=${() => exam.set({ refusal: "" })}><p>${refusal}</p><//>`}
         ${
@@ -57,8 +53,15 @@ export function Place({ address, isShown }) {
     </section>`;
 }
 
-/** @param {{exam: Exam}} props */
-function Steps({ exam }) {
+/** @param {{exam: Exam} & Partial<Parameters<typeof PageHeader>[0]>} props */
+function Header({ exam, ...others }) {
+  const label = exam.state.about?.title ?? _("Back");
+  const parent = { label, onClick: () => go(`assignments/${exam.assignment}`) };
+  return html`<${PageHeader} title=${_("Scans")} parent=${parent} ...${others} />`;
+}
+
+/** @param {{exam: Exam, children: unknown}} props */
+function Steps({ exam, children }) {
   const { papers, isReading } = exam;
   const [{ chosen, paper }, setView] = useState({
     chosen: papers.some(({ student }) => student) ? 2 : 1,
@@ -69,17 +72,24 @@ function Steps({ exam }) {
   const onName = (/** @type {string} */ id) => show(2, id);
   const labels = [_("Upload"), _("Pages"), _("Names"), _("Summary")];
   const left = [0, papers.filter(needsLook).length, papers.filter(({ student }) => !student).length, 0];
+  const tabs = labels.map((label, at) => ({
+    value: String(at),
+    label,
+    count: left[at] || null,
+  }));
+  const grade = (/** @type {string} */ names) => () => choose(`gradenext:${exam.assignment}:names=${names}`);
+  const mayGrade = step === 3 && left[2] < papers.length;
+  const primary = mayGrade
+    ? button(_("Grade the papers"), grade("shown"), "primary")
+    : step === 1 &&
+      papers.length > 0 &&
+      button(_("Continue to the names"), () => onName(""), left[1] ? "" : "primary");
   return html`
-    <div class="scans-steps">
-      ${labels.map(
-        (
-          label,
-          at,
-        ) => html`<button type="button" aria-current=${at === step && "step"} disabled=${at > 0 && !papers.length} onClick=${() => show(at)}>
-          ${at + 1}. ${label} ${left[at] > 0 && html`<span class="badge warning">${left[at]}</span>`}
-        </button>`,
-      )}
-    </div>
+    <${Header} exam=${exam} facts=${[_("Students get their paper only when you release its grade.")]} primary=${primary}
+      secondary=${mayGrade && button(_("Grade with hidden names"), grade("hidden"))}>
+      <${Tabs} label=${_("Steps")} options=${papers.length > 0 ? tabs : []} chosen=${String(step)} onChoose=${(/** @type {string} */ at) => show(Number(at))} />
+    <//>
+    ${children}
     <${Progress} exam=${exam} />
     ${step === 0 && html`<${Stacks} exam=${exam} onSent=${() => show(1)} />`}
     ${step === 1 && papers.length > 0 && html`<${Pages} exam=${exam} onName=${onName} />`}
@@ -97,7 +107,17 @@ function Summary({ exam, onName }) {
   const cards = (/** @type {typeof matched} */ papers) =>
     papers.map((each) => html`<${PaperCard} key=${each.id} exam=${exam} paper=${each} onName=${onName} />`);
   const { addQuestions } = exam.state;
-  const grade = (/** @type {string} */ names) => () => choose(`gradenext:${exam.assignment}:names=${names}`);
+  const rows = matched.map((each) => ({
+    key: each.id,
+    name: titleOf(exam, each),
+    title: html`<button type="button" class="row-target" onClick=${() => onName(each.id)}>${titleOf(exam, each)}</button>`,
+    opens: true,
+    cells: [String(each.pages.filter(({ scan }) => scan).length)],
+  }));
+  const columns = [
+    { label: _("Student") },
+    { label: _("Pages"), isNumber: true, narrow: /** @type {const} */ ("beside") },
+  ];
   return html`
     ${
       addQuestions &&
@@ -106,18 +126,13 @@ function Summary({ exam, onName }) {
         ${button(addQuestions.label, () => choose(addQuestions.data))}
       </div>`
     }
-    <div class="scans-row">
-      <p>${_("Students get their paper only when you release its grade.")}</p>
-      ${matched.length > 0 && button(_("Grade the papers"), grade("shown"), "primary")}
-      ${matched.length > 0 && button(_("Grade with hidden names"), grade("hidden"))}
-    </div>
     <h3>${_("Students without a paper: {count}", { count: absent.length })}</h3>
-    ${absent.length > 0 && html`<ul class="scans-card">${absent.map((each) => html`<li>${each.name} <small>${each.number || each.username}</small></li>`)}</ul>`}
+    ${absent.length > 0 && html`<ul>${absent.map((each) => html`<li>${each.name} <small>${each.number || each.username}</small></li>`)}</ul>`}
     <h3>${_("Papers without a student: {count}", { count: nameless.length })}</h3>
     ${cards(nameless)}
     ${doubtful.length > 0 && html`<h3>${_("Papers whose pages are not checked: {count}", { count: doubtful.length })}</h3>`}
     ${cards(doubtful)}
     <h3>${_("Papers with a student: {count}", { count: matched.length })}</h3>
     ${matched.length > 0 && html`<p class="field-hint">${_("Choose a paper to change its student. Its grading stays with it.")}</p>`}
-    <div class="buttons">${matched.map((each) => button(titleOf(exam, each), () => onName(each.id)))}</div>`;
+    ${rows.length > 0 && html`<${DataTable} columns=${columns} rows=${rows} />`}`;
 }

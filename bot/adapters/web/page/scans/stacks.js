@@ -35,7 +35,7 @@ export function Stacks({ exam, onSent }) {
   }
 
   return html`
-    <form class="scans-card fields" onSubmit=${onSubmit}>
+    <form class="fields" onSubmit=${onSubmit}>
       <label class="field">
         <span class="field-label">${_("The copier's PDF files")}</span>
         <input class="input" type="file" accept=${PDF} multiple required ref=${files} />
@@ -50,7 +50,6 @@ export function Stacks({ exam, onSent }) {
         <input class="input" type="file" accept=${PDF}
           onChange=${(/** @type {{target: HTMLInputElement}} */ { target }) => setBlank(target.files?.[0])} />
       </label>
-      <p class="field-hint">${_("Students get their paper only when you release its grade.")}</p>
       <div class="buttons"><button class="button primary">${_("Upload and split")}</button></div>
     </form>
     ${stacks.map(

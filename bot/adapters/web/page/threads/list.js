@@ -1,56 +1,36 @@
 // The list of threads, with its views and its search.
 
 import { act } from "../actions.js";
-import { chat } from "../chat.js";
-import { icon } from "../icons.js";
+import { Chips, SearchField, Toolbar } from "../components/filters.js";
+import { PageHeader } from "../components/header.js";
+import { StateLabel } from "../components/labels.js";
+import { EmptyState } from "../components/notes.js";
 import { choose, go, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { whenText } from "../times.js";
-import { html, useLayoutEffect, useState } from "../ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { Progress, useQuery, useSettled } from "./reading.js";
 
 /** @import { ListedThread, ThreadList } from "../action_types.js" */
 
 const ROWS = 30;
-const COUNT_MAX = 99;
-
-/**
- * The list that the user has left, so that they return to the same row.
- * @type {{item: string, view: string, typed: string, count: number, list?: ThreadList, opened: string} | null}
- */
-let left = null;
-chat.subscribe((before) => {
-  if (chat.state.generation !== before.generation) left = null;
-});
 
 /** @type {(label: string, onClick: () => unknown, weight?: string) => unknown} */
 export const button = (label, onClick, weight = "") =>
   html`<button type="button" class="button ${weight}" onClick=${onClick}>${label}</button>`;
 
-/** @param {{words: string, tone: string} | null} shown */
-export function badge(shown) {
-  return shown && html`<span key=${shown.words} class="badge ${shown.tone}">${shown.words}</span>`;
-}
-
-export function BackToList() {
-  return html`<button type="button" class="way-back" onClick=${() => go(left?.item ? `questions/${left.item}` : "questions")}>
-    ${icon("previous")}<span>${_("Questions")}</span>
-  </button>`;
-}
-
-/** @param {{item: string, isShown: boolean}} props */
-export function List({ item, isShown }) {
+/**
+ * The children stand beside the rows, if there are any.
+ * @param {{item: string, opened: string, isShown: boolean, isHidden: boolean, children: unknown}} props
+ */
+export function List({ item, opened, isShown, isHidden, children }) {
   const { link } = useStore(navigation);
-  const [earlier] = useState(left?.item === item && !link ? left : null);
-  const [view, setView] = useState(earlier?.view ?? item);
-  const [typed, setTyped] = useState(earlier?.typed ?? link?.words ?? "");
-  const [count, setCount] = useState(earlier?.count ?? ROWS);
+  const [view, setView] = useState(item);
+  const [typed, setTyped] = useState(link?.words ?? "");
+  const [count, setCount] = useState(ROWS);
   const words = useSettled(typed);
-  const read = useQuery("threads", isShown ? { view, words, count } : null, {
-    isLive: true,
-    before: earlier?.list,
-  });
+  const read = useQuery("threads", isShown && !isHidden ? { view, words, count } : null, { isLive: true });
   const list = read.result;
   /** @type {(chosen: string, search?: string) => void} */
   function show(chosen, search = "") {
@@ -58,70 +38,66 @@ export function List({ item, isShown }) {
     setTyped(search);
     setCount(ROWS);
   }
-  useLayoutEffect(() => void (link && show(item || view, link.words)), [link]);
-  useLayoutEffect(() => document.getElementById(`row-${earlier?.opened}`)?.focus(), []);
+  useLayoutEffect(() => void (link && !opened && show(item || view, link.words)), [link]);
+  const lastOpened = useRef(opened);
+  useLayoutEffect(() => {
+    if (!opened && !link) document.getElementById(`row-${lastOpened.current}`)?.focus();
+    lastOpened.current = opened;
+  }, [opened]);
   // The server's choice stays when the counts change.
   useLayoutEffect(() => void (list && !view && setView(list.view)), [list]);
-  if (!list) return html`<${Progress} ...${read} />`;
-  /** @param {string} opened */
-  function open(opened) {
-    left = { item, view, typed, count, list, opened };
-    go(`questions/${opened}`);
-  }
+  if (!list)
+    return (
+      !isHidden &&
+      html`<div class="thread-top"><${PageHeader} title=${_("Questions")} /></div><div class="thread-list"><${Progress} ...${read} /></div>`
+    );
   const subject = /^[AM]\d/.test(view) ? `/${view}` : "";
-  const nothing = words
-    ? _("Nothing in this list matches “{words}”.", { words })
-    : list.view === "all"
-      ? _("No questions yet.")
-      : _("There are no such threads.");
   const hasUnread = list.threads.some(({ isUnread }) => isUnread) && !subject && !words;
+  const begin = () => go(`questions/new${subject}`);
+  const tabs = list.tabs.map(({ view, label, count }) => ({ value: view, label, count: count || null }));
+  const menu = [
+    hasUnread && button(_("Mark all as read"), () => act("mark_threads_read", {}, { isTransient: true })),
+    list.isStaff && button(_("Gaps in the materials"), () => choose("gaps")),
+    ...otherModes(list),
+  ];
   return html`
-    <${Progress} ...${read} />
-    <div class="summary">
-      <div class="summary-title">
-        <h2 key=${list.title}>${list.title}</h2>
-        ${button(list.isStaff ? _("Post to the class") : _("Ask a question"), () => open(`new${subject}`), "primary")}
-      </div>
-      ${list.notes.map((note) => html`<p key=${note} class="quiet-text">${note}</p>`)}
+    <div class="thread-top" hidden=${isHidden}>
+      <${PageHeader} title=${list.title} facts=${list.notes} menu=${menu}
+        primary=${opened !== "new" && button(list.isStaff ? _("New post") : _("Ask a question"), begin, opened ? "" : "primary")} />
+      <${Toolbar}>
+        <${SearchField} label=${_("Search the questions")} value=${typed} onInput=${setTyped} />
+        <${Chips} label=${_("Which threads")} options=${tabs} chosen=${list.view} onChoose=${show} />
+      <//>
     </div>
-    <div class="filters">
-      <${SearchField} value=${typed} onChange=${setTyped} />
-      ${list.mode && html`<${Mode} mode=${list.mode} />`}
-    </div>
-    <div class="thread-tabs" role="group" aria-label=${_("Which threads")}>
-      ${list.tabs.map(
-        (
-          tab,
-        ) => html`<button key=${tab.view} type="button" aria-pressed=${tab.view === list.view} onClick=${() => show(tab.view)}>
-          ${tab.label}${tab.count > 0 && html`${" "}<b key=${tab.count}>${tab.count > COUNT_MAX ? `${COUNT_MAX}+` : tab.count}</b>`}
-        </button>`,
-      )}
-    </div>
-    <${Rows} threads=${list.threads} nothing=${nothing} onOpen=${open} />
-    <div class="buttons">
+    <div class="thread-list" hidden=${isHidden}>
+      <${Progress} ...${read} />
+      <${Rows} threads=${list.threads} opened=${opened} onOpen=${(/** @type {string} */ id) => go(`questions/${id}`)} />
+      <div role="status">${list.threads.length === 0 && html`<${EmptyState} ...${nothingIn(list, words)} />`}</div>
       ${list.hasMore && button(_("Older threads"), () => setCount(count + 2 * ROWS))}
-      ${hasUnread && button(_("Mark all as read"), () => act("mark_threads_read", {}, { isTransient: true }))}
-      ${list.isStaff && button(_("Gaps in the materials"), () => choose("gaps"))}
-    </div>`;
+    </div>
+    ${list.threads.length > 0 && children}`;
 }
 
-/** @param {{value: string, onChange: (value: string) => void}} props */
-export function SearchField({ value, onChange }) {
-  const label = _("Search the questions");
-  return html`<div class="search">
-    <input type="search" maxlength="100" aria-label=${label} placeholder=${label} value=${value}
-      onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => onChange(target.value)} />
-  </div>`;
+/** @type {(list: ThreadList, words: string) => Parameters<typeof EmptyState>[0]} */
+function nothingIn({ view, isStaff }, words) {
+  if (words) return { picture: "search", title: _("Nothing in this list matches “{words}”.", { words }) };
+  if (["unread", "unanswered", "review"].includes(view))
+    return { picture: "check", title: _("You're all caught up.") };
+  if (view !== "all") return { title: _("There are no such threads.") };
+  const text = isStaff
+    ? _("What students ask the class or the staff appears here.")
+    : _("Ask your classmates or the staff, with or without your name.");
+  return { picture: "chat", title: _("No questions yet."), text };
 }
 
-/** @param {{mode: NonNullable<ThreadList["mode"]>}} props */
-function Mode({ mode }) {
-  const label = _("Students' posts to the class");
+/** @param {ThreadList} list */
+function otherModes({ mode: current }) {
   const names = { open: _("Allow posts"), held: _("Hold posts for approval"), off: _("Turn posts off") };
-  return html`<select aria-label=${label} title=${label} value=${mode}
-    onChange=${(/** @type {{target: {value: typeof mode}}} */ { target }) => act("set_forum_mode", { mode: target.value }, { label })}>
-    ${Object.entries(names).map(([value, name]) => html`<option value=${value}>${name}</option>`)}
-  </select>`;
+  const modes = /** @type {(keyof typeof names)[]} */ (current ? Object.keys(names) : []);
+  const label = _("Students' posts to the class");
+  return modes.map(
+    (mode) => mode !== current && button(names[mode], () => act("set_forum_mode", { mode }, { label })),
+  );
 }
 
 /** @param {KeyboardEvent & {target: Element}} event */
@@ -134,23 +110,23 @@ function moveByArrows(event) {
 }
 
 /**
- * A row keeps its element, and with it the focus, when the list changes.
- * @param {{threads: ListedThread[], nothing: string, onOpen: (id: string) => void}} props
+ * A row keeps its element, and with it the focus, when the list changes. From the open one, Tab leads to the thread.
+ * @param {{threads: ListedThread[], name?: string, opened?: string, onOpen: (id: string) => void}} props
  */
-export function Rows({ threads, nothing, onOpen }) {
-  if (threads.length === 0) return html`<p class="quiet-text" role="status">${nothing}</p>`;
+export function Rows({ threads, name = "row", opened, onOpen }) {
+  const hasOpened = threads.some(({ id }) => id === opened);
   /** @param {ListedThread} thread */
   function shown({ id, row, isUnread }) {
     const details = [...row.details, row.when && whenText(row.when)].filter(Boolean);
-    return html`<li key=${id} class="row opens ${isUnread ? "is-unread" : ""}">
-      <div class="row-text">
-        <div class="row-title">
-          <button type="button" id="row-${id}" class="row-target" aria-describedby="about-${id}" onClick=${() => onOpen(id)}>${row.title}</button>
-        </div>
-        <div class="row-details" id="about-${id}">${details.map((each) => html`<bdi key=${each}>${each}</bdi>`)}</div>
-      </div>
-      ${badge(row.badge)}
+    return html`<li key=${id} class=${isUnread ? "is-unread" : undefined}>
+      <button type="button" id="${name}-${id}" aria-describedby="about-${name}-${id}" aria-current=${id === opened}
+        tabindex=${hasOpened && id !== opened ? -1 : 0} onClick=${() => onOpen(id)}><bdi>${row.title}</bdi></button>
+      <p id="about-${name}-${id}">
+        ${row.badge && html`<${StateLabel} ...${row.badge} />${" "}`}${details.map((each) => html`<bdi key=${each}>${each}</bdi>`)}
+      </p>
     </li>`;
   }
-  return html`<div class="listing"><ul onKeyDown=${moveByArrows}>${threads.map(shown)}</ul></div>`;
+  return (
+    threads.length > 0 && html`<ul class="thread-rows" onKeyDown=${moveByArrows}>${threads.map(shown)}</ul>`
+  );
 }

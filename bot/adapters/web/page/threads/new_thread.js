@@ -4,18 +4,18 @@
 
 import { act, actions } from "../actions.js";
 import { ReplyButton } from "../blocks.js";
+import { PageHeader } from "../components/header.js";
 import { isTouch } from "../focus.js";
 import { navigation, redirect } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { useChanges } from "../store.js";
 import { _ } from "../texts.js";
 import { html } from "../ui.js";
-import { BackToList } from "./list.js";
 import { Progress, useQuery } from "./reading.js";
 import { NameChoice, PostForm, useDraft } from "./writing.js";
 
-/** @param {{subject: string}} props */
-export function NewThread({ subject: opened }) {
+/** @param {{subject: string, parent: import("./thread.js").Parent}} props */
+export function NewThread({ subject: opened, parent }) {
   const address = opened ? `questions/new/${opened}` : "questions/new";
   const draft = useDraft(`thread new${opened}`, _("New thread"), address);
   const read = useQuery("thread_form", {});
@@ -62,12 +62,8 @@ export function NewThread({ subject: opened }) {
     return items.length > 0 && html`<optgroup label=${label}>${options}</optgroup>`;
   }
   return html`
-    <div class="summary"><${BackToList} /><h2>${_("New thread")}</h2></div>
-    ${
-      isStaff &&
-      html`<p class="thread-audience">${_("The class can read this thread.")}
-        <${ReplyButton} button=${{ label: _("Write privately to students"), data: "message" }} controls=${CONTROLS} /></p>`
-    }
+    <${PageHeader} title=${isStaff ? _("New post") : _("Ask a question")} parent=${parent} facts=${[isStaff && _("The class can read this thread.")]}
+      secondary=${isStaff && html`<${ReplyButton} button=${{ label: _("Write privately to students"), data: "message" }} controls=${CONTROLS} />`} />
     <${PostForm} draft=${pinned} label=${isStaff ? _("Your post") : _("Your question")} submit=${audiences[audience][2]}
       limit=${charactersMax} send=${send} isQuestion=${!isPersonal && !isStaff} isAnonymous=${!named} takesFocus=${!isTouch()}>
       ${

@@ -1,32 +1,60 @@
-// The place for questions: a list, one thread, or the form for a new one.
+// The place for questions: the list, and one thread or the form for a new one. With room, they stand side by side.
 
+import { EmptyState } from "../components/notes.js";
 import { focusChat, isWriting } from "../focus.js";
-import { navigation } from "../navigation.js";
+import { go, navigation } from "../navigation.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useLayoutEffect, useRef } from "../ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { loadStyles } from "../viewer/styles.js";
 import { List } from "./list.js";
 import { NewThread } from "./new_thread.js";
 import { Thread } from "./thread.js";
 
 await Promise.all(
-  ["../places/places.css", "../fields.css", "threads.css"].map((name) =>
-    loadStyles(new URL(name, import.meta.url)),
-  ),
+  ["../places/places.css", "threads.css"].map((name) => loadStyles(new URL(name, import.meta.url))),
 );
 
-/** @param {{address: string, isShown: boolean}} props */
+const SPLIT_REM = 50;
+
+/** @param {{current: HTMLElement | null}} frame */
+function useSplit(frame) {
+  const [isSplit, setSplit] = useState(false);
+  useLayoutEffect(() => {
+    const element = /** @type {HTMLElement} */ (frame.current);
+    const rem = Number.parseFloat(getComputedStyle(document.documentElement).fontSize);
+    const measure = () => setSplit(element.offsetWidth >= SPLIT_REM * rem);
+    const observer = new ResizeObserver(() => requestAnimationFrame(measure));
+    observer.observe(element);
+    measure();
+    return () => observer.disconnect();
+  }, []);
+  return isSplit;
+}
+
+/**
+ * All addresses of the questions share it, so the list keeps its view and its search while a thread is open.
+ * @param {{address: string, isShown: boolean}} props
+ */
 export function Place({ address, isShown }) {
   const [, item = "", subject = ""] = address.split("/");
+  const opened = item === "new" || item.startsWith("Q") ? item : "";
+  const listed = useRef("");
+  if (!opened) listed.current = item;
   const isInFront = useStore(navigation).address === address;
-  const content = useRef(/** @type {HTMLElement | null} */ (null));
-  useLayoutEffect(() => navigation.set({ title: _("Questions") }), []);
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const isSplit = useSplit(frame);
+  useLayoutEffect(() => navigation.set({ title: _("Questions") }), [address]);
+  useLayoutEffect(() => void (opened && frame.current?.scrollTo(0, 0)), [address]);
   useLayoutEffect(() => {
-    const hasFocus = content.current?.contains(document.activeElement);
-    if (isInFront && !isWriting() && !hasFocus) content.current?.focus({ preventScroll: true });
+    const focused = /** @type {HTMLElement | null} */ (document.activeElement);
+    const hasFocus = frame.current?.contains(focused) && focused?.offsetParent;
+    const content = /** @type {HTMLElement | null | undefined} */ (
+      frame.current?.querySelector(opened ? ".thread-open" : ".place-content")
+    );
+    if (isInFront && !isWriting() && !hasFocus) content?.focus({ preventScroll: true });
     else if (!isInFront && hasFocus) focusChat();
-  }, [isInFront]);
+  }, [isInFront, address]);
   /**
    * Typing goes into this place's own field, and not into the chat.
    * @param {KeyboardEvent & {target: Element}} event
@@ -34,18 +62,28 @@ export function Place({ address, isShown }) {
   function onKeyDown(event) {
     const { key, ctrlKey, metaKey, altKey, target } = event;
     const field = /** @type {HTMLElement | null} */ (
-      content.current?.querySelector("textarea, [type=search]")
+      frame.current?.querySelector(opened ? ".thread-open :is(textarea, [type=search])" : "[type=search]")
     );
     const isText = key?.length === 1 && key !== " " && !altKey && (key === "v" || !(ctrlKey || metaKey));
     if (!field || !isText || target.matches("input, select, textarea")) return;
     event.stopPropagation();
     field.focus();
   }
-  const screen = item === "new" ? NewThread : item.startsWith("Q") ? Thread : List;
+  const toList = () => go(["questions", listed.current].filter(Boolean).join("/"));
+  const parent = isSplit ? null : { label: _("Questions"), onClick: toList };
   return html`
-    <section id="place" class="pane threads" tabindex="0" inert=${!isShown} aria-label=${_("Questions")} onKeyDown=${onKeyDown}>
-      <div class="place-content" ref=${content} tabindex="-1">
-        <${screen} item=${item} subject=${subject} isShown=${isShown} />
+    <section id="place" class="pane threads ${isSplit ? "is-split" : ""}" ref=${frame} tabindex="0" inert=${!isShown}
+      aria-label=${_("Questions")} onKeyDown=${onKeyDown}>
+      <div class="place-content" tabindex="-1">
+        <${List} key=${listed.current} item=${listed.current} opened=${opened} isShown=${isShown} isHidden=${Boolean(opened) && !isSplit}>
+          ${isSplit && !opened && html`<div class="thread-open"><${EmptyState} picture="chat" title=${_("Choose a thread to read it here")} /></div>`}
+        <//>
+        ${
+          opened &&
+          html`<div class="thread-open" key=${address} tabindex=${isSplit ? 0 : -1} role="group" aria-label=${_("Thread")}>
+            <${opened === "new" ? NewThread : Thread} item=${item} subject=${subject} parent=${parent} toList=${toList} isShown=${isShown} />
+          </div>`
+        }
       </div>
     </section>`;
 }

@@ -17,10 +17,13 @@ const TYPING_MS = 250;
  * @template {keyof Queries} Name
  * @param {Name} name
  * @param {Queries[Name]["data"] | null} data null reads nothing
- * @param {{isLive?: boolean, before?: Queries[Name]["result"]}} [options]
+ * @param {{isLive?: boolean}} [options]
  */
-export function useQuery(name, data, { isLive, before } = {}) {
-  const [state, setState] = useState({ result: before, failure: "" });
+export function useQuery(name, data, { isLive } = {}) {
+  const [state, setState] = useState({
+    result: /** @type {Queries[Name]["result"] | undefined} */ (undefined),
+    failure: "",
+  });
   useLayoutEffect(() => {
     if (!data) return;
     const asked = data;

@@ -1,23 +1,29 @@
 // One thread: its posts, what one tap does to them, and the reply.
 
 import { act } from "../actions.js";
+import { linkOf } from "../addresses.js";
 import { Blocks, ReplyButton } from "../blocks.js";
+import { SearchField, Toolbar } from "../components/filters.js";
+import { PageHeader } from "../components/header.js";
+import { Avatar, StateLabel } from "../components/labels.js";
+import { Toast } from "../components/notes.js";
 import { parked, unpark } from "../draft.js";
 import { SentFile, storedFile } from "../files.js";
-import { go } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { openPanel } from "../side.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { clockText, dayName } from "../times.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../ui.js";
-import { BackToList, badge, button, Rows, SearchField } from "./list.js";
+import { button, Rows } from "./list.js";
 import { Progress, useQuery, useSettled } from "./reading.js";
 import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
 
 /** @import { StepOffer, PostView, ThreadView } from "../action_types.js" */
 /** @import { Props } from "./writing.js" */
 /** @typedef {import("../actions.js").Outcome<{outcome: string}>} Outcome */
+
+/** @typedef {{label: string, onClick: () => void} | null} Parent none while the list is in sight */
 
 /**
  * @typedef {object} Opened
@@ -30,8 +36,11 @@ import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
 const PICTURE = /\.(png|jpe?g|gif|webp)$/i;
 const NOTICE_MS = 6000;
 
-/** @param {{item: string, subject: string, isShown: boolean}} props `subject` is the number of the post to open, if any */
-export function Thread({ item: thread, subject: foundPost, isShown }) {
+/**
+ * `subject` is the number of the post to open, if any.
+ * @param {{item: string, subject: string, parent: Parent, toList: () => void, isShown: boolean}} props
+ */
+export function Thread({ item: thread, subject: foundPost, parent, toList, isShown }) {
   const read = useQuery("thread", isShown ? { thread } : null, { isLive: true });
   const view = read.result;
   const [notice, setNotice] = useState({ text: "", isRefusal: false });
@@ -56,9 +65,8 @@ export function Thread({ item: thread, subject: foundPost, isShown }) {
     const timer = setTimeout(() => setNotice({ text: "", isRefusal: false }), NOTICE_MS);
     return () => clearTimeout(timer);
   }, [notice]);
-  const back = html`<${BackToList} />`;
   if (!view) {
-    return html`<div class="summary">${back}</div><${Progress} ...${read} />
+    return html`<${PageHeader} title=${_("Thread")} parent=${parent} /><${Progress} ...${read} />
       ${read.failure && html`<${Stranded} thread=${thread} />`}`;
   }
   /** @type {Opened} */
@@ -75,39 +83,57 @@ export function Thread({ item: thread, subject: foundPost, isShown }) {
       return !refusal;
     },
   };
+  /** @param {StepOffer["step"]} step */
+  const onStep = (step) =>
+    step === "merge" || step === "delete" ? setAsking(asking === step ? "" : step) : opened.take(step);
+  const onClose = () => setAsking("");
   return html`
     <${Progress} ...${read} />
-    <div class="summary">
-      <div class="summary-title">${back}${badge(view.badge)}</div>
-      <h2 class="visually-hidden">${view.title}</h2>
-      <${Blocks} blocks=${view.details} controls=${CONTROLS} />
-      <div class="buttons">
-        <${Steps} steps=${view.steps} class="button"
-          onStep=${(/** @type {StepOffer["step"]} */ step) => (step === "merge" || step === "delete" ? setAsking(asking ? "" : step) : opened.take(step))} />
-        ${view.buttons.map((each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`)}
-      </div>
-    </div>
-    ${asking && html`<${asking === "merge" ? Merge : Delete} opened=${opened} onClose=${() => setAsking("")} />`}
+    <${PageHeader} title=${view.heading} parent=${parent} state=${view.badge} ...${rankedActions(view, onStep)} />
+    <div class="thread-about"><${Blocks} blocks=${view.details} controls=${CONTROLS} /></div>
+    ${asking === "merge" && html`<${Merge} opened=${opened} onClose=${onClose} />`}
+    ${asking === "delete" && html`<${Delete} opened=${opened} onClose=${onClose} onDone=${toList} />`}
     <div class="posts" role="log" aria-label=${view.title}>
       ${view.posts.map((post) => html`<${Post} key=${post.number} post=${post} opened=${opened} isNew=${fresh.has(post.number)} isFound=${String(post.number) === foundPost} />`)}
     </div>
     ${view.mayReply && html`<${Reply} opened=${opened} />`}
     <${Stranded} thread=${thread} view=${view} />
     <div class="thread-notice" role="status">
-      ${notice.text && html`<p key=${notice.text} class=${notice.isRefusal ? "refused" : ""}>${notice.text}</p>`}
+      ${notice.text && html`<${Toast} key=${notice.text} text=${notice.text} onClose=${notice.isRefusal ? () => setNotice({ text: "", isRefusal: false }) : undefined} />`}
     </div>`;
 }
 
 /**
- * A button that turns into its opposite keeps the focus. A double click would undo its own step.
- * @param {{steps: StepOffer[], class: string, onStep: (step: StepOffer["step"]) => void}} props
+ * In sight are a student's Me too, the decisions about the thread, and Merge. Links go into the menu.
+ * @param {ThreadView} view
+ * @param {(step: StepOffer["step"]) => void} onStep
  */
-function Steps({ steps, class: name, onStep }) {
-  return steps.map(
-    ({ step, label }) => html`<button type="button" class=${name}
-      onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()}
-      onClick=${(/** @type {MouseEvent} */ { detail }) => detail > 1 || onStep(step)}><span key=${label}>${label}</span></button>`,
-  );
+function rankedActions({ steps, buttons, isStaff }, onStep) {
+  /** @param {ThreadView["buttons"][number]} each */
+  const reply = (each) => html`<${ReplyButton} key=${each.data} button=${each} controls=${CONTROLS} />`;
+  /** @param {StepOffer} each */
+  const step = (each) => html`<${Step} offer=${each} class="button" onStep=${onStep} />`;
+  const main = buttons.find(({ weight }) => weight === "primary");
+  const others = buttons.filter((each) => each !== main);
+  const frequent = steps.filter(({ step }) => (isStaff ? ["merge"] : ["follow", "unfollow"]).includes(step));
+  const decisions = others.filter(({ data }) => !linkOf(data)).map(reply);
+  const ranked = isStaff ? [...decisions, ...frequent.map(step)] : [...frequent.map(step), ...decisions];
+  const rare = steps.filter((each) => !frequent.includes(each)).map(step);
+  return {
+    primary: main && reply(main),
+    secondary: ranked.slice(0, 2),
+    menu: [...ranked.slice(2), ...others.filter(({ data }) => linkOf(data)).map(reply), ...rare],
+  };
+}
+
+/**
+ * A button that turns into its opposite keeps the focus. A double click would undo its own step.
+ * @param {{offer: StepOffer, class: string, onStep: (step: StepOffer["step"]) => void}} props
+ */
+function Step({ offer: { step, label }, class: name, onStep }) {
+  return html`<button type="button" class=${name}
+    onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()}
+    onClick=${(/** @type {MouseEvent} */ { detail }) => detail > 1 || onStep(step)}><span key=${label}>${label}</span></button>`;
 }
 
 /** @param {{post: PostView, opened: Opened, isNew: boolean, isFound: boolean}} props */
@@ -143,9 +169,10 @@ function Post({ post, opened, isNew, isFound }) {
   return html`
     <article class="post ${isNew ? "is-unread" : ""} ${post.isEndorsed ? "is-endorsed" : ""} ${isFound ? "is-found" : ""}" ref=${frame} tabindex="-1">
       <div class="post-head">
+        <${Avatar} name=${post.author} />
         <h3 dir="auto">${post.author}</h3>
-        ${post.badges.map(badge)}${isNew && badge({ words: _("New"), tone: "new" })}
-        <small>${[postedAt && `${dayName(postedAt)} ${clockText(postedAt)}`, view.isStaff && number && `#${number}`].filter(Boolean).join(" · ")}</small>
+        ${[...post.badges, ...(isNew ? [{ words: _("New"), tone: "new" }] : [])].map((each) => html`<${StateLabel} key=${each.words} ...${each} />`)}
+        ${postedAt && html`<small>${dayName(postedAt)} ${clockText(postedAt)}</small>`}
       </div>
       ${
         isEditing
@@ -158,7 +185,7 @@ function Post({ post, opened, isNew, isFound }) {
       <${Blocks} blocks=${post.details} controls=${CONTROLS} />
       ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${{ ...storedFile(file), picture: PICTURE.test(file.name) }} onOpen=${openPanel} />`)}
       ${open === "report" && html`<${Report} opened=${opened} number=${number} onClose=${close} />`}
-      ${!open && html`<div class="post-steps"><${Steps} steps=${post.steps} class="post-step" onStep=${onStep} /></div>`}
+      ${!open && html`<div class="post-steps">${post.steps.map((each) => html`<${Step} offer=${each} class="post-step" onStep=${onStep} />`)}</div>`}
     </article>`;
 }
 
@@ -186,20 +213,18 @@ function Merge({ opened, onClose }) {
   const read = useQuery("merge_targets", { thread: opened.thread, words: useSettled(typed) });
   return html`<div class="post-advice">
     <h3>${_("Which thread has the same question?")}</h3>
-    <div class="filters"><${SearchField} value=${typed} onChange=${setTyped} />${button(_("Cancel"), onClose)}</div>
+    <${Toolbar}><${SearchField} label=${_("Search other threads")} value=${typed} onInput=${setTyped} />${button(_("Cancel"), onClose)}<//>
     <${Progress} ...${read} />
-    ${
-      read.result &&
-      html`<${Rows} threads=${read.result.threads} nothing=${_("There are no such threads.")}
-        onOpen=${async (/** @type {string} */ into) => (await opened.take("merge", 0, into)) && onClose()} />`
-    }
+    ${read.result?.threads.length === 0 && html`<p class="quiet-text" role="status">${_("There are no such threads.")}</p>`}
+    <${Rows} name="merge" threads=${read.result?.threads ?? []}
+      onOpen=${async (/** @type {string} */ into) => (await opened.take("merge", 0, into)) && onClose()} />
   </div>`;
 }
 
-/** @param {{opened: Opened, onClose: () => void}} props */
-function Delete({ opened, onClose }) {
+/** @param {{opened: Opened, onClose: () => void, onDone: () => void}} props */
+function Delete({ opened, onClose, onDone }) {
   // The thread is gone if nobody else has written in it.
-  const confirm = async () => (await opened.take("delete")) && go("questions");
+  const confirm = async () => (await opened.take("delete")) && onDone();
   return html`<div class="post-advice">
     <h3>${_("Delete all your posts in this thread? The others' posts stay.")}</h3>
     <div class="buttons">${button(_("Delete"), confirm)}${button(_("Cancel"), onClose)}</div>

@@ -172,7 +172,7 @@ function OneWork(props) {
           ${parts.map(nameOf).map((name, at) => html`<button type="button" title=${name} onClick=${() => view.toFile(at)}>${name}</button>`)}
         </div>`
       }
-      ${onPlace && toggle(_("Choose a place"), isPointing, isPointing ? pointing.stop : pointing.start)}
+      ${onPlace && toggle(_("Place a comment"), isPointing, isPointing ? pointing.stop : pointing.start)}
       <${Zoom} zoom=${zoom} onZoom=${onZoom} />
       <div class="steps rotation"><${IconButton} name="rotate" label=${_("Rotate")} onClick=${rotate} /></div>
     </div>
