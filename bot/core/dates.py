@@ -157,13 +157,13 @@ class Calendar:
         return _ago(minutes) if seconds <= 0 else _ahead(minutes)
 
     def due(self, moment: datetime) -> str:
-        return _with_remarks(self._time_left(moment), self.absolute(moment), self._course_time(moment))
+        return _with_remarks(self.time_left(moment), self.absolute(moment), self._course_time(moment))
 
     def until(self, moment: datetime) -> str:
         """ "Fri 6 Nov 2026 18:00 IST (in 3 days)"."""
-        return _with_remarks(self.absolute(moment), self._time_left(moment), self._course_time(moment))
+        return _with_remarks(self.absolute(moment), self.time_left(moment), self._course_time(moment))
 
-    def _time_left(self, deadline: datetime) -> str:
+    def time_left(self, deadline: datetime) -> str:
         """Like `relative`, but a deadline is ahead until its minute ends."""
         is_this_minute = deadline.timestamp() // 60 == self.now().timestamp() // 60
         return _ahead(0) if is_this_minute else self.relative(deadline)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 
 from bot.core.blocks import Listing, Row, Table, facts
 from bot.core.i18n import _
+from bot.core.messages import Button
 from bot.core.richtext import Block, Text
 from bot.replies.charts import Range, as_rows
 
@@ -27,6 +28,8 @@ class KeyFigures(Block):
     """A few large numbers, side by side."""
 
     figures: Sequence[Figure]
+    links: Sequence[Button] = ()
+    """Buttons of the reply that explain the numbers. A page draws them beside these."""
 
     @property
     def text(self) -> Text:

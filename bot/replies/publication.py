@@ -20,7 +20,7 @@ def state_badge(state: PublicationState) -> Badge | None:
     """None for a published item."""
     return {
         PublicationState.SCHEDULED: Badge(_("Scheduled"), Tone.NEW),
-        PublicationState.UNPUBLISHED: Badge(_("Unpublished"), Tone.WARNING),
+        PublicationState.UNPUBLISHED: Badge(_("Unpublished"), Tone.DRAFT),
         PublicationState.WITHDRAWN: Badge(_("Withdrawn")),
     }.get(state)
 

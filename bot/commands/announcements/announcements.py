@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import TypedDict
@@ -123,6 +124,15 @@ def _row(chat: Chat, announcement: Announcement) -> Row:
         quote(excerpt),
         opens if has_more else None,
     )
+
+
+def whole_row(chat: Chat, announcement: Announcement) -> Row:
+    """For the place, which has room for all of the text."""
+    changes = [_edit_button(announcement), *publication_buttons(chat, announcement.id, _state(announcement))]
+    menu = changes if chat.role is Role.INSTRUCTOR else []
+    row = _row(chat, announcement)
+    opens = row.button if announcement.edits else None
+    return replace(row, body=quote(announcement.text), button=opens, menu=menu, picture="avatar")
 
 
 def describe_readers(chat: Chat, announcement: Announcement) -> list[str]:

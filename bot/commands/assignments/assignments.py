@@ -244,11 +244,12 @@ async def _open(chat: Chat, assignment_id: str, values: AssignmentsArgs) -> Repl
 async def assignment_card(
     chat: Chat, assignment: Assignment, about: str | None = None, *, with_content: bool = True
 ) -> Reply:
-    """Without content, only its document has the files and the students' instructions."""
+    """Without content it is for a place: only its document has the files and the students' instructions, and
+    the place's header has the due date, the points and the state."""
     chat.opened_id = assignment.id
     is_hidden = chat.role in {Role.STUDENT, Role.GROUP} and not assignment.has_opened
-    has_key_figures = chat.role is Role.INSTRUCTOR and not with_content
     files, document = assignment.rules.files if with_content else (), assignment_document(assignment)
+    told: set[str | None] = {about} if with_content else {first_lines.DUE, first_lines.POINTS}
     details: list[Content] = [
         *(
             [_("Withdrawn: it accepts no submissions and does not count toward the total.")]
@@ -257,7 +258,7 @@ async def assignment_card(
         ),
         *_hidden_line(chat, assignment),
         *([_("From a past term: it accepts no work.")] if assignment.past_term else []),
-        await _facts(chat, assignment, about, with_state=not (is_hidden or has_key_figures)),
+        await _facts(chat, assignment, told, with_state=with_content and not is_hidden),
         *_extended(chat, assignment),
         *late_days_available(assignment),
         *(hand_in_notes(assignment) if chat.role is Role.STUDENT and not assignment.submissions else []),
@@ -322,19 +323,19 @@ def _hidden_line(chat: Chat, assignment: Assignment) -> list[str]:
     return [hidden_until(chat, assignment.publish_at)]
 
 
-async def _facts(chat: Chat, assignment: Assignment, about: str | None, *, with_state: bool) -> Content:
-    """Without what the first line has answered."""
+async def _facts(chat: Chat, assignment: Assignment, told: set[str | None], *, with_state: bool) -> Content:
+    """Without what the first line or the header has `told`."""
     calendar, due, rules = chat.calendar, assignment.due, assignment.rules
     has_ended = assignment.withdrawn or assignment.past_term
     pairs = [] if has_ended else [assignment_rules.opening_fact(rules, calendar)]
-    if about != first_lines.DUE:
+    if first_lines.DUE not in told:
         pairs.append(assignment_rules.due_fact(due, rules, calendar))
     pairs += [
         (_("Due for {section}", section=each.section), calendar.deadline(each.due))
         for each in assignment.section_dues
         if assignment.extended_due is None
     ]
-    if about != first_lines.POINTS:
+    if first_lines.POINTS not in told:
         pairs.append(assignment_rules.points_fact(assignment.maximum))
     if with_state:
         pairs.append(state_fact(chat, assignment, await own_work(chat, assignment.id)))
@@ -431,13 +432,13 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
             )
             papers = [
                 menu_button("pending", assignment.id).primary,
-                menu_button("submissions", f"assignment={assignment.id}"),
+                submissions_button(assignment),
             ]
             return [
                 *([*papers, *enter] if assignment.submissions else [each.primary for each in enter]),
                 button(_("Grade one student"), "grade", assignment.id).in_page,
                 scans.in_page,
-                *(each.in_page for each in _change_buttons(assignment) if not assignment.past_term),
+                *(each.in_page for each in change_buttons(assignment) if not assignment.past_term),
                 button(_("Gradebook"), "gradebook"),
                 others,
             ]
@@ -448,7 +449,7 @@ def _next_steps(chat: Chat, assignment: Assignment) -> list[Button]:
 
 
 def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
-    submissions = [menu_button("submissions", f"assignment={assignment.id}")]
+    submissions = [submissions_button(assignment)]
     if assignment.submissions and not assignment.questions:
         submissions.append(button(_("Download submissions"), "download", assignment.id))
     if assignment.autograded:
@@ -463,9 +464,9 @@ def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
     if not assignment.is_published:
         tests = menu_button("tests", assignment.id) if assignment.autograded else add_tests.in_page
         return [
-            *_change_buttons(assignment),
+            *change_buttons(assignment),
             *([] if assignment.questions else [tests, menu_button("setteams", assignment.id)]),
-            button(_("Grant an extension"), "extend", assignment.id),
+            extension_button(assignment),
             *(submissions[:1] if assignment.submissions else []),
         ]
     takes_files = not (assignment.questions or assignment.rules.on_paper or assignment.opens_later)
@@ -474,14 +475,22 @@ def _steps_of_staff(chat: Chat, assignment: Assignment) -> list[Button]:
         *submissions,
         first.primary,
         *([button(_("Who is writing"), "quiz", assignment.id, "step=writers")] if is_timed else []),
-        button(_("Grant an extension"), "extend", assignment.id),
-        *_change_buttons(assignment),
+        extension_button(assignment),
+        *change_buttons(assignment),
         *([button(_("Hand in for a student"), "submitfor", assignment.id)] if takes_files else []),
         *([] if assignment.autograded or assignment.questions else [add_tests.in_page]),
     ]
 
 
-def _change_buttons(assignment: Assignment) -> list[Button]:
+def submissions_button(assignment: Assignment) -> Button:
+    return menu_button("submissions", f"assignment={assignment.id}")
+
+
+def extension_button(assignment: Assignment) -> Button:
+    return button(_("Grant an extension"), "extend", assignment.id)
+
+
+def change_buttons(assignment: Assignment) -> list[Button]:
     if not assignment.questions:
         return [button(_("Edit"), "changeassignment", assignment.id)]
     return [

@@ -19,6 +19,7 @@ from bot.replies.publication import may_publish, publish_button
 
 class Step(NamedTuple):
     reason: str
+    """Empty if the button or the state of the assignment says it."""
     button: Button
 
 
@@ -26,19 +27,19 @@ async def next_step(chat: Chat, assignment: Assignment, stats: Statistics) -> St
     if assignment.withdrawn or assignment.past_term:
         return None
     if week := assignment.rules.awaited_week_id:
-        opening = Step(_("Unpublished"), button(_("Open the week"), "week", week))
+        opening = Step("", button(_("Open the week"), "week", week))
         return opening if chat.roles & MAY_PUBLISH else None
     if not assignment.is_published:
-        publishing = Step(_("Students do not see it"), publish_button(assignment.id))
+        publishing = Step("", publish_button(assignment.id))
         return publishing if may_publish(chat, assignment.id) else None
     if assignment.opens_later:
-        return Step(_("It has not opened yet"), preview_button("assignments", assignment.id))
+        return Step("", preview_button("assignments", assignment.id))
     if not stats.students:
         return Step(_("No students yet"), button(_("Students"), "students"))
     collecting = _collecting_papers if assignment.rules.on_paper else _collecting_work
     return (
         await collecting(chat, assignment, stats)
-        or _grading(assignment, stats)
+        or (Step("", grade_button(assignment, stats)) if stats.ungraded_pieces else None)
         or await _requests(chat, assignment)
         or await _rating(chat, assignment)
         or await _finishing(chat, assignment, stats)
@@ -71,29 +72,44 @@ async def _collecting_papers(chat: Chat, assignment: Assignment, stats: Statisti
 
 
 async def _collecting_work(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
-    """Until the due date, staff wait for the class, unless they have begun to grade."""
+    """Until the due date, staff wait for the class, unless there is work to grade."""
     is_complete = stats.submitted + stats.excused >= stats.students or not _without_grade(stats)
     if assignment.past_due or is_complete:
         return None
-    if stats.ungraded_pieces and _has_begun_grading(assignment, stats):
+    if stats.ungraded_pieces and (_has_begun_grading(assignment, stats) or not assignment.limit_minutes):
         return None
     is_graded_by_hand = not (assignment.autograded or assignment.questions)
     if is_graded_by_hand and stats.released < stats.graded:
         return None
-    reason = _("Students are working on it")
     if assignment.limit_minutes and chat.roles & MAY_EXTEND:
-        return Step(reason, button(_("Who is writing"), "quiz", assignment.id, "step=writers"))
+        return Step("", button(_("Who is writing"), "quiz", assignment.id, "step=writers"))
     if assignment.questions and stats.submitted:
-        return Step(reason, button(_("Results"), "quiz", assignment.id))
-    return Step(reason, button(_("Who has not handed in"), "outstanding", assignment.id))
+        return Step("", button(_("Results"), "quiz", assignment.id))
+    return Step("", button(_("Who has not handed in"), "outstanding", assignment.id))
 
 
-def _grading(assignment: Assignment, stats: Statistics) -> Step | None:
-    if not stats.ungraded_pieces:
-        return None
-    reason = ngettext("{count} submission to grade", "{count} submissions to grade", stats.ungraded_pieces)
-    label = _("Continue grading") if _has_begun_grading(assignment, stats) else _("Start grading")
-    return Step(reason, button(label, "gradenext", assignment.id))
+def grade_button(assignment: Assignment, stats: Statistics) -> Button:
+    label = ngettext("Grade {count} submission", "Grade {count} submissions", stats.ungraded_pieces)
+    return button(label, "gradenext", assignment.id)
+
+
+async def closing_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
+    """Staff can release grades and deal with missing work before that is the next step."""
+    if assignment.withdrawn or assignment.past_term or not chat.roles & MAY_RELEASE:
+        return []
+    has_drafts = not assignment.scores_held and await drafts_of(chat, assignment)
+    return [
+        *([_release_button(assignment)] if has_drafts else []),
+        *([_missing_button(assignment)] if assignment.past_due else []),
+    ]
+
+
+def _release_button(assignment: Assignment) -> Button:
+    return button(_("Release grades"), "release", assignment.id)
+
+
+def _missing_button(assignment: Assignment) -> Button:
+    return button(_("Missing work"), "missing", assignment.id)
 
 
 async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
@@ -126,14 +142,13 @@ async def _finishing(chat: Chat, assignment: Assignment, stats: Statistics) -> S
         results = button(_("Results"), "quiz", assignment.id)
     if assignment.scores_held:
         return Step(_("Students get their scores when the quiz has closed for everybody."), results)
-    if drafts := await drafts_of(chat, assignment):
+    if await drafts_of(chat, assignment):
         if not chat.roles & MAY_RELEASE:
             return Step(_("An instructor has to release the grades"), results)
-        reason = ngettext("{count} draft grade to release", "{count} draft grades to release", drafts)
-        return Step(reason, button(_("Release the grades"), "release", assignment.id))
+        return Step("", _release_button(assignment))
     if not _without_grade(stats):
         return Step(_("All grades are released"), results)
     reason = _no_grade(_without_grade(stats))
     if assignment.id in {lacking.id for lacking in await chat.lms.assignments_lacking_zeros()}:
-        return Step(reason, button(_("Missing work"), "missing", assignment.id))
+        return Step(reason, _missing_button(assignment))
     return Step(reason, results)

@@ -120,7 +120,7 @@ async def _declared_rows(chat: Chat, group: SettingGroup) -> list[Row]:
 def _row(chat: Chat, group: SettingGroup, change: Button, values: Sequence[str]) -> Row:
     if PAST_TERM.get() or not group.may_change(chat):
         return Row(change.label, values)
-    return Row(change.label, values, actions=[change], action_label=_("Change"))
+    return Row(change.label, values, actions=[change], action_label=_("Edit"))
 
 
 def _detail_rows(chat: Chat) -> list[Row]:

@@ -208,6 +208,15 @@ def describe_weights(weights: GradeWeights) -> list[Content]:
     return [Listing([*map(_group_row, weights.groups)]), *rules, *not_counted(weights)]
 
 
+def group_note(group: GradeGroup) -> str:
+    """Stands after the group's name."""
+    weight = _weight_text(group)
+    dropped = unless_zero("lowest dropped", "lowest {count} dropped", group.drop_lowest)
+    return " · ".join(
+        [weight if group.extra_credit else _("{percent} of the total", percent=weight), *dropped]
+    )
+
+
 def _group_row(group: GradeGroup) -> Row:
     dropped = unless_zero("without the lowest grade", "without the {count} lowest grades", group.drop_lowest)
     if dropped and group.drop_lowest >= len(group.assignment_ids):

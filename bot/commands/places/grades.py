@@ -11,6 +11,7 @@ from bot.commands.grading.grades import counting_grades, grade_card, require_gra
 from bot.commands.grading.own_grades import own_grades, with_title
 from bot.commands.places import router
 from bot.commands.places.views import (
+    Empty,
     PlaceRequest,
     PlaceView,
     card_view,
@@ -20,7 +21,9 @@ from bot.commands.places.views import (
 from bot.commands.routing import menu_button
 from bot.core.declarations.roles import STUDENTS
 from bot.core.i18n import _
+from bot.core.richtext import Content
 from bot.replies import PAGE_ITEMS, button
+from bot.replies.commented_work import commented_pdf_buttons
 from bot.replies.figures import KeyFigures
 
 CALCULATION = "total"
@@ -39,23 +42,31 @@ async def grades(chat: Chat, request: PlaceRequest) -> PlaceView:
     view = card_view(await grade_card(chat, grade), back)
     to_work = button(_("Your work"), "submissions", grade.id)
     if not grade.recorded and all(other.data != to_work.data for other in view.buttons):
-        view = replace(view, buttons=[to_work, *view.buttons])
-    return replace(view, notes_look=True)
+        view = replace(view, buttons=[*view.buttons, to_work])
+    as_pdf = commented_pdf_buttons(grade)  # The panel with the work offers it too.
+    return replace(
+        view, buttons=[each.quiet if each in as_pdf else each for each in view.buttons], notes_look=True
+    )
 
 
 async def _all_grades(chat: Chat, words: str) -> PlaceView:
     own = await own_grades(chat)
     total = own.progress.total
     has_meetings = any(lecture.counts for lecture in await chat.lms.lectures())
+    graded = own.graded(chat, with_title(own.grades, words))
+    groups = [replace(graded, rows=[replace(row, when=None) for row in graded.rows])]
+    groups += [] if words else own.without_grade(own.coming)
+    no_grades = Empty(_("No grades yet"), _("They appear here when your instructor releases them."))
+    first: list[Content] = [own.headline] if any(group.rows for group in groups) else []
+    if own.total:
+        first = [KeyFigures([own.total], own.calculation)]
     return PlaceView(
         _("Grades"),
-        details(KeyFigures([own.total]) if own.total else own.headline, *own.notes),
+        details(*first, *own.notes),
         own.calculation,
+        empty=None if any(group.rows for group in groups) else no_grades,
         search=_("Search by title") if words or len(own.grades) > PAGE_ITEMS else "",
-        groups=[
-            own.graded(chat, with_title(own.grades, words)),
-            *([] if words else own.without_grade(own.coming)),
-        ],
+        groups=groups,
         related=[
             menu_button("submissions"),
             *([menu_button("progress")] if own.grades or own.total else []),

@@ -1,4 +1,4 @@
-"""Handed-in work: all of it, that of an assignment or a student, and what is left to grade."""
+"""Handed-in work: one submission, all of them, those of a student, and what is left to grade."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.arguments.people import student_name
 from bot.chat import Chat
-from bot.client import GradedWork, Submission
+from bot.client import Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.assignments.assignments import find_assignment
@@ -14,7 +14,11 @@ from bot.commands.assignments.staff_tasks import regrade_tasks, task_list
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.grading.grading import grading_state, waiting_by_assignment
 from bot.commands.places import router
+from bot.commands.places.assignment_page import assignment_page
+from bot.commands.places.class_work import with_handed_in
+from bot.commands.places.staff_assignment import SUBMISSIONS_TAB
 from bot.commands.places.views import (
+    Empty,
     PlaceFile,
     PlaceRequest,
     PlaceView,
@@ -26,13 +30,16 @@ from bot.commands.places.views import (
 )
 from bot.commands.questions.personal import comment_button
 from bot.commands.routing import menu_button
-from bot.commands.submissions.submissions import own_with_title, submission_card, submission_list
+from bot.commands.submissions.submissions import grade_of, own_with_title, submission_card, submission_list
 from bot.content.files.office_pages import convert_ahead
+from bot.core import phrases
+from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Tone
 from bot.core.context import PAST_TERM
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.files.converted_files import AHEAD_MAX
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
+from bot.core.richtext import plain
 from bot.replies import button
 
 
@@ -43,15 +50,24 @@ async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
         work = await chat.lms.get(Submission, request.item)
         card = await submission_card(chat, work, with_content=False)
         files = [PlaceFile(work.id, each.sha256, each.name, each.size) for each in work.files]
-        view = replace(card_view(card, menu_button("submissions", work.assignment_id)), files=files)
+        back = button(phrases.item_label(work.assignment_id), "assignments", work.assignment_id)
+        view = replace(card_view(card, back), files=files, badge=await _state(chat, work))
         if chat.role is not Role.STUDENT or work.recorded or PAST_TERM.get():
             return view
         return replace(view, buttons=[*view.buttons, comment_button(work)])
     if chat.role is not Role.INSTRUCTOR:
         return await _own(chat, request)
-    if request.item and not request.item.startswith("A"):
-        return await _of_student(chat, request)
-    return await in_sections(chat, request, _of_class)
+    if request.item.startswith("A"):
+        return await assignment_page(chat, replace(request, tab=request.tab or SUBMISSIONS_TAB))
+    return await (_of_student(chat, request) if request.item else in_sections(chat, request, _of_class))
+
+
+async def _state(chat: Chat, work: Submission) -> Badge | None:
+    if work.held:
+        return None
+    if grade := await grade_of(chat, work.id):
+        return Badge(_("Graded"), Tone.GOOD) if grade.released else Badge(_("Draft grade"), Tone.DRAFT)
+    return None if work.recorded else Badge(_("Handed in"), Tone.NEW)
 
 
 async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
@@ -61,7 +77,11 @@ async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
     waiting, waiting_buttons = await sent_earlier.waiting(chat, request.item)
     return replace(
         view,
-        details=details(_counted(len(found)), *waiting, *drafts),
+        facts=[_counted(len(found))] if found else [],
+        details=details(*waiting, *drafts),
+        empty=None
+        if found or request.words
+        else Empty(_("No submissions yet"), "", menu_button("assignments")),
         buttons=[*waiting_buttons, *draft_buttons],
         search="" if request.item else _("Search by title"),
         groups=[await submission_list(chat, found, of_assignment=bool(request.item))],
@@ -74,7 +94,7 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await chat.lms.get_part(Submission, part, student=request.item)
     return PlaceView(
         _("Submissions"),
-        details(_counted(found.total)),
+        facts=[_counted(found.total)],
         parent=button(name, "progress", request.item),
         groups=[await submission_list(chat, found.items, of_assignment=False)],
         has_more=has_more(part, found.total),
@@ -82,24 +102,9 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
 
 
 async def _of_class(chat: Chat, request: PlaceRequest) -> PlaceView:
-    view, of_assignment = await _heading(chat, request.item), bool(request.item)
-    part = replace(request.rows(), newest_first=True, one_per_team=True, by_family_name=of_assignment)
-    found = await chat.lms.get_part(Submission, part, assignment_id=request.item, words=request.words)
-    waiting, buttons = await sent_earlier.waiting(chat, request.item)
-    if (
-        of_assignment
-        and not request.part
-        and await chat.lms.get_all(GradedWork, assignment_id=request.item, limit=1)
-    ):
-        buttons = [button(_("Check graded work"), "gradenext", request.item, "check=yes"), *buttons]
-    return replace(
-        view,
-        details=details(_counted(found.total), *waiting),
-        buttons=buttons,
-        search=_("Search by name"),
-        groups=[await submission_list(chat, found.items, of_assignment=of_assignment)],
-        has_more=has_more(part, found.total),
-    )
+    waiting, buttons = await sent_earlier.waiting(chat, "")
+    view = PlaceView(_("Submissions"), details(*waiting), buttons, menu_button("assignments"))
+    return await with_handed_in(chat, request, view)
 
 
 async def _heading(chat: Chat, assignment_id: str) -> PlaceView:
@@ -128,7 +133,7 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
         convert_ahead(chat, work)
     view = replace(
         view,
-        groups=waiting_by_assignment(chat, found.items, request.words),
+        groups=[*map(_as_table, waiting_by_assignment(chat, found.items, request.words))],
         has_more=has_more(part, found.total),
     )
     if request.part:
@@ -141,7 +146,24 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
     return replace(
         view,
         title=_("To grade"),
-        details=details(_("Nothing to grade.") if is_done and not regrades else count, *notes),
+        facts=[count] if found.total else [],
+        details=details(*notes),
+        empty=Empty(_("Nothing to grade"), _("New submissions will appear here."))
+        if is_done and not regrades
+        else None,
         buttons=buttons,
         search="" if is_done else _("Search by name"),
     )
+
+
+def _as_table(waiting: Listing) -> Listing:
+    rows = [
+        replace(
+            row,
+            body=plain(SEPARATOR.join(row.details)) if row.details else None,
+            cells=[Cell(when=row.when, badge=row.badge)],
+            picture="avatar",
+        )
+        for row in waiting.rows
+    ]
+    return replace(waiting, rows=rows, columns=[Column(_("Student")), Column(_("Handed in"))])

@@ -230,6 +230,6 @@ async def threads_about(chat: Chat, subject_id: str) -> tuple[list[Listing], lis
     count = f"{BESIDE_MAX}+" if len(found) > BESIDE_MAX else len(found)
     rows = [thread_row(chat, each) for each in found[:BESIDE_MAX]]
     return [Listing(rows, _("Questions"))], [
-        view_button(subject_id, _("Questions ({count})", count=count)),
+        view_button(subject_id, _("Questions ({count})", count=count)).quiet,
         *ask,
     ]

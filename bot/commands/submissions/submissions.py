@@ -628,8 +628,12 @@ def _instructor_buttons(
             else []
         ),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
-        menu_button("pending"),
-        *([hide_button(submission.id)] if grade and grade.released and chat.roles & MAY_RELEASE else []),
+        menu_button("pending").quiet,
+        *(
+            [hide_button(submission.id).quiet]
+            if grade and grade.released and chat.roles & MAY_RELEASE
+            else []
+        ),
     ]
 
 

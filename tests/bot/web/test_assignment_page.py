@@ -28,15 +28,32 @@ async def confirmed(page: Page, line: str) -> None:
 
 async def next_step(page: Page, **request: str) -> str:
     view = await place(page, "assignments", **{"item": "A1"} | request)
-    (prominent,) = (button for button in view["buttons"] if button["weight"] != "quiet")
-    assert view["details"][0]["rows"][0]["actions"] == [prominent]
+    (prominent,) = (button for button in view["buttons"] if button.get("weight") == "primary")
     return prominent["data"]
+
+
+async def statistics(page: Page, **request: str) -> Json:
+    return await place(page, "assignments", item="A1", tab="statistics", **request)
+
+
+def table(view: Json) -> dict[str, list[str]]:
+    """The texts and states of each row, without its dates."""
+    return {
+        row["title"]: [
+            words
+            for cell in row["cells"]
+            for words in (cell["text"], (cell["badge"] or {}).get("words"))
+            if words
+        ]
+        for group in view["groups"]
+        for row in group["rows"]
+    }
 
 
 def figures(view: Json) -> dict[str, list[str]]:
     return {
         figure["label"]: [figure["value"], *figure["details"]]
-        for block in (*view["details"], *view["report"])
+        for block in (*view["details"], *(view["report"] or ()))
         for figure in block.get("figures", ())
     }
 
@@ -54,7 +71,7 @@ async def test_the_next_step_and_the_figures_follow_the_work(room) -> None:
     await confirmed(grace, "/release A1")
     assert await next_step(grace) == "gradebook"
 
-    view = await place(grace, "assignments", item="A1")
+    view = await statistics(grace)
     assert figures(view) == {
         "Handed in": ["3 of 3"],
         "Graded": ["3 of 3", "3 released"],
@@ -65,7 +82,7 @@ async def test_the_next_step_and_the_figures_follow_the_work(room) -> None:
     in_chat = await grace.say("how did Essay go?")
     assert histogram in in_chat["blocks"]
     assert "mean 8.08, median 7.25" in text_of(in_chat)
-    own = await place(ada, "assignments", item="A1")
+    own = await statistics(ada)
     assert own["report"] is None
     assert "KeyFigures" not in json.dumps(own)
     await ada.say("/regrade A1 See page 2.")
@@ -76,7 +93,7 @@ async def test_work_that_was_graded_early_can_be_released(room) -> None:
     grace = await room.open("grace")
     await set_assignment(grace)
     await hand_in(await room.open("ada"))
-    assert await next_step(grace) == "outstanding:A1"
+    assert await next_step(grace) == "gradenext:A1"
     await confirmed(grace, "/grade S1 9")
     assert await next_step(grace) == "release:A1"
 
@@ -108,7 +125,7 @@ async def test_an_assistant_begins_with_their_section_and_gets_no_step_that_they
     await grace.say("/grade S2 4")
     await tom.sign_in("tom", "purple walrus tom")
     for section, mean, step in ("", "4 of 10", "gradebook"), ("all", "6.5 of 10", "gradenext:section=all:A1"):
-        assert figures(await place(tom, "assignments", item="A1", section=section))["Mean"][0] == mean
+        assert figures(await statistics(tom, section=section))["Mean"][0] == mean
         assert await next_step(tom, section=section) == step
     assert await next_step(grace, section="Lab") == "release:section=Lab:A1"
 
@@ -119,7 +136,7 @@ async def test_an_exam_on_paper_goes_from_its_scans_to_the_absent_students(room)
     assert await next_step(grace) == "scans:A1"
     await confirmed(grace, "/grade A1 ada 12")
     assert await next_step(grace) == "gradebook:column=A1"
-    assert list(figures(await place(grace, "assignments", item="A1"))) == ["Graded", "Mean"]
+    assert list(figures(await statistics(grace))) == ["Graded", "Mean"]
     await confirmed(grace, "/release A1")
     assert await next_step(grace) == "missing:A1"
 
@@ -131,7 +148,7 @@ async def test_a_quiz_has_the_share_of_right_answers(room) -> None:
         student = await room.open(username)
         await student.say("/quiz A1", blocks=False)
         await student.say(answer, blocks=False)
-    assert figures(await place(grace, "assignments", item="A1"))["Question 1"] == ["67%", "2 of 3"]
+    assert figures(await statistics(grace))["Question 1"] == ["67%", "2 of 3"]
     assert await next_step(grace) == "quiz:A1"
 
 
@@ -139,6 +156,54 @@ async def test_unopened_work_has_no_figures_and_withdrawn_work_no_next_step(room
     grace = await room.open("grace")
     await confirmed(grace, "/newassignment opens=+1d Essay 10 +7d Write.")
     assert await next_step(grace) == "assignments:preview=yes:A1"
-    assert not figures(await place(grace, "assignments", item="A1"))
+    assert not figures(await statistics(grace))
     await confirmed(grace, "/withdrawassignment A1")
     assert "primary" not in json.dumps(await place(grace, "assignments", item="A1"))
+
+
+async def test_the_table_has_the_whole_class_and_a_release_does_not_wait_for_the_last_grade(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    for username in ("ada", "linus"):
+        await hand_in(await room.open(username))
+    await confirmed(grace, "/grade S1 0")
+    view = await place(grace, "assignments", item="A1")
+    assert table(view) == {
+        "Ada": ["Draft grade", "0 / 10"],
+        "Edsger": ["Not handed in"],
+        "Linus": ["To grade"],
+    }
+    counts = {chip["label"]: chip["count"] for chip in view["chips"]}
+    assert counts == {"All": 3, "To grade": 1, "Draft grades": 1, "Not handed in": 1}
+    assert view["buttons"][0] == {"label": "Grade 1 submission", "data": "gradenext:A1", "weight": "primary"}
+    assert "release:A1" in [each["data"] for each in view["buttons"]]
+    assert await place(grace, "submissions", item="A1") == view
+    assert list(table(await place(grace, "assignments", item="A1", chip="ungraded"))) == ["Linus"]
+    assert table(await place(grace, "assignments", item="A1", chip="late")) == table(view)
+    assert table(await place(grace, "assignments")) == {"Essay": ["10", "2 / 3", "1 to grade"]}
+    for row in view["groups"][0]["rows"][:2]:
+        for shortcut in row["menu"]:
+            await grace.post(press=shortcut["data"])
+            await grace.poll()
+            assert grace.last["kind"] != "refusal", (shortcut, text_of(grace.last))
+            await grace.say("/cancel")
+
+
+async def test_a_team_has_one_row(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await confirmed(grace, "/setteams A1 ada linus")
+    await hand_in(await room.open("linus"))
+    view = await place(grace, "assignments", item="A1")
+    assert table(view) == {"Ada and Linus": ["To grade"], "Edsger": ["Not handed in"]}
+    assert list(table(await place(grace, "assignments", item="A1", words="lin"))) == ["Ada and Linus"]
+
+
+async def test_missing_work_is_offered_while_other_work_waits_for_its_grade(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await hand_in(await room.open("ada"))
+    await confirmed(grace, "/changeassignment A1 due=2020-01-01")
+    view = await place(grace, "assignments", item="A1")
+    assert table(view)["Edsger"] == ["Missing"]
+    assert "missing:A1" in [each["data"] for each in view["buttons"]]

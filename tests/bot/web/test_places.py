@@ -146,7 +146,7 @@ async def test_only_staff_see_the_instructions_as_written(room) -> None:
     grace, ada = await room.open("grace"), await room.open("ada")
     await grace.say("/newassignment Essay 10 +7d Name an animal. <!-- zebra -->")
     await grace.press("Confirm")
-    shown = (await place(grace, "assignments", item="A1"))["details"][-1]
+    shown = (await place(grace, "assignments", item="A1", tab="document"))["details"][-1]
     assert shown["kind"] == "Listing" and "Name an animal. <!-- zebra -->" in json.dumps(shown)
     assert "zebra" not in json.dumps(await place(ada, "assignments", item="A1"))
 
@@ -221,3 +221,18 @@ async def test_the_page_of_a_quiz_has_its_time_limit(room) -> None:
     await grace.say("/newquiz Motion +1d minutes=45\nWhich is a vector?\n* Velocity\n- Speed")
     await grace.press("Confirm")
     assert "45 minutes" in json.dumps(await place(ada, "assignments", item="A1"))
+
+
+async def test_only_staff_get_unpublished_announcements_and_their_menu(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    assert (await place(grace, "announcements"))["empty"]["button"]["data"] == "announce"
+    assert (await place(ada, "announcements"))["empty"]["button"] is None
+    await announce(grace, "No lecture today.")
+    (own,) = (await place(grace, "announcements"))["groups"][0]["rows"]
+    assert [each["data"] for each in own["menu"]] == ["edit:N1", "unpublish:N1"]
+    (row,) = (await place(ada, "announcements", words="lecture"))["groups"][0]["rows"]
+    assert (row["body"][0]["text"], row["menu"]) == ("No lecture today.", [])
+    if (await grace.say("/unpublish N1"))["kind"] != "saved":
+        await grace.press("Unpublish")
+    assert "No lecture" in json.dumps(await place(grace, "announcements"))
+    assert "No lecture" not in json.dumps(await place(ada, "announcements"))

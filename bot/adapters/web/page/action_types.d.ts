@@ -60,6 +60,7 @@ export interface Actions {
 
 export interface Queries {
   advice_for_post: { data: UnsentPost; result: PostAdvice };
+  announcements: { data: PlaceRequest; result: PlaceView };
   assignments: { data: PlaceRequest; result: PlaceView };
   attendance: { data: PlaceRequest; result: PlaceView };
   cell_history: { data: WhichCell; result: CellHistory };

@@ -15,6 +15,7 @@ export const VOTE = /^vote\/(\d{4})$/;
 const USER = "[a-z0-9._-]{2,32}";
 /** Each place is the query of its name. The pattern is that of its items. */
 const PLACES = {
+  announcements: "N\\d{1,9}",
   assignments: "A\\d{1,9}",
   attendance: `D\\d{1,9}|${USER}`,
   course: "",
@@ -33,7 +34,7 @@ const ALIASES = new Map([
   ["post", "questions/new"],
 ]);
 /** Lists of the chat. Anybody can write a link, so these commands must only read. */
-const IN_CHAT = /^(audit|status|announcements(\/N\d{1,9})?|regrades(\/R\d{1,9})?)$/;
+const IN_CHAT = /^(audit|status|regrades(\/R\d{1,9})?)$/;
 
 /**
  * Removes the spot at which the reader opens: the last position, or a file, page, share of a text or second.

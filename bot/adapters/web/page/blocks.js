@@ -6,7 +6,7 @@ import { Menu } from "./components/menu.js";
 import { SignIn } from "./credentials.js";
 import { icon } from "./icons.js";
 import { commandLine } from "./outbox.js";
-import { Spans, table, tappable } from "./spans.js";
+import { Spans, tappable } from "./spans.js";
 import { _ } from "./texts.js";
 import { whenText } from "./times.js";
 import { html, useEffect, useState } from "./ui.js";
@@ -206,7 +206,11 @@ function Facts({ block: { facts }, controls }) {
 
 /** @param {{block: {head: string[], rows: string[][]}}} props */
 function Table({ block: { head, rows } }) {
-  return (
-    rows.length > 0 && html`<div class="text" key=${JSON.stringify(rows)}>${table([head, ...rows])}</div>`
-  );
+  if (rows.length === 0) return null;
+  const columns = head.map((label, at) => ({
+    label,
+    isNumber: at > 0 && rows.every((row) => !/^\p{L}/u.test(row[at])),
+  }));
+  return html`<${DataTable} key=${JSON.stringify(rows)} hasFigures=${true} columns=${columns}
+    rows=${rows.map(([name, ...cells]) => ({ name, cells }))} />`;
 }

@@ -1,18 +1,19 @@
 // Key figures, charts and long lists of names. Every bar has its number as text beside it.
 
+import { ReplyButton } from "./blocks.js";
 import { Spans } from "./spans.js";
 import { _ } from "./texts.js";
 import { html } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
-/** @import { Span } from "./protocol.js" */
+/** @import { Button, Span } from "./protocol.js" */
 /** @typedef {{label: string, value: string, details: string[], percent: number | null, about: Span[] | null}} Figure */
 /** @typedef {{least: number, most: number, count: number}} ScoreRange */
 
 await loadStyles(new URL("figures.css", import.meta.url));
 
-/** @param {{block: {figures: Figure[]}}} props */
-export function KeyFigures({ block: { figures } }) {
+/** @param {{block: {figures: Figure[], links?: Button[]}, controls: import("./blocks.js").Controls}} props */
+export function KeyFigures({ block: { figures, links = [] }, controls }) {
   /** @param {Figure} figure */
   const tile = ({ label, value, details }) => html`
     <div>
@@ -20,7 +21,11 @@ export function KeyFigures({ block: { figures } }) {
       <dd class="figure-value">${value}</dd>
       <dd class="row-details">${details.map((detail) => html`<bdi>${detail}</bdi>`)}</dd>
     </div>`;
-  return html`<dl class="key-figures" key=${JSON.stringify(figures)}>${figures.map(tile)}</dl>`;
+  return html`
+    <div class="key-figures">
+      <dl key=${JSON.stringify(figures)}>${figures.map(tile)}</dl>
+      ${links.map((each) => html`<${ReplyButton} class="figure-link" button=${each} controls=${controls} />`)}
+    </div>`;
 }
 
 /** @param {{block: {heading: string, figures: Figure[]}}} props */

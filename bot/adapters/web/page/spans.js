@@ -132,7 +132,7 @@ function withBar(cell) {
 }
 
 /** @param {string[][]} rows */
-export function table([head, ...rows]) {
+function table([head, ...rows]) {
   return html`<${Scroller} class="table-box" label=${_("Table")}>
     <table>
       <thead><tr>${head.map((cell) => (cell ? html`<th scope="col">${cell}</th>` : html`<td />`))}</tr></thead>

@@ -130,8 +130,10 @@ async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
     assert "Materials read: 1 of 1" in text_of(await grace.say("/progress ada"))
     await ada.check_screen("material-desktop")
     await page.goto(f"{ada.url}#announcements")
-    await ada.shows("1 announcement")
-    assert [each.get("press") for each in posted] == [None, "announcements"]
+    await expect(ada.view.locator(".row")).to_have_count(1)
+    await page.goto(f"{ada.url}#regrades")
+    await ada.shows("regrade")
+    assert [each.get("press") for each in posted] == [None, "regrades"]
 
 
 async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> None:

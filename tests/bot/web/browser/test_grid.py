@@ -150,7 +150,7 @@ async def test_an_exam_on_paper_leads_to_its_column_and_then_to_its_resit(site) 
     async def choose_for_the_talk(label: str) -> None:
         await grace.place("Assignments").click()
         await grace.view_button("Talk").click()
-        await grace.view_button(label).click()
+        await grace.choose(label)
 
     await choose_for_the_talk("Enter grades")
     await expect(grace.view.get_by_role("columnheader")).to_contain_text(["Student", "Total", "Talk"])

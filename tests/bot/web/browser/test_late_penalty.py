@@ -12,7 +12,7 @@ async def test_steps_are_entered_as_rows_and_fill_the_form_of_a_new_assignment(s
     grace = await site.open("grace", viewport={"width": 1366, "height": 900})
     page, form = grace.page, grace.page.locator("form.form:visible")
     await page.get_by_role("navigation").get_by_text("Settings").click()
-    await page.get_by_role("listitem").filter(has_text="Default late penalty").get_by_role("button").click()
+    await page.get_by_role("row").filter(has_text="Default late penalty").get_by_role("button").click()
     for percent in ("10", "30"):
         await form.get_by_role("button", name="Add a penalty").click()
         await form.get_by_label("Percent off").last.fill(percent)

@@ -26,7 +26,7 @@ async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) ->
     await grace.press("Confirm")
     await expect(ada.overview.locator(".badge.bad")).to_have_text("Due within 2 hours")
     place = await ada.visit("show me all assignments", MARKUP)
-    rows, search = place.get_by_role("listitem"), place.get_by_role("searchbox")
+    rows, search = place.locator(".row"), place.get_by_role("searchbox")
     await expect(rows).to_have_count(10)
     await expect(place.locator(".badge.bad")).to_have_text("Due within 2 hours")
     await expect(ada.replies("10 assignments")).not_to_contain_text("Sheet")

@@ -74,7 +74,7 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     grace = await site.open("grace")
     place = grace.page.locator("#place")
     await grace.page.goto(f"{grace.url}#assignments/A1")
-    await grace.button("Peer reviews").click()
+    await grace.choose("Peer reviews")
     await expect(place).to_contain_text("median 17.5 / 20")
     await grace.screenshot("review-staff")
     await place.get_by_role("button", name="Linus").click()

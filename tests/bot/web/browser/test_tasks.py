@@ -74,7 +74,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     await grace.say("/grade S1 6 Fine.")
     await grace.press("Release to Ada")
     await page.goto(f"{ada.url}#grades/A1")
-    await ada.view.get_by_role("button", name="regrade").tap()
+    await ada.choose("Request a regrade")
     await expect(field).to_have_accessible_name(re.compile(r"\?"))
     await field.fill(REASON)
     await ada.screenshot("task-question-phone")

@@ -60,7 +60,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(question).to_contain_text("Edited")
     await ada.check_screen("thread-phone")
     await ada.page.go_back()
-    await ada.view_button("Questions (1)").tap()
+    await ada.choose("Questions (1)")
     await expect(ada.view.locator("#row-Q1")).to_be_visible()
     await ada.check_screen("threads-phone")
     await expect(grace.view).to_contain_text("Solved.")  # the edit moves the buttons

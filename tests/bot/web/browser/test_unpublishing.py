@@ -63,7 +63,7 @@ async def test_a_form_saves_an_assignment_unpublished_and_edits_an_announcement(
     await grace.screenshot("unpublish-form")
     await grace.press("Save unpublished", "Saved “Census” unpublished")
     await grace.page.goto(f"{grace.url}#assignments/A1")
-    await expect(grace.view).to_contain_text("Students do not see it")
+    await expect(grace.view.locator(".page-title .badge")).to_have_text("Unpublished")
     await grace.check_screen("unpublish-assignment")
 
     await grace.say("/announcements N1", "The lab starts at 10:15.")

@@ -268,7 +268,7 @@ async def test_staff_hand_in_a_mailed_file_from_the_assignment(site: Site) -> No
     task = await Course(site.client).assign()
     grace, ada = await site.open("grace"), await site.other("ada")
     await grace.visit(f"/assignments {task}", "Sorting")
-    await grace.button("Hand in for a student").click()
+    await grace.choose("Hand in for a student")
     form = grace.page.locator("form.form")
     await form.get_by_label("Student").fill("Ada")
     async with grace.page.expect_response("**/api/uploads?*"):

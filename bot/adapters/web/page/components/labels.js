@@ -20,11 +20,16 @@ export function Progress({ share, children }) {
 }
 
 /**
- * The name must stand beside it.
+ * The name must stand beside it. In a sorted list, that begins with the family name and a comma.
  * @param {{name: string}} props
  */
 export function Avatar({ name }) {
-  const letters = name.match(/(?<=^|\s)\p{L}/gu) ?? [];
+  const letters = name
+    .split(", ")
+    .reverse()
+    .join(" ")
+    .split(" ")
+    .flatMap((word) => (!word.endsWith(".") && word.match(/^\p{L}/u)) || []);
   const initials = letters.length > 1 ? `${letters[0]}${letters.at(-1)}` : letters.join("");
   return html`<span class="avatar" aria-hidden="true" data-initials=${initials.toUpperCase()} />`;
 }

@@ -33,14 +33,18 @@ const COLUMN_REM = 7;
  * @property {object} [attributes] of its element
  */
 
-/** @param {{columns: Column[], groups?: TableGroup[], rows?: TableRow[], label?: string}} props */
-export function DataTable({ columns, rows = [], groups = [{ rows }], label }) {
+/**
+ * Bare figures are not clear without their columns, so a table of them scrolls sideways instead.
+ * @param {{columns: Column[], groups?: TableGroup[], rows?: TableRow[], label?: string, hasFigures?: boolean}} props
+ */
+export function DataTable({ columns, rows = [], groups = [{ rows }], label, hasFigures }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
-  const isNarrow = useNarrow(frame, TITLE_REM + COLUMN_REM * (columns.length - 1));
+  const isNarrow = useNarrow(frame, hasFigures ? 0 : TITLE_REM + COLUMN_REM * (columns.length - 1));
   const hasEnd = groups.some((group) => group.rows.some((row) => row.actions || row.menu));
   const span = (isNarrow ? 2 : columns.length) + Number(hasEnd);
   return html`
-    <div class="data-table ${isNarrow ? "narrow" : ""}" ref=${frame}>
+    <div class="data-table ${isNarrow ? "narrow" : ""} ${hasFigures ? "figures" : ""}" ref=${frame}
+      tabindex=${hasFigures ? 0 : undefined}>
       <table aria-label=${label}>
         ${
           !isNarrow &&

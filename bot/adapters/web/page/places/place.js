@@ -26,7 +26,7 @@ import { visitOf } from "./visits.js";
 
 /** @import { PlaceView } from "../action_types.js" */
 
-const SECONDARY_MAX = 2;
+const PHONE = matchMedia("(width < 30rem)");
 /** As in `bot/commands/places/views.py`. */
 const DOCUMENT_TAB = "document";
 
@@ -141,6 +141,8 @@ function Summary({ visit, view }) {
     view.triesScores && tried.button,
     view.subscribes && subscription.button,
   ].filter(Boolean);
+  // A phone has room for two buttons and the menu.
+  const inSight = PHONE.matches ? 2 - primary.length : 2;
   /** @param {string} value */
   function chooseTab(value) {
     const link = tabs.find((each) => each.value === value)?.link;
@@ -151,7 +153,7 @@ function Summary({ visit, view }) {
     <div class="summary">
       <${PageHeader} title=${title} state=${badge} facts=${facts}
         parent=${parent && { label: parent.label, onClick: () => go(linkOf(parent.data)?.address ?? "") }}
-        primary=${primary} secondary=${others.slice(0, SECONDARY_MAX)} menu=${[...others.slice(SECONDARY_MAX), ...rare]} />
+        primary=${primary} secondary=${others.slice(0, inSight)} menu=${[...others.slice(inSight), ...rare]} />
       <${Tabs} label=${title} options=${tabs} chosen=${tabs.find(({ isChosen }) => isChosen)?.value ?? ""} onChoose=${chooseTab} />
       ${subscription.links}
       ${report && html`<${Filters} visit=${visit} view=${view} />`}

@@ -53,11 +53,13 @@ export class Visit extends Store {
 
   /** Reads the place, and again after each change, until the returned function is called. */
   follow() {
-    const topic = this.place.name === "materials" ? "materials" : "work";
+    const { name } = this.place;
+    /** @param {typeof overview.state} state */
+    const revision = ({ screen }) =>
+      name === "announcements" ? screen?.version : screen?.revisions[name === "materials" ? name : "work"];
     const renew = () => this.#renew();
     const unsubscribe = overview.subscribe((before) => {
-      if (overview.state.screen?.revisions[topic] !== before.screen?.revisions[topic])
-        this.#renewIn(this.#pauseEndsMs - performance.now());
+      if (revision(overview.state) !== revision(before)) this.#renewIn(this.#pauseEndsMs - performance.now());
       else if (!overview.state.screen) void this.#read();
     });
     document.addEventListener("visibilitychange", renew);
