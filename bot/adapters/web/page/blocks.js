@@ -1,4 +1,4 @@
-// The blocks of a reply: text, lists, facts and tables. Those with fields load their own module.
+// The blocks of a reply: text, lists and facts. The other kinds load their own module.
 
 import { importInTurn } from "./api.js";
 import { Avatar, StateLabel } from "./components/labels.js";
@@ -37,7 +37,7 @@ export const MODULES = {};
 /** @typedef {(props: {block: any, controls: Controls}) => unknown} BlockComponent takes a block of its own kind */
 
 /** @type {Record<string, BlockComponent>} */
-const components = { Text, Listing, Search, Facts, Table, InPanel, SignIn };
+const components = { Text, Listing, Search, Facts, InPanel, SignIn };
 
 /** @param {{blocks: Block[], controls: Controls}} props */
 export function Blocks({ blocks, controls }) {
@@ -202,15 +202,4 @@ function Facts({ block: { facts }, controls }) {
   const pair = ({ label, value }) =>
     html`<dt>${label}</dt><dd><${Spans} spans=${value} onCommand=${controls.onCommand} /></dd>`;
   return html`<dl class="facts" key=${JSON.stringify(facts)}>${facts.map(pair)}</dl>`;
-}
-
-/** @param {{block: {head: string[], rows: string[][]}}} props */
-function Table({ block: { head, rows } }) {
-  if (rows.length === 0) return null;
-  const columns = head.map((label, at) => ({
-    label,
-    isNumber: at > 0 && rows.every((row) => !/^\p{L}/u.test(row[at])),
-  }));
-  return html`<${DataTable} key=${JSON.stringify(rows)} hasFigures=${true} columns=${columns}
-    rows=${rows.map(([name, ...cells]) => ({ name, cells }))} />`;
 }

@@ -1,4 +1,4 @@
-// Listings that have columns. The first screen has none, so this loads on demand.
+// Tables, and listings that have columns. The first screen has none, so this loads on demand.
 
 import { rowParts } from "./blocks.js";
 import { Progress, StateLabel } from "./components/labels.js";
@@ -30,4 +30,15 @@ function cellContent({ text, when, badge, share }) {
   const words = [when && whenText(when), text].filter(Boolean).join(" ");
   if (share !== null) return html`<${Progress} share=${share}>${words}<//>`;
   return badge ? html`${words && `${words} `}<${StateLabel} ...${badge} />` : words;
+}
+
+/** @param {{block: {head: string[], rows: string[][]}}} props */
+export function Table({ block: { head, rows } }) {
+  if (rows.length === 0) return null;
+  const columns = head.map((label, at) => ({
+    label,
+    isNumber: at > 0 && rows.every((row) => !/^\p{L}/u.test(row[at])),
+  }));
+  return html`<${DataTable} key=${JSON.stringify(rows)} hasFigures=${true} columns=${columns}
+    rows=${rows.map(([name, ...cells]) => ({ name, cells }))} />`;
 }

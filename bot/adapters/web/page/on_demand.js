@@ -24,6 +24,7 @@ Object.assign(MODULES, {
   RatingGrid: () => import("./ratings.js"),
   Sheet: () => import("./sheet.js"),
   QuizPage: () => import("./quiz.js"),
+  Table: () => import("./listing_table.js"),
   TableListing: () => import("./listing_table.js"),
   Writers: () => import("./writers.js"),
 });

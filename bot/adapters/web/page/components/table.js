@@ -2,7 +2,10 @@
 
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
+import { loadStyles } from "../viewer/styles.js";
 import { Menu } from "./menu.js";
+
+await loadStyles(new URL("table.css", import.meta.url));
 
 const TITLE_REM = 14;
 const COLUMN_REM = 7;
