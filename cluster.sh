@@ -16,11 +16,13 @@ Installs what it needs into .venv on first use.
 ./cluster.sh chat [USER]             open the chat; USER is a user of the demo course
 ./cluster.sh sync FOLDER             make the course match a folder; with --export, write the course into one
 ./cluster.sh telegram                run the Telegram bot, with the token in TELEGRAM_BOT_TOKEN
+./cluster.sh runner                  test students' programs on this machine, from now on
 ./cluster.sh test [PYTEST ARGUMENTS] run the quick tests; with -m slow, the slow ones
 
 sudo ./cluster.sh install HOST       on a Debian or Ubuntu server, install a course at https://HOST/
 sudo ./cluster.sh upgrade            upgrade that server to this copy of Homeroom
 ./cluster.sh upgrade FOLDER          upgrade the servers of lmsctl prepare
+On that server, the commands act on the installed course, and need sudo.
 
 ./cluster.sh up [--nodes N]          start the tutor, N nodes (3), and the web chat if it has run before
 ./cluster.sh down                    stop them; the data is kept
@@ -30,7 +32,6 @@ sudo ./cluster.sh upgrade            upgrade that server to this copy of Homeroo
 ./cluster.sh logs [NODE|tutor|web]   show the logs
 ./cluster.sh kill NODE|leader        kill a node with SIGKILL; also tutor, web or runner
 ./cluster.sh restart NODE|tutor|web  start it again
-./cluster.sh restart runner          test programs on this machine, from now on
 ./cluster.sh add [NODE]              add a node to the running cluster
 ./cluster.sh remove NODE             remove a node permanently
 ./cluster.sh roll                    restart all nodes, one after the other
@@ -40,13 +41,14 @@ sudo ./cluster.sh upgrade            upgrade that server to this copy of Homeroo
 ./cluster.sh classday                           simulate two weeks of a course, with one node killed every day
 ./cluster.sh generate                           after a change of the code, update all generated files
 
-For backups and more, run .venv/bin/lmsctl --help. docs/operators.md has the details.
+For backups and more, run ./cluster.sh lmsctl --help. docs/operators.md has the details.
 END
 }
 
 # The newest Python for which all versions in constraints.txt exist is 3.$PINNED_MINOR_MAX.
 PINNED_MINOR_MAX=14
-INSTALL_LOG=.venv/install.log
+VENV=.venv
+INSTALL_LOG=$VENV/install.log
 NOT_PRECOMPILED='/(torch|torchgen|transformers|sympy|mpmath|networkx|pip|setuptools|mypyc?|fontTools|huggingface_hub|tests)/'
 
 # Prints 12 for Python 3.12, and 0 for a program that is missing or does not run.
@@ -71,11 +73,12 @@ find_pythons() {
 }
 
 create_environment() {
-    local python output problem="Homeroom needs Python 3.11 or newer; none was found."
+    local python output clear=--clear problem="Homeroom needs Python 3.11 or newer; none was found."
+    [ "$VENV" = .venv ] || clear= # a server's folder may have other files
     for python in $(find_pythons); do
-        echo "creating the virtual environment in .venv with $("$python" --version) …" >&2
+        echo "creating the virtual environment in $VENV with $("$python" --version) …" >&2
         # --clear: a failed attempt leaves links to its interpreter.
-        if output=$("$python" -m venv --clear .venv 2>&1); then
+        if output=$("$python" -m venv $clear "$VENV" 2>&1); then
             return
         fi
         problem="$python cannot create a virtual environment: $output"
@@ -92,7 +95,7 @@ logged() {
 # The order matters: without a network, pip also reports that it found no version.
 explain_failure() {
     local found system
-    system="$(.venv/bin/python --version || true) on $(uname -sm)"
+    system="$("$VENV/bin/python" --version || true) on $(uname -sm)"
     if found=$(logged 'No space left on device|Disk quota exceeded'); then
         echo "The disk is full ($found). Free some space and try again."
     elif found=$(logged 'CERTIFICATE_VERIFY_FAILED'); then
@@ -101,7 +104,7 @@ explain_failure() {
         echo "pip cannot reach the package index. Check the network and your proxy settings."
     elif found=$(logged 'No matching distribution found for [^ ;]+|The user requested \(constraint\) [^ ;]+'); then
         echo "pip found no usable ${found##* } for $system."
-        echo "Homeroom's packages exist for Python 3.11 to 3.$PINNED_MINOR_MAX. To change to one of these, install it and remove .venv."
+        echo "Homeroom's packages exist for Python 3.11 to 3.$PINNED_MINOR_MAX. To change to one of these, install it and remove $VENV."
     elif found=$(logged 'Failed building wheel for [^ ]+'); then
         echo "${found##* } has no ready-made package for $system, and compiling it failed."
     fi
@@ -115,31 +118,42 @@ install_site_generator() {
         echo "The web chat shows the manual as plain text until this succeeds: .venv/bin/pip install -r $requirements" >&2
 }
 
+# Sets `versions` to pip's options for the Python in $VENV.
+choose_versions() {
+    versions=(-c constraints.txt)
+    if [ "$(minor_version "$VENV/bin/python")" -gt "$PINNED_MINOR_MAX" ]; then
+        echo "$("$VENV/bin/python" --version) is newer than the versions in constraints.txt; using the newest that pyproject.toml allows" >&2
+        versions=(--prefer-binary)
+    fi
+}
+
+pip_install() {
+    rm -f "$INSTALL_LOG"
+    # --only-binary: building these takes long, and fails without compilers for C++ and Rust.
+    # --use-pep517: Debian 12's pip would print a warning about http-ece, which has no wheel.
+    "$VENV/bin/python" -m pip install --use-pep517 --disable-pip-version-check --progress-bar off --log "$INSTALL_LOG" \
+        --only-binary cryptography,grpcio,hf-xet,numpy,safetensors,tokenizers "$@" \
+        2> >(grep -v '^WARNING: Location' >&2)
+}
+
+fail_with_cause() {
+    fail "The installation failed. $(explain_failure)"
+}
+
 # Installs the package with the given extras, if any, again only if pyproject.toml or constraints.txt has changed.
 need() {
-    local extras=${1:-} package=. versions=(-c constraints.txt) part state missing=
+    local extras=${1:-} package=. part state missing=
     state=$(cat pyproject.toml constraints.txt | cksum | cut -d' ' -f1)
     for part in homeroom ${extras//,/ }; do
         [ -e ".venv/installed-$part-$state" ] || missing=1
     done
     [ -n "$missing" ] || return 0
     [ -x .venv/bin/pip ] || create_environment
-    if [ "$(minor_version .venv/bin/python)" -gt "$PINNED_MINOR_MAX" ]; then
-        echo "$(.venv/bin/python --version) is newer than the versions in constraints.txt; using the newest that pyproject.toml allows" >&2
-        versions=(--prefer-binary)
-    fi
-    rm -f "$INSTALL_LOG"
+    choose_versions
     [ -z "$extras" ] || package=".[$extras]"
     echo "installing homeroom${package#.}; this takes a few minutes the first time …" >&2
     # --no-compile: pip would use one CPU, and most modules of torch are never imported.
-    # --only-binary: building these takes long, and fails without compilers for C++ and Rust.
-    # --use-pep517: Debian 12's pip would print a warning about http-ece, which has no wheel.
-    if ! .venv/bin/python -m pip install --no-compile --use-pep517 --quiet --disable-pip-version-check --progress-bar off --log "$INSTALL_LOG" \
-        --only-binary cryptography,grpcio,hf-xet,numpy,safetensors,tokenizers "${versions[@]}" -e "$package" \
-        2> >(grep -v '^WARNING: Location' >&2); then
-        echo "The installation failed. $(explain_failure)" >&2
-        exit 1
-    fi
+    pip_install --no-compile --quiet "${versions[@]}" -e "$package" || fail_with_cause
     rm -f "$INSTALL_LOG"
     install_site_generator "${versions[@]}" &
     local generator=$!
@@ -156,12 +170,110 @@ run_homeroom() {
     exec .venv/bin/python -m demo "$@"
 }
 
+# --- a server ---
+
+SERVER_FOLDER=/etc/homeroom-deploy
+SERVER_CONFIG=/etc/homeroom/cluster.toml
+SERVER_PROGRAMS=/opt/homeroom
+
+fail() {
+    echo "$*" >&2
+    exit 1
+}
+
+has_own_classroom() {
+    [ -e .homeroom/cluster.toml ] || compgen -G '.homeroom/*/cluster.toml' >/dev/null
+}
+
+# Goes on in a temporary copy, so that root leaves no files in this folder, and no cache.
+enter_copy() {
+    umask 022
+    export TMPDIR=/var/tmp # /tmp can be in memory
+    scratch=$(mktemp -d)
+    trap 'rm -rf "$scratch"' EXIT
+    export PIP_CACHE_DIR=$scratch/cache
+    INSTALL_LOG=/var/log/homeroom-install.log
+    mkdir "$scratch/homeroom"
+    tar -cf - --exclude={./.git,./.venv,./.homeroom,./.python,./build,'./.ci/.*',node_modules,__pycache__,'*.egg-info'} . |
+        tar -xf - --no-same-owner -C "$scratch/homeroom"
+    cd "$scratch/homeroom"
+}
+
+# The arguments are pip's, for Homeroom.
+install_with_progress() {
+    create_environment
+    choose_versions
+    echo "installing Homeroom's Python packages …" >&2
+    { pip_install "${versions[@]}" "$@" | count_packages; } 2>&1 | show_progress >&2 || fail_with_cause
+    rm -f "$INSTALL_LOG"
+}
+
+# The programs go straight to their place, and the rest of the installation runs from there.
+install_server() {
+    # A wrong name or a used port shows now, not after minutes of downloads.
+    [ "$(minor_version python3)" -ge 11 ] || fail "Homeroom needs Python 3.11 or newer, as in Debian 12 and Ubuntu 24.04."
+    python3 -B -m lms_cluster.lmsctl.one_server.requirements "$1"
+    if [ ! -x $SERVER_PROGRAMS/bin/lmsctl ]; then
+        (
+            enter_copy
+            VENV=$SERVER_PROGRAMS
+            install_with_progress .
+        )
+    fi
+    cd "$HOMEROOM_CALLED_FROM"
+    exec $SERVER_PROGRAMS/bin/lmsctl install "$@"
+}
+
+upgrade_server() {
+    local clone=$PWD
+    enter_copy
+    install_with_progress --no-compile -e .
+    .venv/bin/lmsctl upgrade "$@"
+    [ ! -O "$clone/.venv" ] || echo "The server does not need $clone/.venv. Deleting it frees $(du -sh "$clone/.venv" | cut -f1)."
+    exit 0
+}
+
+# Runs a command on the installed course. Returns for one that has nothing to do with a course.
+on_server() {
+    local command=$1 programs=$SERVER_PROGRAMS/bin
+    case $command in
+        status | logs | up | down | restart | roll | runner | telegram | watch | chat | sync | lmsctl) shift ;;
+        demo | new) fail "This server has a course: see sudo ./cluster.sh status. Use another computer for ./cluster.sh $command." ;;
+        kill | add | remove) fail "./cluster.sh $command is for trials, and this server has a real course. See docs/operators/one-server.md." ;;
+        *) return 0 ;;
+    esac
+    [ "$(id -u)" = 0 ] || fail "This acts on the installed course, so run it with sudo: sudo ./cluster.sh $command $*"
+    cd "$HOMEROOM_CALLED_FROM"
+    case $command in
+        lmsctl) exec $programs/lmsctl --config $SERVER_CONFIG "$@" ;;
+        watch) exec $programs/lmsctl --config $SERVER_CONFIG watch "$@" ;;
+        sync) exec $programs/homeroom-bot sync --config $SERVER_CONFIG "$@" ;;
+        chat) exec $programs/homeroom-bot console --config $SERVER_CONFIG --state /var/lib/homeroom-console "$@" ;;
+    esac
+    $programs/lmsctl server --help &>/dev/null || fail "The installed release lacks this command. First run sudo ./cluster.sh upgrade."
+    exec $programs/lmsctl server "$command" "$@"
+}
+
 # Space that the files of a complete test run need.
 TEST_ROOM_KB=4000000
 
 command=${1:-help}
 [ $# -gt 0 ] && shift
+if [ -d $SERVER_FOLDER ]; then
+    if has_own_classroom; then
+        echo "This folder has a classroom of its own in .homeroom. For the installed course, move that away, or run $SERVER_PROGRAMS/bin/lmsctl server." >&2
+    else
+        on_server "$command" "$@"
+    fi
+fi
 case "$command" in
+    runner) need; run_homeroom restart runner "$@" ;;
+    lmsctl)
+        need
+        config=$PWD/.homeroom/$(cat .homeroom/current 2>/dev/null || true)/cluster.toml lmsctl=$PWD/.venv/bin/lmsctl
+        cd "$HOMEROOM_CALLED_FROM"
+        exec "$lmsctl" --config "$config" "$@"
+        ;;
     demo | new | chat | sync | telegram | up | down | status | kill | restart | add | remove | roll | logs | watch) need; run_homeroom "$command" "$@" ;;
     test)
         if [ "$(uname -sm)" = "Darwin x86_64" ]; then
@@ -177,14 +289,19 @@ case "$command" in
         exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;
     install | upgrade)
+        # shellcheck source=lms_cluster/lmsctl/deploy/progress.sh
+        source lms_cluster/lmsctl/deploy/progress.sh
         if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null && ! python3 -c 'import ensurepip' 2>/dev/null; then
             echo "installing python3-venv …" >&2
-            apt-get -qq update
-            DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install python3-venv >/dev/null
+            {
+                apt-get -qq update
+                DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install python3-venv >/dev/null
+            } 2>&1 | show_progress >&2
         fi
-        # A wrong name or a used port shows now, not after minutes of downloads.
-        if [ "$command" = install ] && [[ ${1:--} != -* ]] && [ "$(minor_version python3)" -ge 11 ]; then
-            python3 -B -m lms_cluster.lmsctl.one_server.requirements "$1"
+        if [ "$command" = install ] && [[ ${1:--} != -* ]]; then install_server "$@"; fi
+        if [ "$command" = upgrade ] && [ -d $SERVER_FOLDER ] && [[ $* =~ ^(--now)?$ ]]; then
+            [ "$(id -u)" = 0 ] || fail "This upgrades the installed course, so run it with sudo: sudo ./cluster.sh upgrade $*"
+            upgrade_server "$@"
         fi
         need
         lmsctl=$PWD/.venv/bin/lmsctl

@@ -20,7 +20,7 @@ def destination(server: ModelServer) -> str:
 
 def check_result(server: ModelServer, calendar: Calendar) -> str:
     if (check := server.check) is None or server.checked_at is None:
-        return _("The model is not checked yet. Ask the operator to run lmsctl check-model.")
+        return _("The model is not checked yet. Run ./cluster.sh lmsctl check-model, or ask your IT support.")
     when = calendar.absolute(server.checked_at)
     outcome = _("Check passed, {when}.", when=when) if check.passed else _("Check failed, {when}.", when=when)
     counts = _(

@@ -25,6 +25,7 @@ from lms_cluster.lmsctl.deploy import command as deploy
 from lms_cluster.lmsctl.deploy import upgrade
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.lmsctl.one_server import command as one_server
+from lms_cluster.lmsctl.one_server import services
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.operator_client import OperationRefused
 from raft import RaftError
@@ -36,6 +37,7 @@ def run() -> None:
     areas = parser.add_subparsers(required=True, metavar="COMMAND")
     for group in (
         one_server,
+        services,
         new_cluster,
         deploy,
         upgrade,

@@ -122,7 +122,8 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         metavar="URL",
         help="let certbot get and renew the certificate for HTTPS, from Let's Encrypt by default",
     )
-    command.add_argument("--ipv6", action="store_true", help="let nginx listen on IPv6 too")
+    # nginx always listens on IPv6. Scripts may still pass this.
+    command.add_argument("--ipv6", action="store_true", help=argparse.SUPPRESS)
     command.add_argument("--local", action="store_true", help="deploy to loopback addresses without SSH")
     command.set_defaults(run=_prepare)
 
@@ -194,7 +195,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
     else:
         _write_services(arguments, installation, tutors, tls, nodes)
         settings = {"name": installation.name, "bin": arguments.bin, "data": arguments.data, "web": webs}
-        settings |= {key: value for key in ("acme", "ipv6", "local") if (value := getattr(arguments, key))}
+        settings |= {key: value for key in ("acme", "local") if (value := getattr(arguments, key))}
         (folder / DEPLOY_FILE).write_text(tomli_w.dumps(settings), encoding="utf-8")
         if webs:
             _write_web(folder, config.web_url)

@@ -3,14 +3,17 @@ a relay in the nginx of its machine, with mutual TLS and the cluster's certifica
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final
 from urllib.parse import urlsplit
 
 from lms_cluster.lmsctl.certificates import TLS_FOLDER
-from lms_cluster.lmsctl.deploy.installation import CHALLENGES
+from lms_cluster.lmsctl.deploy.installation import CHALLENGES, server_name
 from lms_cluster.lmsctl.deploy.machines import Settings, on_loopback
 from protos.shared.host_ports import port_of
 
+_ALL_HOSTS: Final = ("", "[::]:")
+"""A deployment removes the lines for IPv6 on a machine whose kernel lacks it."""
 _TO_RELAY: Final = """\
         proxy_pass https://{prefix};
         proxy_ssl_certificate {tls}/client.crt;
@@ -60,7 +63,7 @@ server {{
 _REDIRECT: Final = """
 server {{
 {listen}
-    server_name {name};
+    server_name {server_name};
     # The address of a calendar is a secret.
     access_log off;
 
@@ -81,11 +84,10 @@ def template_values(settings: Settings, url: str) -> dict[str, str]:
     """For one or two web chats. Each has its own history, so every nginx prefers the same one."""
     addresses, installation = settings.webs, settings.installation
     parts, prefix, tls = urlsplit(url), installation.prefix, f"{installation.folder}/{TLS_FOLDER}"
-    hosts = (
-        ("", "[::]:") if settings.has_ipv6 or any(address.startswith("[") for address in addresses) else ("",)
-    )
+    name = parts.hostname or ""
+    relay_hosts = _ALL_HOSTS if any(address.startswith("[") for address in addresses) else ("",)
 
-    def listen(port: int, options: str = " ssl") -> str:
+    def listen(port: int, options: str = " ssl", hosts: Sequence[str] = _ALL_HOSTS) -> str:
         return "\n".join(f"    listen {host}{port}{options};" for host in hosts)
 
     if len(addresses) == 1:
@@ -101,17 +103,21 @@ def template_values(settings: Settings, url: str) -> dict[str, str]:
         ]
         forward = _TO_RELAY.format(tls=tls, prefix=prefix)
         relays = "".join(
-            _RELAY.format(listen=listen(port_of(relay_of(chat))), tls=tls, chat=chat, path=parts.path)
+            _RELAY.format(
+                listen=listen(port_of(relay_of(chat)), hosts=relay_hosts), tls=tls, chat=chat, path=parts.path
+            )
             for chat in dict.fromkeys(map(on_loopback, addresses))
         )
     # Without --acme, the operator's own certbot may use the folder of Debian's default site.
     challenges = CHALLENGES if settings.acme else "/var/www/html"
-    redirect = _REDIRECT.format(listen=listen(80, ""), name=parts.hostname, challenges=challenges)
+    redirect = _REDIRECT.format(
+        listen=listen(80, ""), name=name, server_name=server_name(name), challenges=challenges
+    )
     return {
         "redirect": "" if parts.port else redirect,
         "upstreams": "\n".join(f"    {each};" for each in upstreams),
         "listen": listen(parts.port or 443),
-        "name": parts.hostname or "",
+        "name": server_name(name),
         "path": parts.path,
         "https": f"/etc/letsencrypt/live/{prefix}" if settings.acme else installation.https_folder,
         "prefix": prefix,

@@ -117,7 +117,7 @@ ERRORS = {
     ),
     "MODEL_NOT_CHECKED": (
         Code.FAILED_PRECONDITION,
-        "The model is not checked yet. Ask the operator to run lmsctl check-model.",
+        "The model is not checked yet. Run ./cluster.sh lmsctl check-model, or ask your IT support.",
     ),
     "MODEL_SERVER_CHANGED": (
         Code.FAILED_PRECONDITION,

@@ -37,7 +37,15 @@ def folder(tmp_path):
 
 def test_a_host_name_can_be_pasted_but_carries_nothing_into_nginx():
     assert requirements.host_name("https://Class.Example.org/") == "class.example.org"
-    for wrong in ("class", "127.0.0.1", "a.org; root /", "a.org/soils", "-a.org", "a.org:8443"):
+    for wrong in (
+        "class",
+        "127.0.0.1",
+        "a.org; root /",
+        "a.org/soils",
+        "-a.org",
+        "a.org:8443",
+        "a." * 126 + "org",
+    ):
         with pytest.raises(CommandFailed, match="expected a host name"):
             requirements.host_name(wrong)
 
@@ -95,9 +103,9 @@ def test_no_new_course_begins_beside_the_backups_of_an_earlier_one(tmp_path):
 
 def test_a_wrong_key_replaces_no_certificate(folder):
     chain, key, stored = folder / "tls/n1.crt", folder / "tls/n1.key", folder / "privkey.pem"
-    command.store_certificate(folder, chain, key)
+    command.store_certificate(folder, "127.0.0.1", chain, key)
     with pytest.raises(CommandFailed, match="must be the key of"):
-        command.store_certificate(folder, chain, folder / "tls/n2.key")
+        command.store_certificate(folder, "127.0.0.1", chain, folder / "tls/n2.key")
     assert (stored.read_bytes(), stored.stat().st_mode & 0o777) == (key.read_bytes(), 0o600)
 
 

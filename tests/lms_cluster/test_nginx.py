@@ -14,6 +14,7 @@ import httpx
 import pytest
 from aiohttp import test_utils, web
 
+from lms_cluster.lmsctl.new_cluster import write_folder
 from tests.lms_cluster.test_new_cluster import NODES, prepare
 from tests.waiting import eventually_in_thread
 
@@ -31,6 +32,7 @@ def chat(name: str) -> test_utils.RawTestServer:
 def localized(folder: Path, ports: dict[str, int | None]) -> str:
     """The path of a whole configuration, with this folder and these ports on loopback."""
     text = re.sub("/etc/(ssl/)?homeroom", str(folder), (folder / "nginx.conf").read_text())
+    text = re.sub(r"listen \[::\].*", "", text)
     text = re.sub(
         r"(listen |[0-9.]+:)([0-9]+)", lambda m: f"{m[1].strip('0123456789.:')}127.0.0.1:{ports[m[2]]}", text
     )
@@ -87,6 +89,7 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         assert (await call(relay.replace("https", "http"))).status_code == 400
         calendar = f"{public}calendar/private-code.ics"
         assert (await call(calendar)).text == "first 127.0.0.1 0"
+        assert (await call(f"{public}download/private-code")).text == "first 127.0.0.1 0"
         await first.close()
         for _ in range(2):  # nginx repeats only reads; the page repeats the rest
             assert (await call(public, body=body)).status_code in ({200, 502} if body else {200})
@@ -98,3 +101,29 @@ async def test_only_the_clusters_nginx_reaches_a_web_chat_and_the_standby_takes_
         await eventually_in_thread(lambda: "ordinary" in (folder / "access.log").read_text())
         for log in ((folder / name).read_text() for name in ("access.log", "errors.log")):
             assert ("ordinary" in log, "private-code" in log) == (True, False)
+
+
+@pytest.mark.parametrize("length", [17, 46, 47, 253])
+async def test_a_host_name_of_any_length_gets_its_requests(tmp_path: Path, length: int) -> None:
+    name, folder = ("a" * 49 + ".") * 5, tmp_path / "cluster"
+    name = ("b" + name[-(length - 4) :]).replace("b.", "bb", 1) + "org"
+    options = ["--title=T", "--node=n1=127.0.0.1", "--tutor=127.0.0.1", "--web=127.0.0.1"]
+    write_folder(folder, [*options, f"--url=https://{name}/"])
+    settings = (folder / "nginx.conf").read_text()
+    assert (len(name), re.findall(r"listen \[::\]:(\d+)", settings)) == (length, ["443", "80"])
+    (folder / "nginx.conf").write_text(settings + "\nserver { listen 80 default_server; return 404; }")
+    with ExitStack() as held:
+        servers = {
+            port: held.enter_context(socket.create_server(("127.0.0.1", 0))) for port in ("443", "80", "8080")
+        }
+        ports = {port: server.getsockname()[1] for port, server in servers.items()}
+    nginx = await asyncio.create_subprocess_exec("nginx", "-p", folder, "-c", localized(folder, ports))
+    try:
+        await eventually_in_thread((folder / "pid").exists)
+        async with httpx.AsyncClient(trust_env=False, timeout=60) as client:
+            for host, status in ((name, 301), (f"x{name}", 404), (name.replace(".", "x"), 404)):
+                response = await client.get(f"http://127.0.0.1:{ports['80']}/", headers={"Host": host})
+                assert response.status_code == status
+    finally:
+        nginx.kill()
+        await nginx.wait()

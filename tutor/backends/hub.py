@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import fcntl
 import hashlib
 import os
 import tempfile
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -16,6 +18,8 @@ CACHE_VARIABLE = "HOMEROOM_CACHE"
 CONFIG = "config.json"
 WEIGHTS = "model.safetensors"
 TOKENIZER = "tokenizer.json"
+_DOWNLOADS = "hub/hub"
+"""In the cache. The services of 0.8.0 have left their originals here."""
 
 
 class HubUnreachable(SetupError):
@@ -53,24 +57,42 @@ class HubModel:
 
         `progress` gets the percentage of the download. Raises HubUnreachable and OSError.
         """
-        folder = self.folder
-        if folder.is_dir():
-            return folder
-        original = self.download(progress)
-        folder.parent.mkdir(parents=True, exist_ok=True)
-        with tempfile.TemporaryDirectory(dir=folder.parent) as scratch:
+        folder, downloads = self.folder, _cache() / _DOWNLOADS
+        if not folder.is_dir():
+            downloads.mkdir(parents=True, exist_ok=True)
+            # Another process would delete the original that this one is reading.
+            with (downloads.parent / f"{self.label}.lock").open("w") as lock:
+                fcntl.flock(lock, fcntl.LOCK_EX)
+                if not folder.is_dir():
+                    self._convert_atomically(self.download(progress, None if self._is_kept() else downloads))
+        self._delete_original(downloads)
+        return folder
+
+    def _convert_atomically(self, original: Path) -> None:
+        with tempfile.TemporaryDirectory(dir=self.folder.parent) as scratch:
             converted = Path(scratch) / "model"
             converted.mkdir()
             self.convert(original, converted)
-            try:
-                converted.rename(folder)
-            except OSError:
-                if not folder.is_dir():  # otherwise another process was faster
-                    raise
-        return folder
+            converted.rename(self.folder)
 
-    def download(self, progress: Callable[[int], None] = lambda percent: None) -> Path:
-        """The folder of the original model in the hub's cache. Raises HubUnreachable."""
+    def _is_kept(self) -> bool:
+        """Whether the user's own cache of the hub has the model, as after training."""
+        from huggingface_hub import try_to_load_from_cache  # noqa: PLC0415
+
+        return isinstance(try_to_load_from_cache(self.name, WEIGHTS, revision=self.revision), str)
+
+    def _delete_original(self, downloads: Path) -> None:
+        """It is up to four times as large as the converted model, and only another conversion needs it."""
+        if (downloads / f"models--{self.name.replace('/', '--')}").exists():
+            from huggingface_hub import scan_cache_dir  # noqa: PLC0415
+
+            with suppress(OSError):  # the cache may be read-only
+                scan_cache_dir(downloads).delete_revisions(self.revision).execute()
+
+    def download(
+        self, progress: Callable[[int], None] = lambda percent: None, cache: Path | None = None
+    ) -> Path:
+        """The folder of the original model in this cache, or else in the hub's. Raises HubUnreachable."""
         from huggingface_hub import hf_hub_download  # noqa: PLC0415  (slow to import, and rarely needed)
         from tqdm import tqdm  # noqa: PLC0415
 
@@ -91,7 +113,9 @@ class HubModel:
         try:
             for name in (CONFIG, *self.vocabulary, WEIGHTS):  # the weights are nearly all of the download
                 bar = Progress if name == WEIGHTS else None
-                file = hf_hub_download(self.name, name, revision=self.revision, tqdm_class=bar)
+                file = hf_hub_download(
+                    self.name, name, revision=self.revision, cache_dir=cache, tqdm_class=bar
+                )
         except Exception as error:  # the hub client, its HTTP client and the system have no common base class
             reason = (str(error) or type(error).__name__).splitlines()[0]
             raise HubUnreachable(f"cannot download {self.name} from huggingface.co: {reason}") from error

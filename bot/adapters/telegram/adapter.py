@@ -187,6 +187,7 @@ class TelegramAdapter:
         if missing:
             raise CannotStart(f"The Bot API server's answer to getMe lacks {', '.join(missing)}.")
         self._on_name(self._bot.username)
+        log.info(f"the bot is at https://t.me/{self._bot.username}")  # `lmsctl server telegram` waits for it
 
     async def _listen(self) -> None:
         self._inbox.open(self._bot, self._application.update_queue)

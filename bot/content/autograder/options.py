@@ -316,7 +316,10 @@ def _environment_notes(name: str, existing: Sequence[TestEnvironment]) -> list[s
     """Whether the environment with this name is missing, and the others."""
     if not existing:
         return [
-            _("Tests cannot run yet, because no test runner is connected. Ask your IT support to start one.")
+            _(
+                "Tests cannot run yet, because no test runner is connected. "
+                "Run ./cluster.sh runner on the server, or ask your IT support."
+            )
         ]
     names, notes = _environment_names(existing), []
     if not names.pop(name, ""):

@@ -92,8 +92,10 @@ def blocked_lines(tests: Autograder) -> list[str]:
     if tests.no_runner:
         lines.append(
             ngettext(
-                "{count} submission waits for a runner with the environment {name}. Ask the operator.",
-                "{count} submissions wait for a runner with the environment {name}. Ask the operator.",
+                "{count} submission waits for a runner with the environment {name}. "
+                "Run ./cluster.sh runner on the server, or ask your IT support.",
+                "{count} submissions wait for a runner with the environment {name}. "
+                "Run ./cluster.sh runner on the server, or ask your IT support.",
                 tests.waiting,
                 name=phrases.quoted(tests.settings.environment),
             )

@@ -88,7 +88,12 @@ def trial_lines(trial: Trial) -> list[Content]:
     """The points, and the message that a student would get."""
     report, seen = trial.report, trial.student_report
     if report is None:
-        return [_("No test runner has picked it up. Ask your IT support.")]
+        return [
+            _(
+                "No test runner has picked it up. "
+                "Run ./cluster.sh runner on the server, or ask your IT support."
+            )
+        ]
     if report.failure or seen is None:
         return [*reports.remarks(report), *_question(trial)]
     if trial.setup_check:

@@ -6,17 +6,21 @@ import argparse
 import subprocess
 import sys
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from itertools import count
 from pathlib import Path, PurePosixPath
 from tempfile import TemporaryDirectory
 from typing import Final
 
 from lms_cluster.config import CLUSTER_FILE
-from lms_cluster.lmsctl.deploy.machines import plan
+from lms_cluster.lmsctl.deploy.https import check_certificate
+from lms_cluster.lmsctl.deploy.machines import HTTPS_FILES, plan
 from lms_cluster.lmsctl.deploy.neighbours import refuse_conflicts
 from lms_cluster.lmsctl.deploy.remote import Remote, connect
 from lms_cluster.lmsctl.errors import CommandFailed
 
 _CONSTRAINTS: Final = Path("constraints.txt")
+_SILENCE_SECONDS: Final = 10
 _NO_DATA: Final = """\
 No node has data, so nothing was started. For a new course, deploy again with --init.
 To continue from a backup, run lmsctl restore for each node, and deploy again."""
@@ -73,6 +77,9 @@ def inspect(remotes: Sequence[Remote], folder: Path, *, is_new: bool) -> Facts:
     refuse_losses(facts, folder, is_new=is_new)
     for remote in remotes:
         refuse_conflicts(remote.machine, facts[remote.machine.host])
+    # The folder's may have expired while the machines have renewed their own.
+    if given := [each.machine for each in remotes if "certificate" in facts[each.machine.host]]:
+        check_certificate(folder / HTTPS_FILES[0], given[0].public_name)
     return facts
 
 
@@ -119,6 +126,12 @@ def build_packages(target: Path) -> list[Path]:
         raise CommandFailed("run this in a copy of Homeroom's repository, to install it on the machines")
     print("Building Homeroom", flush=True)
     command = [sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--wheel-dir", str(target), "."]
-    if subprocess.run(command, cwd=source, check=False).returncode:  # noqa: S603
+    with subprocess.Popen(command, cwd=source) as pip:  # noqa: S603
+        for seconds in count(_SILENCE_SECONDS, _SILENCE_SECONDS):
+            with suppress(subprocess.TimeoutExpired):
+                pip.wait(_SILENCE_SECONDS)
+                break
+            print(f"  still working, after {seconds} s", flush=True)
+    if pip.returncode:
         raise CommandFailed("pip could not build Homeroom; nothing was changed")
     return [next(target.glob("*.whl")), source / _CONSTRAINTS]

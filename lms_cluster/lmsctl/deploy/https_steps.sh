@@ -9,16 +9,28 @@ get_certificate() {
   install_package certbot
   systemctl enable --quiet --now certbot.timer
   ! is_for_public_name "$SETTINGS/letsencrypt/live/$COURSE/fullchain.pem" || return 0
+  register
   echo "Getting a certificate for $PUBLIC_NAME from $ACME"
   mkdir -p "$CHALLENGES"
-  echo "server { $(grep -E 'listen (\S*:)?80;' "files$NGINX_FILE") server_name $PUBLIC_NAME; root $CHALLENGES; }" >"$temporary"
+  echo "server { $(grep -E 'listen (\S*:)?80;' "files$NGINX_FILE") server_name $SERVER_NAME; root $CHALLENGES; }" >"$temporary"
   nginx -qt && systemctl reload-or-restart nginx &&
-    certbot certonly --quiet --non-interactive --agree-tos --register-unsafely-without-email --server "$ACME" \
+    certbot certonly --quiet --non-interactive --server "$ACME" \
       --cert-name "$COURSE" --domain "$PUBLIC_NAME" --webroot --webroot-path "$CHALLENGES" \
       --deploy-hook 'systemctl reload nginx' || status=$?
   rm "$temporary"
   ((status == 0)) || echo "There is no certificate yet. All DNS records of $PUBLIC_NAME must lead to this server, and its firewall must open the ports 80 and 443."
   return "$status"
+}
+
+# A step of its own, because its failure has nothing to do with DNS or the firewall.
+register() {
+  local account=files$FOLDER/eab.ini options=()
+  ! certbot show_account --server "$ACME" &>/dev/null || return 0
+  [ ! -e "$account" ] || options=(--config "$account")
+  grep -qs '^email' "$account" || options+=(--register-unsafely-without-email)
+  certbot register --quiet --non-interactive --agree-tos --no-eff-email --server "$ACME" "${options[@]}" && return 0
+  echo "$ACME has opened no account. Check that address. If the authority needs an External Account Binding, see docs/operators/one-server.md."
+  return 1
 }
 
 is_for_public_name() {
@@ -30,10 +42,21 @@ issued_at() {
 }
 
 # An own certificate that was renewed on the machine stays, with its key, until the folder has a newer one.
-keep_renewed_certificate() {
+has_renewed_certificate() {
   local chain=$HTTPS_FOLDER/fullchain.pem
-  [ -e "files$chain" ] && is_for_public_name "$chain" && ! was_deployed "$chain" || return 0
-  (($(issued_at "$chain") >= $(issued_at "files$chain"))) || return 0
+  [ -e "files$chain" ] && is_for_public_name "$chain" && ! was_deployed "$chain" &&
+    (($(issued_at "$chain") >= $(issued_at "files$chain")))
+}
+
+# Whether the folder's certificate would replace the machine's, or serve a name that is new here.
+gets_certificate() {
+  local chain=$HTTPS_FOLDER/fullchain.pem
+  [ -e "files$chain" ] && ! has_renewed_certificate || return 1
+  ! cmp -s "$chain" "files$chain" || ! grep -qsF "server_name $SERVER_NAME;" "$NGINX_FILE"
+}
+
+keep_renewed_certificate() {
+  has_renewed_certificate || return 0
   for i in "${!FILES[@]}"; do
     [[ ${FILES[i]} != "$HTTPS_FOLDER"/* ]] || unset 'FILES[i]'
   done

@@ -19,6 +19,17 @@ CHALLENGES: Final = "/var/www/homeroom-challenges"
 """certbot puts files here that prove control of the host name."""
 _NAME: Final = re.compile(r"[a-z0-9]{0,15}")
 """With a hyphen, the course "a-bot" would have a folder of "a". A user's name has at most 31 characters."""
+_HASHED_NAME_CHARACTERS_MAX: Final = 46
+"""A longer host name does not fit into a bucket of nginx's table."""
+
+
+def server_name(host: str) -> str:
+    """For nginx. A long name becomes a pattern, because only one site could set the size of the buckets."""
+    return host if len(host) <= _HASHED_NAME_CHARACTERS_MAX else "~^" + host.replace(".", r"\.") + "$"
+
+
+def host_of_server_name(name: str) -> str:
+    return re.sub(r"[~^\\$]", "", name)
 
 
 @dataclass(frozen=True, slots=True)

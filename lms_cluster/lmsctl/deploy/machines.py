@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ssl
 import tomllib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
@@ -11,6 +10,7 @@ from typing import Any, Final
 from urllib.parse import urlsplit
 
 from lms_cluster.config import CLUSTER_FILE, load_config, tutor_names
+from lms_cluster.lmsctl.deploy.https import check_pair, read_account
 from lms_cluster.lmsctl.deploy.installation import Installation
 from lms_cluster.lmsctl.errors import CommandFailed
 from protos.shared.host_ports import host_of, is_address
@@ -20,6 +20,7 @@ from protos.shared.web_addresses import is_loopback
 DEPLOY_FILE: Final = "deploy.toml"
 NGINX_FILE: Final = "nginx.conf"
 PROXY_FILE: Final = "proxy.env"
+ACCOUNT_FILE: Final = "eab.ini"
 HTTPS_FILES: Final = ("fullchain.pem", "privkey.pem")
 
 
@@ -62,6 +63,7 @@ class Settings:
     acme: str
     """The certificate authority that certbot asks. Empty if the folder has a certificate."""
     has_ipv6: bool
+    """An option of 0.8.0, which an upgrade needs to find the operator's edits."""
     is_local: bool
     """Loopback addresses mean the machine that deploys, which needs no SSH."""
 
@@ -127,18 +129,27 @@ def plan(folder: Path) -> list[Machine]:
         machine.files[f"{target}/web.env"] = File(folder / web_file(address))
         machine.files[installation.nginx_file] = File(folder / NGINX_FILE, mode="644")
         machine.public_name, machine.acme = urlsplit(config.web_url).hostname or "", settings.acme
-        if not settings.acme:
-            machine.files |= {
-                f"{installation.https_folder}/{name}": File(folder / name) for name in HTTPS_FILES
-            }
+        machine.files |= _https_files(folder, settings)
+        if machine.is_local:  # for `lmsctl server runner`
+            give(address, [f"{prefix}-runner.service"], [], [])
         machine.services |= {f"{prefix}-web": on_loopback(address), "nginx": ""}
 
     sources = {file.source for machine in machines.values() for file in machine.files.values()}
     if missing := sorted(str(each) for each in sources if not each.is_file() or not each.stat().st_size):
         raise CommandFailed(f"missing or empty: {', '.join(missing)}; nothing was changed")
     if webs and not settings.acme:
-        check_https(*(folder / name for name in HTTPS_FILES))
+        check_pair(*(folder / name for name in HTTPS_FILES))
     return list(machines.values())
+
+
+def _https_files(folder: Path, settings: Settings) -> dict[str, File]:
+    """Raises CommandFailed, OSError."""
+    if not settings.acme:
+        return {f"{settings.installation.https_folder}/{name}": File(folder / name) for name in HTTPS_FILES}
+    if not (folder / ACCOUNT_FILE).exists():
+        return {}
+    read_account(folder / ACCOUNT_FILE)
+    return {f"{settings.installation.folder}/{ACCOUNT_FILE}": File(folder / ACCOUNT_FILE)}
 
 
 def _require_config_option(unit: Path, target: str) -> None:
@@ -181,13 +192,3 @@ def _named_files(table: Mapping[str, Any]) -> Iterator[str]:
             yield from _named_files(value)
         elif key.endswith("_file"):
             yield value
-
-
-def check_https(certificate: Path, key: Path) -> None:
-    """Raises CommandFailed for a pair with which nginx would not start."""
-    try:
-        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(certificate, key, password="")
-    except ssl.SSLError:
-        raise CommandFailed(
-            f"{key} must be the key of {certificate}, both in PEM and without a password; nothing was changed"
-        ) from None

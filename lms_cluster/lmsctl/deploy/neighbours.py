@@ -14,6 +14,7 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from lms_cluster.config import CLUSTER_FILE
+from lms_cluster.lmsctl.deploy.installation import host_of_server_name
 from lms_cluster.lmsctl.deploy.machines import Machine
 from lms_cluster.lmsctl.errors import CommandFailed
 from protos.shared.host_ports import host_of, port_of
@@ -76,7 +77,7 @@ def _resources(host: str, prefix: str, files: Mapping[str, str]) -> _Resources:
         elif path.endswith(".conf"):
             for server in re.split(r"\bserver\s*\{", text):
                 names = " ".join(re.findall(r"(?m)^\s*server_name\s([^;]+)", server)).lower().split()
-                used.host_names.update(names)
+                used.host_names.update(map(host_of_server_name, names))
                 (used.public_ports if names else used.ports).update(map(int, _LISTEN.findall(server)))
     return used
 

@@ -15,12 +15,14 @@ from pathlib import Path
 from typing import Final
 
 from lms_cluster.config import CLUSTER_FILE
-from lms_cluster.lmsctl.deploy.installation import CHALLENGES
+from lms_cluster.lmsctl.deploy.installation import CHALLENGES, server_name
 from lms_cluster.lmsctl.deploy.machines import Machine
 from lms_cluster.lmsctl.errors import CommandFailed
 
 STEPS: Final = Path(__file__).with_name("steps.sh")
-FURTHER_STEPS: Final = (STEPS.with_name("https_steps.sh"), STEPS.with_name("upgrade_steps.sh"))
+FURTHER_STEPS: Final = tuple(
+    map(STEPS.with_name, ("progress.sh", "https_steps.sh", "upgrade_steps.sh", "server_steps.sh"))
+)
 CHECKSUMS: Final = "/var/lib/{prefix}-deployed"
 """On each machine, has the checksums of the files that were copied to it."""
 SETTINGS: Final = "/etc"
@@ -117,6 +119,7 @@ def _settings(machine: Machine) -> str:
         "NGINX_FILE": installation.nginx_file,
         "HTTPS_FOLDER": installation.https_folder,
         "PUBLIC_NAME": machine.public_name,
+        "SERVER_NAME": server_name(machine.public_name),
         "ACME": machine.acme,
         "CHALLENGES": CHALLENGES,
         "BIN": machine.programs,

@@ -4,9 +4,12 @@ set -euo pipefail
 umask 022
 export DEBIAN_FRONTEND=noninteractive
 # shellcheck source=/dev/null
-for file in settings.sh https_steps.sh upgrade_steps.sh; do source "./$file"; done
+for file in settings.sh progress.sh https_steps.sh upgrade_steps.sh server_steps.sh; do source "./$file"; done
 START_SECONDS=120
 CHECK_SECONDS=30
+
+# A kernel without IPv6 would refuse these lines.
+if [ -e "files$NGINX_FILE" ] && [ ! -e /proc/net/if_inet6 ]; then sed -i '/^\s*listen \[::\]:/d' "files$NGINX_FILE"; fi
 
 # Prints facts about the machine, and changes nothing.
 step_inspect() {
@@ -29,6 +32,7 @@ step_inspect() {
       echo "edited $file"
     fi
   done
+  if gets_certificate; then echo certificate; fi
   settings_of_all_courses | sed 's/^/setting /'
 }
 
@@ -67,8 +71,10 @@ step_start() {
     restart "${SERVICES[i]}"
     [ -z "${ADDRESSES[i]}" ] || wait_for "${SERVICES[i]}" "${ADDRESSES[i]}"
   done
-  # The operator decides where this one runs.
-  if is_running "$COURSE-telegram"; then systemctl restart "$COURSE-telegram"; fi
+  # The operator decides where these run.
+  for service in "$COURSE"-{telegram,runner}; do
+    if is_running "$service"; then systemctl restart "$service"; fi
+  done
 }
 
 step_check() {
@@ -129,7 +135,8 @@ install_programs() {
   echo "Installing the Python packages, which takes a few minutes"
   python3 -m venv "$@"
   # --use-pep517: Debian 12's pip would print a warning about http-ece, which has no wheel.
-  "$1/bin/pip" install --quiet --use-pep517 --force-reinstall --constraint constraints.txt ./homeroom-*.whl
+  PIP_CACHE_DIR=${PIP_CACHE_DIR:-$PWD/pip-cache} "$1/bin/pip" install --disable-pip-version-check --use-pep517 \
+    --force-reinstall --constraint constraints.txt ./homeroom-*.whl | count_packages
 }
 
 # The file has the format of systemd, in which a password may contain $ or &. So it cannot be sourced.
@@ -155,7 +162,7 @@ apt_install() {
   dpkg --configure --pending &>/dev/null || true
   apt-get -qq update
   apt-get -qq -o DPkg::Lock::Timeout=600 install --fix-broken --no-remove >/dev/null
-  apt-get -qq -o DPkg::Lock::Timeout=600 install "$@" >/dev/null
+  apt-get -qq -o DPkg::Lock::Timeout=600 -o APT::Keep-Downloaded-Packages=false install "$@" >/dev/null
 }
 
 # For the pages of office files, and for all scripts in the PDF with comments.
@@ -231,4 +238,4 @@ wait_for() {
   done
 }
 
-"step_$1" "${@:2}"
+{ "step_$1" "${@:2}" 2>&1 >&3 3>&- | show_progress >&2; } 3>&1

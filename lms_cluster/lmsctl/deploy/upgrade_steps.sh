@@ -106,6 +106,8 @@ step_finish() {
     [ -e "$release/bin/homeroom-node" ] || continue
     [[ $in_use == *"$(readlink -f "$release")"/* ]] || rm -rf "$release"
   done
+  # The first release is in the folder itself. Nothing needs it once the way back leads to a later one.
+  if [ "$BIN" = "/opt/$COURSE/bin" ] && [ -L "$PREVIOUS/bin/lmsctl" ]; then rm -rf "/opt/$COURSE/lib"; fi
 } >&2
 
 # The step of an interrupted upgrade may still be running.

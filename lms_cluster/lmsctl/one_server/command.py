@@ -13,26 +13,32 @@ from lms_cluster.config import CLUSTER_FILE, SECRET_FILE, load_config
 from lms_cluster.lmsctl import new_cluster
 from lms_cluster.lmsctl.backups import BACKUPS
 from lms_cluster.lmsctl.deploy.command import deploy
+from lms_cluster.lmsctl.deploy.https import check_certificate, check_pair, read_account
 from lms_cluster.lmsctl.deploy.installation import OWN_SERVER_FOLDER, Installation
-from lms_cluster.lmsctl.deploy.machines import DEPLOY_FILE, HTTPS_FILES, check_https, plan, read_settings
+from lms_cluster.lmsctl.deploy.machines import ACCOUNT_FILE, DEPLOY_FILE, HTTPS_FILES, plan, read_settings
 from lms_cluster.lmsctl.deploy.remote import connect
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.lmsctl.one_server import requirements
 from lms_cluster.operator_client import operator_client
+from protos.limits import COURSE_TITLE_CHARACTERS_MAX
 from protos.problems import Views, leader_of
 from storage.files import STATE_FILE, write_atomically
 
 _ONE_MACHINE: Final = """
 If this machine is lost, the course is lost with it. So copy the daily backups in /var/lib/homeroom-backups
 to another machine. To grow to three servers, deploy to them and restore a backup there: see
-docs/operators/one-server.md."""
+docs/operators/one-server.md.
+
+sudo ./cluster.sh status    shows how the course is doing
+sudo ./cluster.sh runner    tests students' programs on this server
+sudo ./cluster.sh telegram  adds the Telegram bot"""
 _LINK: Final = """
 Open this link to create your course. It works once, for 24 hours, and whoever opens it is the administrator:
 
   {url}#start={code}"""
 _EXISTS: Final = """
 Your course is at {url}. If you cannot sign in, run:
-  sudo /opt/homeroom/bin/lmsctl --config /etc/homeroom/cluster.toml administrator reset USER"""
+  sudo ./cluster.sh lmsctl administrator reset USER"""
 
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -50,12 +56,18 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     source.add_argument(
         "--certificate", nargs=2, type=Path, metavar=("CHAIN", "KEY"), help="your own, in PEM"
     )
+    command.add_argument(
+        "--eab", type=Path, metavar="FILE", help="the External Account Binding for the authority of --acme"
+    )
     command.set_defaults(run=_install)
 
 
 def _install(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed, ConfigError, OSError."""
     name, installation = requirements.host_name(arguments.host), Installation()
+    if arguments.eab and arguments.acme == new_cluster.LETS_ENCRYPT:
+        raise CommandFailed("--eab needs --acme with the address of the authority that has issued it")
+    account = read_account(arguments.eab) if arguments.eab else b""
     requirements.require(name)
     url = f"https://{name}/"
     has_data = any(Path(installation.default_data).glob(f"*/{STATE_FILE}"))
@@ -63,21 +75,24 @@ def _install(arguments: argparse.Namespace) -> None:
         _require_same_course(url)
     else:
         refuse_earlier_course(Path(installation.default_data))
-    addresses = requirements.addresses_of(name)
-    if foreign := [address for address in addresses if not requirements.is_own(address)]:
+    if foreign := [
+        address for address in requirements.addresses_of(name) if not requirements.is_own(address)
+    ]:
         print(
             f"{name} leads to {', '.join(foreign)}. Unless your provider forwards that to this server, "
             "correct its DNS records."
         )
     if not has_data:
-        _prepare(name, arguments, has_ipv6=any(":" in address for address in {*addresses} - {*foreign}))
+        _prepare(name, arguments)
     elif arguments.certificate and read_settings(OWN_SERVER_FOLDER / DEPLOY_FILE).acme:
         raise CommandFailed(
             f"certbot renews this course's certificate. To use your own, delete acme from {DEPLOY_FILE} in "
             f"{OWN_SERVER_FOLDER}, and name {installation.https_folder} in the nginx.conf beside it"
         )
     if arguments.certificate:
-        store_certificate(OWN_SERVER_FOLDER, *arguments.certificate)
+        store_certificate(OWN_SERVER_FOLDER, name, *arguments.certificate)
+    if account:
+        write_atomically(OWN_SERVER_FOLDER / ACCOUNT_FILE, account, mode=0o600)
     server = connect(plan(OWN_SERVER_FOLDER)[0])
     server.run("close_setup")
     state = deploy([server], OWN_SERVER_FOLDER, is_new=not has_data)
@@ -97,7 +112,7 @@ def has_users(views: Views) -> bool:
     if any(view and view.users for view in views.values()):
         return True
     if leader_of(views) is None:
-        raise CommandFailed("no node leads. Read journalctl -u 'homeroom-node@*', and run the command again")
+        raise CommandFailed("no node leads. Read sudo ./cluster.sh logs, and run the command again")
     return False
 
 
@@ -112,10 +127,11 @@ def refuse_earlier_course(data: Path) -> None:
         )
 
 
-def store_certificate(folder: Path, chain: Path, key: Path) -> None:
+def store_certificate(folder: Path, host: str, chain: Path, key: Path) -> None:
     """Only a valid pair replaces the folder's. Raises CommandFailed, OSError."""
     contents = chain.read_bytes(), key.read_bytes()
-    check_https(chain, key)
+    check_pair(chain, key)
+    check_certificate(chain, host)
     for name, content in zip(HTTPS_FILES, contents, strict=True):
         write_atomically(folder / name, content, mode=0o600)
 
@@ -129,20 +145,24 @@ def _require_same_course(url: str) -> None:
         )
 
 
-def _prepare(name: str, arguments: argparse.Namespace, *, has_ipv6: bool) -> None:
+def _prepare(name: str, arguments: argparse.Namespace) -> None:
     """A further attempt may have another name or certificate. It keeps the secret, by which a deployment
     recognises its own files."""
-    options = [f"--title={name}", f"--url=https://{name}/", "--tutor=127.0.0.1", "--web=127.0.0.1"]
+    options = [
+        f"--title={name[:COURSE_TITLE_CHARACTERS_MAX]}",
+        f"--url=https://{name}/",
+        "--tutor=127.0.0.1",
+        "--web=127.0.0.1",
+    ]
     options += [f"--node={node_id}=127.0.0.1:{port}" for node_id, port in requirements.NODE_PORTS.items()]
     options += ["--local", "--no-tls"]
     if not arguments.certificate:
         options.append(f"--acme={arguments.acme}")
-    if has_ipv6:
-        options.append("--ipv6")
     with TemporaryDirectory() as temporary:
         prepared = Path(temporary, "cluster")
         new_cluster.write_folder(prepared, options)
         if (OWN_SERVER_FOLDER / SECRET_FILE).exists():
             (prepared / SECRET_FILE).unlink()
         OWN_SERVER_FOLDER.mkdir(mode=0o700, exist_ok=True)
+        (OWN_SERVER_FOLDER / ACCOUNT_FILE).unlink(missing_ok=True)
         shutil.copytree(prepared, OWN_SERVER_FOLDER, dirs_exist_ok=True)

@@ -34,7 +34,7 @@ _SERVICES: Final = {
     TUTOR_PORT: "homeroom-tutor",
     **{port: f"homeroom-node@{node_id}" for node_id, port in NODE_PORTS.items()},
 }
-_HOST_NAME: Final = re.compile(r"([a-z0-9][a-z0-9-]{0,62}\.)+[a-z][a-z0-9-]{1,62}")
+_HOST_NAME: Final = re.compile(r"(?=.{,253}$)([a-z0-9][a-z0-9-]{0,62}\.)+[a-z][a-z0-9-]{1,62}")
 
 
 def require(name: str) -> None:

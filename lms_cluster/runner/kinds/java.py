@@ -53,7 +53,8 @@ def run_junit(space: Workspace) -> lms.TestReport:
     if _STARTED.encode() not in outcome.output:
         if outcome.exit_status == _NOT_INSTALLED:
             raise BrokenTests(
-                "The environment lacks Java or JUnit. Ask the operator to install default-jdk and junit5.",
+                "The environment lacks Java or JUnit. "
+                "Run sudo apt install default-jdk-headless junit5 on the runner, or ask your IT support.",
                 FailureReason.MISSING_LIBRARY,
             )
         if not (report := failed_build(outcome.output, space)):

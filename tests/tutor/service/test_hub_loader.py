@@ -2,7 +2,6 @@
 
 import asyncio
 import http.server
-import os
 import shutil
 import threading
 from collections.abc import Callable, Iterator, Mapping
@@ -112,7 +111,7 @@ def prepare(weights: Path, originals: list[Path]) -> Prepare:
 def test_the_models_are_downloaded_once_and_named_in_the_status(
     weights: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    downloads = Path(os.environ["HF_HOME"])
+    downloads = weights / "cache/hub"
     for is_first in (True, False):
         pipeline, loader = Pipeline(None, LEXICAL), HubLoader(weights)
         assert (pipeline.answer(QUESTION, Stop()).mode, loader.state) == (Mode.QUOTED, WriterState.LOADING)
@@ -132,6 +131,7 @@ def test_the_models_are_downloaded_once_and_named_in_the_status(
         assert pipeline.index is not None
         assert pipeline.multilingual is not None
         assert downloads.exists() == is_first
+        assert not list(downloads.rglob("*.safetensors")), "the originals are deleted"
         shutil.rmtree(downloads, ignore_errors=True)
 
 
