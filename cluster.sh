@@ -201,7 +201,7 @@ enter_copy() {
 
 # The arguments are pip's, for Homeroom.
 install_with_progress() {
-    create_environment
+    create_environment 2>&1 | show_progress >&2
     choose_versions
     echo "installing Homeroom's Python packages …" >&2
     { pip_install "${versions[@]}" "$@" | count_packages; } 2>&1 | show_progress >&2 || fail_with_cause
@@ -227,8 +227,9 @@ install_server() {
 upgrade_server() {
     local clone=$PWD
     enter_copy
+    VENV=$scratch/installer
     install_with_progress --no-compile -e .
-    .venv/bin/lmsctl upgrade "$@"
+    "$VENV/bin/lmsctl" upgrade "$@"
     [ ! -O "$clone/.venv" ] || echo "The server does not need $clone/.venv. Deleting it frees $(du -sh "$clone/.venv" | cut -f1)."
     exit 0
 }
