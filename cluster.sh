@@ -290,7 +290,7 @@ case "$command" in
         exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;
     install | upgrade)
-        # shellcheck source=lms_cluster/lmsctl/deploy/progress.sh
+        # shellcheck source=/dev/null
         source lms_cluster/lmsctl/deploy/progress.sh
         if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null && ! python3 -c 'import ensurepip' 2>/dev/null; then
             echo "installing python3-venv …" >&2
