@@ -190,7 +190,7 @@ enter_copy() {
     umask 022
     export TMPDIR=/var/tmp # /tmp can be in memory
     scratch=$(mktemp -d)
-    trap 'rm -rf "$scratch"' EXIT
+    trap 'rm -rf "$scratch" | show_progress >&2' EXIT
     export PIP_CACHE_DIR=$scratch/cache
     INSTALL_LOG=/var/log/homeroom-install.log
     mkdir "$scratch/homeroom"
@@ -243,7 +243,7 @@ on_server() {
         kill | add | remove) fail "./cluster.sh $command is for trials, and this server has a real course. See docs/operators/one-server.md." ;;
         *) return 0 ;;
     esac
-    [ "$(id -u)" = 0 ] || fail "This acts on the installed course, so run it with sudo: sudo ./cluster.sh $command $*"
+    [ "$(id -u)" = 0 ] || fail "This acts on the installed course, so run it with sudo: sudo ./cluster.sh $command${*:+ $*}"
     cd "$HOMEROOM_CALLED_FROM"
     case $command in
         lmsctl) exec $programs/lmsctl --config $SERVER_CONFIG "$@" ;;
