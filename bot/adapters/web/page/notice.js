@@ -13,15 +13,16 @@ import { html, useState } from "./ui.js";
 
 const TASKS_MAX = 50;
 
-const notice = new Store({ id: 0, resultId: 0 });
+const notice = new Store({ id: 0, resultId: 0, result: [""] });
 const dismiss = () => notice.set({ id: 0 });
 
 /**
  * Shows the outcome of a task that has just been closed, until the user moves on.
  * @param {import("./protocol.js").Message} message
+ * @param {string[]} result its sentences
  */
-export function showResult({ id }) {
-  notice.set({ id, resultId: id });
+export function showResult({ id }, result) {
+  notice.set({ id, resultId: id, result });
 }
 
 /** Call it after `followAddress`, which decides whether a reply is in view. */
@@ -64,13 +65,14 @@ export function followNotices() {
 
 /** Screen readers get the message from `Announcements`. */
 export function Notice() {
-  const { id, resultId } = useStore(notice);
+  const { id, resultId, result } = useStore(notice);
   const message = useStore(chat).messages.find((each) => each.id === id);
   if (!message) return null;
   const open = () => (message.task ? setTask(message.task.id) : go(CHAT));
   const isWhole = mustBeRead(message);
   const lines = plainText(message.spans).trim().split(/\n+/);
-  const text = isWhole ? lines.join("\n") : lines.slice(0, message.place ? 1 : 2).join(" · ");
+  const brief = id === resultId ? result : lines.slice(0, message.place ? 1 : 2);
+  const text = isWhole ? lines.join("\n") : brief.join(" · ");
   const undo = id === resultId && message.buttons.flat().find(({ data }) => data.startsWith("undo:"));
   /** @type {(label: string, onClick: () => void) => unknown} */
   const button = (label, onClick) =>

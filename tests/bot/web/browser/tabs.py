@@ -176,8 +176,18 @@ class Tab:
         return await self._shows_unasked(words)
 
     async def _shows_unasked(self, words: str) -> Locator:
-        await expect(self.replies(words).last).to_be_visible()
-        return self.replies(words).last
+        """A simple result of a task is shown as a toast."""
+        reply = self.replies(words).last
+        toast = self.page.locator(".panes:not(.with-task)", has=self.page.locator(".message.saved", has_text=words))
+        shown = reply.filter(visible=True).or_(toast.locator(".arrived.saved"))
+        await expect(shown.first).to_be_visible()
+        return reply
+
+    async def close_result(self) -> None:
+        """Closes the task that shows it, or its toast."""
+        toast = self.page.locator(".arrived.saved").get_by_role("button", name="Hide this message")
+        task = self.task.filter(has=self.page.locator(".message.saved"))
+        await toast.or_(task.get_by_role("button", name="Close", exact=True)).first.click()
 
     async def visit(self, text: str, words: str) -> Locator:
         """Sends a message that leads to a place, and waits for the words there."""

@@ -19,6 +19,8 @@ async def test_a_form_saves_at_once_and_its_result_undoes_it(site: Site) -> None
     await grace.task.get_by_role("textbox").first.fill("Room 4")
     await grace.press("Save", "Students in distress get this contact")
     await expect(grace.view).to_contain_text("Room 4")
+    await expect(grace.task).to_be_hidden()
+    await expect(grace.notice).to_contain_text("Students in distress get this contact")
     await grace.screenshot("undo-result")
     await grace.press("Undo", "The course no longer has its own contact.")
     await expect(grace.view).not_to_contain_text("Room 4")

@@ -83,7 +83,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(week).not_to_contain_text("Unpublished")
     await week.get_by_role("button", name="Unschedule").click()
     await expect(week).to_contain_text("Students do not see 4 items yet.")
-    await grace.button("Close").click()
+    await grace.close_result()
     await grace.resize({"width": 390, "height": 844})
     await grace.view_button("Edit “Owls”").click()
     await grace.check_screen("weeks-phone")
@@ -98,7 +98,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(ada.replies("Census")).to_have_count(1)
     await ada.screenshot("weeks-student")
 
-    await grace.button("Close").click()
+    await grace.close_result()
     await grace.view_button("Edit “herons”").click()
     await week.get_by_label("Title").fill("Herons")
     await week.get_by_role("combobox").select_option(label="Week 2: Bats")

@@ -9,6 +9,7 @@ import { useSettling } from "../history.js";
 import { IconButton } from "../icons.js";
 import { SentMessage, UnsentMessage, Writing } from "../message.js";
 import { navigation, setTask } from "../navigation.js";
+import { showResult } from "../notice.js";
 import { outbox, pressInTask } from "../outbox.js";
 import { openFromMessage, side } from "../side.js";
 import { useChanges, useStore } from "../store.js";
@@ -16,6 +17,7 @@ import { _ } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef } from "../ui.js";
 import { beginView } from "../view.js";
 import { Answer } from "./answer.js";
+import { isSimpleResult, sentencesOf } from "./result.js";
 import { askingTask, currentStep, messagesOf, mustBeRead } from "./steps.js";
 
 /** @import { Message } from "../protocol.js" */
@@ -44,7 +46,12 @@ export function Task({ id }) {
     const now = currentStep(id);
     const hasMoved = now.length === 0 && before.messages.some(({ task, own }) => task?.id === id && !own);
     const isOver = hasMoved || now.at(-1)?.task?.isCancelled;
-    if (isOver && navigation.state.task === id) setTask("");
+    const [result, ...more] = now.filter(({ own }) => !own);
+    const isNew = chat.state.news !== before.news && chat.state.news.some((each) => each.id === result?.id);
+    const isDone = isNew && more.length === 0 && isSimpleResult(result);
+    if (navigation.state.task !== id) return;
+    if (isOver || isDone) setTask("");
+    if (isDone) showResult(result, sentencesOf(result));
   });
 
   /** @param {KeyboardEvent} event */

@@ -1,0 +1,32 @@
+// The results that close their task, and become one line with Undo.
+
+import { linkOf } from "../addresses.js";
+import { plainText } from "../chat.js";
+
+/** @import { Message, Span } from "../protocol.js" */
+
+const RESULT_LINES_MAX = 3;
+
+/** @param {Message} message */
+export function sentencesOf({ spans, blocks = [] }) {
+  const texts = blocks.length > 0 ? blocks.filter(({ kind }) => kind === "Text") : [{ spans }];
+  return texts.flatMap((each) => plainText(/** @type {Span[]} */ (each.spans)).split("\n")).filter(Boolean);
+}
+
+/**
+ * Whether one line with Undo says enough. A warning, which is bold, a file or a next step keeps the task open.
+ * @param {Message} message
+ */
+export function isSimpleResult(message) {
+  const { kind, spans, blocks = [], files, buttons } = message;
+  const others = buttons.flat().filter(({ data }) => !linkOf(data));
+  return (
+    kind === "saved" &&
+    others.length === 1 &&
+    others[0].data.startsWith("undo:") &&
+    files.length === 0 &&
+    blocks.every((each) => each.kind === "Text" || each.kind === "Facts") &&
+    spans.slice(1).every(({ style }) => style !== "bold") &&
+    sentencesOf(message).length <= RESULT_LINES_MAX
+  );
+}
