@@ -15,17 +15,18 @@ export function sentencesOf({ spans, blocks = [] }) {
 
 /**
  * Whether one line with Undo says enough. A warning, which is bold, a file or a next step keeps the task open.
+ * A button that only opens a place or a command is no such step.
  * @param {Message} message
  */
 export function isSimpleResult(message) {
   const { kind, spans, blocks = [], files, buttons } = message;
-  const others = buttons.flat().filter(({ data }) => !linkOf(data));
+  const others = buttons.flat().filter(({ data }) => data.includes(":") && !linkOf(data));
   return (
     kind === "saved" &&
     others.length === 1 &&
     others[0].data.startsWith("undo:") &&
     files.length === 0 &&
-    blocks.every((each) => each.kind === "Text" || each.kind === "Facts") &&
+    blocks.every((each) => ["Text", "Facts"].includes(each.kind) || each.stage === "showing") &&
     spans.slice(1).every(({ style }) => style !== "bold") &&
     sentencesOf(message).length <= RESULT_LINES_MAX
   );
