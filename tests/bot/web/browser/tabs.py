@@ -171,17 +171,21 @@ class Tab:
         except for a refusal, which the user must see unasked."""
         reply = self.replies(words).last
         await expect(reply).to_be_attached()
-        if await reply.and_(self.page.locator(".behind #history .message:not(.refusal)")).count():
+        is_behind = await reply.and_(self.page.locator(".behind #history .message:not(.refusal)")).count()
+        if is_behind and not await self._toast(words).count():
             await self.open_chat()
         return await self._shows_unasked(words)
 
     async def _shows_unasked(self, words: str) -> Locator:
-        """A simple result of a task is shown as a toast."""
         reply = self.replies(words).last
-        toast = self.page.locator(".panes:not(.with-task)", has=self.page.locator(".message.saved", has_text=words))
-        shown = reply.filter(visible=True).or_(toast.locator(".arrived.saved"))
-        await expect(shown.first).to_be_visible()
+        await expect(reply.filter(visible=True).or_(self._toast(words)).first).to_be_visible()
         return reply
+
+    def _toast(self, words: str) -> Locator:
+        """The Undo of a task that has closed with a result that has these words."""
+        result = self.page.locator(".message.saved", has_text=words)
+        toast = self.page.locator(".panes:not(.with-task)", has=result).locator(".arrived.saved")
+        return toast.get_by_role("button", name="Undo", exact=True)
 
     async def close_result(self) -> None:
         """Closes the task that shows it, or its toast."""
