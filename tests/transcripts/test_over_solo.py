@@ -20,7 +20,7 @@ pytestmark = pytest.mark.slow
 ERRORS = {
     "UNAUTHENTICATED": ("disabled", "Your session ended. To continue, use /login"),
     "PERMISSION_DENIED": ("not_your_role", "Only instructors can use /"),
-    "INVALID_ARGUMENT with field violations": ("rubric", "The maximum is 20, you sent 25"),
+    "INVALID_ARGUMENT with field violations": ("rubric", r"The maximum is 20\. To give 25"),
     "NOT_FOUND": ("handing_in", "There is no assignment A[0-9]+. Open assignments: Clocks"),
     "FAILED_PRECONDITION": (
         "error_closed",
