@@ -93,6 +93,26 @@ async def test_buttons_are_numbered_and_pressed(terminal: Terminal) -> None:
     assert printed.endswith("There is no button 9.\n")
 
 
+@pytest.mark.parametrize("interactive", [True, False])
+async def test_only_a_person_sees_three_actions_and_all_keep_their_numbers(terminal, interactive) -> None:
+    lines = PipedLines(io.BytesIO(b":more\n:press 4\n"))
+    lines.interactive = interactive
+    adapter = terminal.adapter(lines, opening=None)
+    actions = [(Button(name, name),) for name in "abcde"]
+    await adapter.send("me", Reply(plain("Essay"), (*actions, (Button("Cancel", "cancel:1"),))))
+    whole = "  [1] a\n  [2] b\n  [3] c\n  [4] d\n  [5] e\n  [6] Cancel\n"
+    folded = "  [1] a\n  [2] b\n  [3] c\n  [6] Cancel\n  [:more] More…\n"
+    assert terminal.output.getvalue() == "Essay\n" + (folded if interactive else whole)
+    pressed: list[str] = []
+
+    async def handle(incoming: Incoming) -> None:
+        pressed.append(incoming.press)
+
+    await adapter.run(handle)
+    assert terminal.output.getvalue().endswith(whole)
+    assert pressed == ["d"]
+
+
 async def test_a_button_of_a_question_for_a_password_is_pressed(terminal: Terminal) -> None:
     adapter = terminal.adapter(PipedLines(io.BytesIO(b":press 2\n:help\n:press 1\n")))
     buttons = ((Button("A sign-in link", "pick:-"),),)

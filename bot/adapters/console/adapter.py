@@ -21,7 +21,15 @@ from bot.adapters.console.input import (
     file_line,
     paths_of_files,
 )
-from bot.adapters.console.output import JsonPrinter, PrintedReply, Printer, SavedFile, beginning, render
+from bot.adapters.console.output import (
+    JsonPrinter,
+    PrintedReply,
+    Printer,
+    SavedFile,
+    beginning,
+    button_rows,
+    render,
+)
 from bot.adapters.transcript import Action, Line, Press, ReplyTo, SendFiles, parse_action
 from bot.core.context import PROGRESS_LINE, using
 from bot.core.dispatch.completion import Suggestion
@@ -84,6 +92,8 @@ class ConsoleAdapter(local.LocalAdapter):
         """The question for a password that each chat has to answer next."""
         self._asked_for_files: dict[str, bool] = {}
         """Whether the last reply in each chat asks for files."""
+        self._with_buttons: dict[str, Reply] = {}
+        """The reply in each chat whose buttons the numbers mean."""
         self._waiting: list[Action] = []
         self._has_explained_press = False
         self.refused = False
@@ -166,6 +176,8 @@ class ConsoleAdapter(local.LocalAdapter):
             case Line() if word == ":as" and _NAME.fullmatch(rest.strip()):
                 self.chat = rest.strip()
                 self._remark(_("This is {name}'s chat now. Each chat has its own /login.", name=self.chat))
+            case Line() if word == ":more" and self.chat in self._with_buttons:
+                self._remark("\n".join(button_rows(self._with_buttons[self.chat])))
             case Line() if word == ":quit":
                 raise EndOfInput
             case Line() if word == ":help":
@@ -319,8 +331,9 @@ class ConsoleAdapter(local.LocalAdapter):
             self._asked_secret[chat] = reply
         files = tuple([await self._save(chat, file) for file in reply.files])
         printed = PrintedReply(chat, message, replace(reply, text=text), files, other_chat=chat != self.chat)
-        self.printer.reply(printed)
-        numbered = local.numbered_buttons(reply)
+        self.printer.reply(replace(printed, is_whole=not self.lines.interactive))
+        if numbered := local.numbered_buttons(reply):
+            self._with_buttons[chat] = reply
         labels = [button.label for row in reply.buttons for button in row if button not in numbered]
         if chat == self.chat and labels:
             self._explain_press(labels[0])

@@ -34,6 +34,7 @@ Complete = Callable[[str], Awaitable[Sequence[Suggestion]]]
 DIRECTIVES = (
     (":as", N_(":as NAME switches to another chat, with its own sign-in")),
     (":file", N_(":file PATH [:file PATH…] [TEXT] sends files, with a text or command")),
+    (":more", N_("shows all buttons of the last reply")),
     (":press", N_(":press N presses a button, by number or label")),
     (
         ":reply",

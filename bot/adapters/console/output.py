@@ -14,6 +14,7 @@ from typing import Any, TextIO
 
 from prompt_toolkit.utils import get_cwidth
 
+from bot.adapters.folding import folded_buttons
 from bot.adapters.local import is_notification, numbered_buttons
 from bot.core.i18n import _
 from bot.core.messages import Awaited, ChatGone, OutgoingFile, Reply
@@ -42,6 +43,8 @@ class PrintedReply:
     files: tuple[SavedFile, ...] = ()
     other_chat: bool = False
     """Whether it is not the chat of the prompt."""
+    is_whole: bool = True
+    """Otherwise the text has only the first actions."""
 
 
 class Output:
@@ -71,7 +74,8 @@ class TextPrinter:
         """Where the next piece of a streamed reply begins."""
 
     def reply(self, printed: PrintedReply) -> None:
-        lines = [render(printed.reply.text, self._styled), *_button_rows(printed.reply)]
+        folded = frozenset() if printed.is_whole else folded_buttons(printed.reply)
+        lines = [render(printed.reply.text, self._styled), *button_rows(printed.reply, folded)]
         lines += [f"  {escape(_file_line(saved))}" for saved in printed.files]
         text = "\n".join(lines)
         self._write((f"({printed.chat}) {text}" if printed.other_chat else text) + "\n")
@@ -210,19 +214,22 @@ def _one_line(text: str) -> str:
     return " ".join(escape(text).split())
 
 
-def _button_rows(reply: Reply) -> list[str]:
-    """Buttons have the numbers that `:press` uses. Some have none: see RecentMessages."""
+def button_rows(reply: Reply, folded: frozenset[str] = frozenset()) -> list[str]:
+    """Buttons have the numbers that `:press` uses, also if some are `folded`. Others have no number: see
+    RecentMessages."""
     numbers, numbered = count(1), numbered_buttons(reply)
-    return [
-        "  "
-        + "  ".join(
+    rows = []
+    for row in reply.buttons:
+        labels = [
             f"[{next(numbers)}] {_one_line(button.label)}"
             if button in numbered
             else f"[{_one_line(button.label)}]"
             for button in row
-        )
-        for row in reply.buttons
-    ]
+        ]
+        rows.append([label for label, button in zip(labels, row, strict=True) if button.data not in folded])
+    if folded:
+        rows.append([f"[:more] {_('More…')}"])
+    return ["  " + "  ".join(row) for row in rows if row]
 
 
 def _file_line(saved: SavedFile) -> str:

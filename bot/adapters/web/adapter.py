@@ -540,7 +540,7 @@ class WebAdapter:
             reader,
             spans=drawing.spans(reply.text),
             blocks=drawing.blocks(reply.text),
-            buttons=[[*map(drawing.button, row)] for row in reply.buttons],
+            buttons=drawing.buttons(reply),
             files=[await self._kept(chat, reader, each) for each in reply.files],
             document=asdict(reply.document) if reply.document else None,
             place=asdict(reply.place) if reply.place else None,

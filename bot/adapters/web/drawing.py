@@ -12,6 +12,7 @@ from itertools import groupby, pairwise
 from types import UnionType
 from typing import Any
 
+from bot.adapters.folding import folded_buttons
 from bot.adapters.web.named_commands import named_commands
 from bot.core.blocks import Attached, Blocks, InPanel, Rearranged
 from bot.core.declarations.args import Choice
@@ -57,6 +58,14 @@ def _pieces(text: str, start: int, end: int, formulas: list[tuple[int, int]]) ->
 def button(shown: Button) -> Json:
     weight = {} if shown.weight is Weight.PLAIN else {"weight": shown.weight.value}
     return {"label": shown.label, "data": shown.data, **weight}
+
+
+def buttons(reply: Reply) -> list[list[Json]]:
+    folded = folded_buttons(reply)
+    return [
+        [button(each) | ({"isFolded": True} if each.data in folded else {}) for each in row]
+        for row in reply.buttons
+    ]
 
 
 def blocks(text: Text) -> list[Json]:

@@ -2,6 +2,7 @@
 
 import { Blocks, buttonsIn, ReplyButton } from "./blocks.js";
 import { chat, plainText, subjectOf } from "./chat.js";
+import { Menu } from "./components/menu.js";
 import { draft } from "./draft.js";
 import { SentFile, UploadingFile } from "./files.js";
 import { input } from "./focus.js";
@@ -151,6 +152,15 @@ export function SentMessage({ message, pressed, onOpen, task, field }) {
     const buttonRow = (row) => html`<div class="buttons">${row.map(button)}</div>`;
     if (message.place) return linkMessage(message, message.place, buttonRow);
     const loose = looseButtons(message);
+    const steps = loose.filter((row) => !turnsPage(row));
+    const folded = steps.flat().filter(({ isFolded }) => isFolded);
+    const inSight = steps
+      .map((row) => row.filter(({ isFolded }) => !isFolded))
+      .filter((row) => row.length > 0);
+    const moreLabel = _("More: {buttons}", { buttons: folded.map((each) => each.label).join(", ") });
+    const more =
+      folded.length > 0 &&
+      html`<${Menu} key="more" label=${moreLabel} class="button">${folded.map(button)}<//>`;
     const label = subject && !hasOpener && message.document?.label;
     // Another list can follow the text with the number of the page.
     const hasSecondList =
@@ -170,7 +180,8 @@ export function SentMessage({ message, pressed, onOpen, task, field }) {
           <${Blocks} blocks=${blocks.slice(end)} controls=${controls} />
           ${label && html`<div class="buttons"><button type="button" class="button" onClick=${controls.openPanel}>${icon("panel")}${label}</button></div>`}
           ${field}
-          ${loose.filter((row) => !turnsPage(row)).map(buttonRow)}
+          ${inSight.slice(0, -1).map(buttonRow)}
+          ${steps.length > 0 && html`<div class="buttons">${inSight.at(-1)?.map(button)}${more}</div>`}
           <div class="meta">
             ${subject && !hasOpener && !label && !("file" in subject) && action([icon("panel"), _("Open")], () => onOpen(subject))}
             ${repeatsPanel && action(toggleLabel, () => setWhole(!isWhole))}

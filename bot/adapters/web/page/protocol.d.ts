@@ -16,6 +16,7 @@ export interface Button {
   label: string;
   data: string;
   weight?: "primary" | "quiet" | "dangerous";
+  isFolded?: boolean;
 }
 
 /** Its other fields are those of the class in `bot/core/blocks.py` that has the kind's name. */

@@ -230,8 +230,18 @@ class Tab:
         await self.page.locator(".bar a[href='#chat']").dispatch_event("click")
 
     async def press(self, label: str, reply: str) -> Locator:
-        await self.button(label).click()
+        await self.click(label)
         return await self._shows_unasked(reply)
+
+    async def click(self, label: str) -> None:
+        """Presses the last button with this label, also if its reply has it behind the three dots."""
+        escaped = re.escape(label).replace("/", r"\/")
+        more = self.page.get_by_role("button", name=re.compile(rf"^More: (.*, )?{escaped}(, |$)"))
+        last = self.page.get_by_role("button", name=label, exact=True).or_(more).last
+        await expect(last).to_be_attached()
+        if await last.and_(more).count():
+            await more.last.click()
+        await self.button(label).click()
 
     async def hand_in(self) -> Locator:
         """Presses the button of the open sheet, and returns the receipt."""

@@ -7,6 +7,8 @@ import re
 import pytest
 from playwright.async_api import expect
 
+from bot.core.messages import Button, Reply
+from bot.core.richtext import plain
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.client import text_of
@@ -190,3 +192,16 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     await ada.button("Hand in now").tap()
     await expect(ada.task).to_contain_text("1 / 1")
     await is_at(ada, "")
+
+
+async def test_a_reply_shows_three_actions_and_the_others_in_a_menu(site) -> None:
+    grace = await site.open("grace")
+    await expect(grace.place("Students")).to_be_visible()
+    chat = next(iter(site.served.adapter.overviews._entries))
+    actions = [Button(name, "whoami" if name == "Last" else name) for name in ("A", "B", "C", "D", "Last")]
+    buttons = (*actions, Button("Yes", "yes").as_choice)
+    await site.served.adapter.send(chat, Reply(plain("What next?"), tuple((each,) for each in buttons)))
+    reply = await grace.shows("What next?")
+    await expect(reply.get_by_role("button")).to_have_text(["A", "B", "C", "Yes", ""])
+    await grace.check_screen("more-buttons")
+    await grace.press("Last", "Download my data")
