@@ -11,12 +11,10 @@ from pathlib import Path
 
 from aiohttp import web
 
+from bot.adapters.web import minifying
 from bot.adapters.web.texts import PAGE
 
 _GZIP_BITS = 31
-_UNNEEDED = re.compile(rb"^ */\*\*(?:[^*]|\*(?!/))*\*/$|/\*\* @type .*?\*/ |^ *// .*$|^ +", re.MULTILINE)
-_STYLE_COMMENT = re.compile(rb"/\*.*?\*/", re.DOTALL)
-_STYLE_SPACE = re.compile(rb" ?(\{)\n\s*|;?\n\s*(\})\s*|([;,])\n\s*")
 _IMPORT = re.compile(rb'^@import "([\w./-]+)";$', re.MULTILINE)
 _MEDIA_TYPES = {
     ".html": "text/html; charset=utf-8",
@@ -92,12 +90,11 @@ def _paths() -> dict[str, Path]:
 
 @cache
 def _read(path: Path) -> StaticFile:
-    """Comments and indentation slow the first load. A script keeps its line numbers, and a stylesheet gets
-    those that it imports."""
+    """A stylesheet gets those that it imports."""
     content = path.read_bytes()
     if path.suffix == ".js" and "vendor" not in path.relative_to(PAGE).parts:
-        content = _UNNEEDED.sub(lambda found: b"\n" * found[0].count(b"\n"), content)
+        content = minifying.script(content)
     if path.suffix == ".css":
         content = _IMPORT.sub(lambda found: _read(path.parent / found[1].decode()).content, content)
-        content = _STYLE_SPACE.sub(rb"\1\2\3", _STYLE_COMMENT.sub(b"", content))
+        content = minifying.stylesheet(content)
     return StaticFile.of(path.name, content)
