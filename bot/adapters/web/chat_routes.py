@@ -120,12 +120,13 @@ class ChatRoutes:
         set_language(state.settings.language, language_of(request))
         messages, more = self._timelines.before(chat)
         accounts = settings.demo_accounts if _is_from_this_machine(request) else ()
+        has_titles = request.headers.get("Homeroom-Titles") == current_language()
         response = json_response(
             {
                 "pageVersion": static.page_version(),
                 "language": current_language(),
                 "texts": translations(current_language()),
-                "commandTitles": command_titles(adapter.registry),
+                "commandTitles": None if has_titles else command_titles(adapter.registry),
                 "user": browser.username if browser else "",
                 "owner": _owner(chat, state),
                 "browser": digest(chat)[:16],

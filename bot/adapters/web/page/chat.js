@@ -153,7 +153,7 @@ export async function follow({ showsMessages = true } = {}) {
 
 async function readSnapshot() {
   const waiting = waitingForSnapshot.length;
-  const headers = { "Homeroom-Zone": browserZone() };
+  const headers = { "Homeroom-Zone": browserZone(), "Homeroom-Titles": chat.state.language };
   const { texts, zones, ...snapshot } = /** @type {Snapshot} */ (await request("api/chat", { headers }));
   noteServerTime(snapshot.moment);
   const known = chat.state;
@@ -170,6 +170,7 @@ async function readSnapshot() {
   } else if (!snapshot.user) {
     await probe();
   }
+  snapshot.commandTitles ??= known.commandTitles;
   setLanguage(snapshot.language, { ...texts, ...snapshot.commandTitles });
   setZones(zones);
   sentZone = headers["Homeroom-Zone"];

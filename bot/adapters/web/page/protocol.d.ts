@@ -214,7 +214,7 @@ export interface Snapshot {
   pageVersion?: string;
   language: string;
   texts: Record<string, string>;
-  commandTitles?: Record<string, string>;
+  commandTitles?: Record<string, string> | null;
   zones?: { own: string; course: string };
   user: string;
   owner: string;
