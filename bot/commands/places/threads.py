@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Annotated
 
@@ -99,7 +99,11 @@ class ThreadList:
 
 
 def _listed(chat: Chat, found: Sequence[Thread]) -> list[ListedThread]:
-    return [ListedThread(each.id, thread_lists.thread_row(chat, each), each.unread > 0) for each in found]
+    """The page has its own sign for an unread thread."""
+    return [
+        ListedThread(each.id, thread_lists.thread_row(chat, replace(each, unread=0)), each.unread > 0)
+        for each in found
+    ]
 
 
 @router.query("threads", MEMBERS)
@@ -220,7 +224,7 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
         ),
         [_post_view(chat, thread, each) for each in thread.posts],
         steps_of_thread(chat.role, thread),
-        [*buttons, *changes],
+        [*buttons, *(each.quiet for each in changes)],
         thread.active_at if thread.unread else None,
         may_reply,
         thread.started_for_class and thread.audience is ThreadAudience.CLASS,

@@ -78,7 +78,7 @@ async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(si
     await ada.say(r"/ask instructor Is $\def\a{b}\a$ or $x^2$ worth $5 and $6? $$\frac{1}{2}$$ See `$y$`.")
     grace = await site.open("grace", **PHONE)
     inbox = await grace.visit("/inbox", "Unanswered 1")
-    await inbox.locator(".row-target").tap()
+    await inbox.locator(".thread-rows button").tap()
     question = grace.view.locator(".post")
     await expect(question.locator("math")).to_have_count(2)
     await expect(question).to_contain_text(r"Is $\def\a{b}\a$ or")

@@ -117,12 +117,15 @@ export function Rows({ threads, name = "row", opened, onOpen }) {
   const hasOpened = threads.some(({ id }) => id === opened);
   /** @param {ListedThread} thread */
   function shown({ id, row, isUnread }) {
-    const details = [...row.details, row.when && whenText(row.when)].filter(Boolean);
+    const details = row.details.filter(Boolean).join(" · ");
     return html`<li key=${id} class=${isUnread ? "is-unread" : undefined}>
       <button type="button" id="${name}-${id}" aria-describedby="about-${name}-${id}" aria-current=${id === opened}
         tabindex=${hasOpened && id !== opened ? -1 : 0} onClick=${() => onOpen(id)}><bdi>${row.title}</bdi></button>
       <p id="about-${name}-${id}">
-        ${row.badge && html`<${StateLabel} ...${row.badge} />${" "}`}${details.map((each) => html`<bdi key=${each}>${each}</bdi>`)}
+        ${isUnread && html`<span class="visually-hidden">${_("Unread")}</span>`}
+        ${row.badge && html`<${StateLabel} ...${row.badge} />`}
+        <bdi key=${details} title=${details}>${details}</bdi>
+        ${row.when && html`<span>${whenText(row.when)}</span>`}
       </p>
     </li>`;
   }

@@ -104,7 +104,7 @@ export function Thread({ item: thread, subject: foundPost, parent, toList, isSho
 }
 
 /**
- * In sight are a student's Me too, the decisions about the thread, and Merge. Links go into the menu.
+ * In sight are a student's Me too, the decisions about the thread, and Merge. Links and quiet buttons are in the menu.
  * @param {ThreadView} view
  * @param {(step: StepOffer["step"]) => void} onStep
  */
@@ -116,13 +116,14 @@ function rankedActions({ steps, buttons, isStaff }, onStep) {
   const main = buttons.find(({ weight }) => weight === "primary");
   const others = buttons.filter((each) => each !== main);
   const frequent = steps.filter(({ step }) => (isStaff ? ["merge"] : ["follow", "unfollow"]).includes(step));
-  const decisions = others.filter(({ data }) => !linkOf(data)).map(reply);
+  const aside = others.filter(({ data, weight }) => weight === "quiet" || linkOf(data));
+  const decisions = others.filter((each) => !aside.includes(each)).map(reply);
   const ranked = isStaff ? [...decisions, ...frequent.map(step)] : [...frequent.map(step), ...decisions];
   const rare = steps.filter((each) => !frequent.includes(each)).map(step);
   return {
     primary: main && reply(main),
     secondary: ranked.slice(0, 2),
-    menu: [...ranked.slice(2), ...others.filter(({ data }) => linkOf(data)).map(reply), ...rare],
+    menu: [...ranked.slice(2), ...aside.map(reply), ...rare],
   };
 }
 
