@@ -12,9 +12,10 @@ from bot.chat import Chat
 from bot.client import Assignment, Material, NewWeekChange, PublicationState, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.assignments.assignment_lines import assignment_row, own_work
+from bot.commands.materials.item_kinds import item_columns, kind_of, with_cells
 from bot.commands.materials.overview import Group, groups_of, material_row
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Badge, Row, Tone
+from bot.core.blocks import Badge, Column, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
@@ -34,6 +35,15 @@ class OutlineItem:
     is_visible: bool = False
     """Students can read it."""
     is_withdrawn: bool = False
+    kind: str = ""
+    """Such as "Slides" or "Quiz"."""
+
+    @property
+    def line(self) -> Row:
+        """For a list without a column for the kind."""
+        return (
+            replace(self.row, details=[self.kind, *self.row.details]) if self.id.startswith("A") else self.row
+        )
 
     @property
     def is_published(self) -> bool:
@@ -62,6 +72,12 @@ class Outline:
     others: Sequence[OutlineGroup]
     next_week: int | None
     """The number for a new week. None if all are in use."""
+    columns: Sequence[Column] = ()
+    """Only `as_table` adds them, and the cells of the rows."""
+
+    def as_table(self) -> Outline:
+        weeks, others = ([*map(_with_cells, groups)] for groups in (self.weeks, self.others))
+        return replace(self, weeks=weeks, others=others, columns=item_columns())
 
     def number_of(self, word: str) -> int:
         return week_meant(word, {each.week: each.name for each in self.weeks if each.week is not None})
@@ -88,6 +104,17 @@ class Outline:
         return self.next_week
 
 
+def _with_cells(group: OutlineGroup) -> OutlineGroup:
+    """If all rows have the state of their week, only its heading shows it."""
+    states = {each.badge and each.badge.words for each in (group, *(item.row for item in group.items))}
+    rows = [replace(item.row, badge=None) if len(states) == 1 else item.row for item in group.items]
+    items = [
+        replace(item, row=with_cells(row, (item.kind, row.picture)))
+        for item, row in zip(group.items, rows, strict=True)
+    ]
+    return replace(group, items=items)
+
+
 def _free_number(weeks: Sequence[OutlineGroup]) -> int | None:
     used = {each.week or 0 for each in weeks}
     free = [number for number in range(1, WEEKS_MAX + 1) if number not in used]
@@ -104,13 +131,13 @@ async def read_outline(chat: Chat) -> Outline:
 
     def item_of(each: Material | Assignment, heading: str) -> OutlineItem:
         if isinstance(each, Assignment):
-            return _task(chat, each, assignment_row(chat, each, own))
-        row = material_row(each, heading)
-        return (
-            _scheduled(chat, scheduled[each.id], each.title, row)
-            if each.id in scheduled
-            else _material(chat, each, row)
-        )
+            item = _task(chat, each, assignment_row(chat, each, own))
+        elif each.id in scheduled:
+            item = _scheduled(chat, scheduled[each.id], each.title, material_row(each, heading))
+        else:
+            item = _material(chat, each, material_row(each, heading))
+        kind, icon = kind_of(each)
+        return replace(item, kind=kind, row=replace(item.row, picture=icon))
 
     groups = groups_of(_with_scheduled(chat, materials, waiting), chat.calendar.now(), tasks)
     groups += [Group(number, []) for number in weeks.keys() - {group.week for group in groups}]
@@ -183,7 +210,7 @@ def _material(chat: Chat, material: Material, row: Row) -> OutlineItem:
 def _scheduled(chat: Chat, item: Scheduled, title: str, row: Row) -> OutlineItem:
     row = replace(row, button=button(row.title, "scheduled", item.id))
     if item.awaits_week:
-        row = replace(row, badge=Badge(_("Unpublished"), Tone.WARNING))
+        row = replace(row, badge=Badge(_("Unpublished"), Tone.DRAFT))
     elif item.stopped:
         row = replace(row, badge=Badge(_("On hold"), Tone.WARNING))
     elif item.at:
@@ -195,7 +222,6 @@ def _scheduled(chat: Chat, item: Scheduled, title: str, row: Row) -> OutlineItem
 
 
 def _task(chat: Chat, task: Assignment, row: Row) -> OutlineItem:
-    row = replace(row, details=[_("Quiz") if task.questions else _("Assignment"), *row.details])
     buttons = publication_buttons(chat, task.id, task.state)
     return OutlineItem(task.id, task.title, row, buttons, not task.is_published, task.has_opened)
 
@@ -237,7 +263,9 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     note = ngettext("Students do not see {count} item yet.", "Students do not see {count} items yet.", count)
     return replace(
         group,
-        badge=Badge(_("Partly published") if is_visible else _("Unpublished"), Tone.WARNING),
+        badge=Badge(_("Partly published"), Tone.WARNING)
+        if is_visible
+        else Badge(_("Unpublished"), Tone.DRAFT),
         note=why_stopped() if week.stopped else note,
         publishing=[now.primary, button(_("Publish later"), "publishweek", id_), *unpublishing],
     )

@@ -13,10 +13,11 @@ from bot.arguments.weeks import WEEK, week_in, week_meant, week_of
 from bot.chat import Chat
 from bot.client import Assignment, Material
 from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, own_work
+from bot.commands.materials.item_kinds import item_columns, kind_of, with_cells
 from bot.commands.routing import menu_button
 from bot.content.course_folder.folder import natural_order
 from bot.core import phrases
-from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Search, Tone
+from bot.core.blocks import Badge, Listing, Row, Search, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.replies import PAGE, PAGE_ITEMS, button, paginate
@@ -91,8 +92,10 @@ async def material_groups(
     own = await own_work(chat) if tasks else OwnWork({}, {}, frozenset())
     return [
         Listing(
-            _rows(chat, group, own),
-            group.name + SEPARATOR + _("This week") if group in current else group.name,
+            [*map(with_cells, _rows(chat, group, own), map(kind_of, group.items))],
+            group.name,
+            item_columns(),
+            _("This week") if group in current else "",
         )
         for group in groups
     ]

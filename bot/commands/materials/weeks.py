@@ -121,7 +121,7 @@ def _week_card(outline: Outline, number: int, page: int | None) -> Reply:
     buttons = [*group.publishing, files_button(number), *group.adding]
     if not group.items:
         return card(group.name, _("It is empty."), buttons=buttons)
-    shown = paginate([item.row for item in group.items], page, "week", week_id(number), size=LONG_PAGE_ITEMS)
+    shown = paginate([item.line for item in group.items], page, "week", week_id(number), size=LONG_PAGE_ITEMS)
     return shown.card(group.name, *filter(None, [group.note]), Listing(shown.items), buttons=buttons)
 
 

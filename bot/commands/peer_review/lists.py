@@ -17,14 +17,14 @@ from bot.commands.peer_review.reviewing import next_review_button
 from bot.commands.peer_review.scores import out_of, review_body
 from bot.commands.routing import menu_button
 from bot.core import phrases
-from bot.core.blocks import Badge, FactPair, Listing, Row, Tone, facts
+from bot.core.blocks import SEPARATOR, Badge, Cell, Column, FactPair, Listing, Narrow, Row, Tone, facts
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import PAGE, button, paginate
 from bot.replies.review_lines import review_row, reviews_button, reviews_left
-from protos.shared.name_order import by_family_name
+from protos.shared.name_order import by_family_name, name_list
 
 HeadedRow = tuple[str, Row]
 
@@ -36,11 +36,12 @@ class ReviewList:
     rows: Sequence[HeadedRow]
     buttons: Sequence[Button]
     parent: Button
+    columns: Sequence[Column]
 
 
-def listings(rows: Sequence[HeadedRow]) -> list[Listing]:
+def listings(rows: Sequence[HeadedRow], columns: Sequence[Column]) -> list[Listing]:
     headings = dict.fromkeys(heading for heading, _row in rows)
-    return [Listing([row for its, row in rows if its == heading], heading) for heading in headings]
+    return [Listing([row for its, row in rows if its == heading], heading, columns) for heading in headings]
 
 
 async def review_list(chat: Chat, item_id: str) -> ReviewList:
@@ -68,24 +69,30 @@ async def review_list(chat: Chat, item_id: str) -> ReviewList:
 
 
 def _of_course(chat: Chat, assignments: Sequence[Assignment]) -> ReviewList:
+    rows = [review_row(each, chat.calendar) for each in assignments]
     return ReviewList(
         _("Peer reviews"),
         [] if assignments else [_("No assignment has peer review.")],
-        [("", review_row(each, chat.calendar)) for each in assignments],
+        [("", replace(row, cells=[Cell(when=row.when), Cell(*row.details)])) for row in rows],
         []
         if chat.role is Role.STUDENT
         else [button(_("Set up peer review"), "changeassignment", "field=reviews")],
         menu_button("assignments"),
+        [Column(_("Assignment")), Column(_("Due")), Column(_("Status"))],
     )
 
 
 def _of_assignment(
-    assignment: Assignment, summary: Sequence[Content], rows: Sequence[HeadedRow], buttons: Sequence[Button]
+    assignment: Assignment,
+    summary: Sequence[Content],
+    rows: Sequence[HeadedRow],
+    buttons: Sequence[Button],
+    columns: Sequence[Column] = (),
 ) -> ReviewList:
     if not assignment.rules.reviews:
         summary = [_("{assignment} has no peer review.", assignment=assignment.label)]
     title = _("Peer reviews: {assignment}", assignment=assignment.label)
-    return ReviewList(title, summary, rows, buttons, open_button(assignment))
+    return ReviewList(title, summary, rows, buttons, open_button(assignment), columns)
 
 
 def _deadline(chat: Chat, assignment: Assignment) -> FactPair:
@@ -94,16 +101,22 @@ def _deadline(chat: Chat, assignment: Assignment) -> FactPair:
     ) if assignment.reviews_end else None
 
 
+def _review_columns() -> list[Column]:
+    return [Column(_("Peer review")), Column(_("Notes")), Column(_("Points"), True, Narrow.BESIDE)]
+
+
 def _row(title: str, review: PeerReview) -> Row:
     if not review.sent:
-        return Row(title, badge=Badge(_("Not finished"), Tone.WARNING))
-    details = [
-        out_of(review.earned, review.maximum) if review.maximum else "",
+        unfinished = Badge(_("Not finished"), Tone.WARNING)
+        return Row(title, badge=unfinished, cells=[Cell(badge=unfinished), Cell()])
+    points = out_of(review.earned, review.maximum) if review.maximum else ""
+    notes = [
         _("of an earlier attempt") if review.replaced else "",
         _("now a teammate, so it does not count") if review.by_teammate else "",
     ]
     badge = Badge(_("Hidden by staff"), Tone.BAD) if review.hidden else None
-    return Row(title, details, badge=badge, body=review_body(review))
+    cells = [Cell(SEPARATOR.join(filter(None, notes)), badge=badge), Cell(points)]
+    return Row(title, [points, *notes], badge=badge, body=review_body(review), cells=cells)
 
 
 async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
@@ -115,7 +128,7 @@ async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
     ]
     buttons = next_review_button(assignment)
     for number, review in enumerate((each for each in reviews if each.own and each.sent), start=1):
-        title = ", ".join(review.author_names) or _("Review {number}", number=number)
+        title = name_list(review.author_names) or _("Review {number}", number=number)
         change = button(_("Edit review {number}", number=number), "review", review.id)
         row = replace(
             _row(title, review), actions=[change] if review.editable else [], action_label=_("Edit")
@@ -130,7 +143,7 @@ async def _for_student(chat: Chat, assignment: Assignment) -> ReviewList:
         summary.append(_("Your work has no review yet."))
     if assignment.can_hand_in and not (assignment.submissions or assignment.questions):
         buttons = [button(_("Hand in"), "submit", assignment.id).primary]
-    return _of_assignment(assignment, summary, rows, buttons)
+    return _of_assignment(assignment, summary, rows, buttons, _review_columns())
 
 
 def _state(chat: Chat, assignment: Assignment) -> str:
@@ -164,7 +177,7 @@ async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
     works = [_work_row(work, assignment) for work in report.works]
     urgent = sum(work.disputed or work.too_few for work in report.works)
     behind = [
-        (_("Reviewers who have not finished"), Row(each.student_name, [f"{each.written} / {each.expected}"]))
+        (_("Reviewers who have not finished"), _reviewer_row(each.student_name, each.written, each.expected))
         for each in sorted(report.reviewers, key=lambda each: by_family_name(each.student_name))
         if each.written < each.expected
     ]
@@ -173,21 +186,43 @@ async def _for_staff(chat: Chat, assignment: Assignment) -> ReviewList:
         (_("Work with too few reviews"), str(sum(work.too_few for work in report.works))),
         _deadline(chat, assignment),
     )
-    return _of_assignment(assignment, [summary], [*works[:urgent], *behind, *works[urgent:]], buttons)
+    columns = [
+        Column(_("Student")),
+        Column(_("Reviews")),
+        Column(_("Points given"), narrow=Narrow.HIDDEN),
+        Column(_("Median"), True, Narrow.BESIDE),
+    ]
+    return _of_assignment(
+        assignment, [summary], [*works[:urgent], *behind, *works[urgent:]], buttons, columns
+    )
+
+
+def _reviewer_row(name: str, written: int, expected: int) -> Row:
+    progress = Cell(
+        _("{written} of {expected} written", written=written, expected=expected), share=written / expected
+    )
+    return Row(name, [f"{written} / {expected}"], cells=[progress, Cell(), Cell()], picture="avatar")
 
 
 def _work_row(work: ReviewedWork, assignment: Assignment) -> HeadedRow:
-    names, details = (
-        ", ".join(work.author_names),
-        [ngettext("{count} review", "{count} reviews", len(work.earned))],
-    )
+    names = name_list(work.author_names)
+    count = ngettext("{count} review", "{count} reviews", len(work.earned))
+    points, median, details = "", "", [count]
     if work.earned and assignment.maximum:
-        details[0] += ": " + "; ".join(map(phrases.format_points, work.earned))
-        details.append(_("median {points}", points=out_of(work.median, assignment.maximum)))
-    row = Row(names, details, button=button(names, "reviews", work.submission_id))
+        points = "; ".join(map(phrases.format_points, work.earned))
+        median = out_of(work.median, assignment.maximum)
+        details = [f"{count}: {points}", _("median {points}", points=median)]
+    badge = Badge(_("Too few reviews"), Tone.WARNING) if work.disputed and work.too_few else None
+    row = Row(
+        names,
+        details,
+        badge=badge,
+        button=button(names, "reviews", work.submission_id),
+        cells=[Cell(count, badge=badge), Cell(points), Cell(median)],
+        picture="people" if len(work.author_names) > 1 else "avatar",
+    )
     if work.disputed:
-        badge = Badge(_("Too few reviews"), Tone.WARNING) if work.too_few else None
-        return _("Reviewers disagree"), replace(row, badge=badge)
+        return _("Reviewers disagree"), row
     return _("Too few reviews") if work.too_few else _("Enough reviews"), row
 
 
@@ -202,7 +237,7 @@ async def _of_work(chat: Chat, work: Submission) -> ReviewList:
     received, written = [], []
     for review in reviews.values():
         if set(authors.values()).isdisjoint(review.author_names):
-            title = f"{review.reviewer_name} → {', '.join(review.author_names) or '–'}"
+            title = f"{review.reviewer_name} → {name_list(review.author_names) or '–'}"
             written.append((_("Reviews written"), _with_hiding(title, review)))
         else:
             received.append((_("Reviews received"), _with_hiding(review.reviewer_name, review)))
@@ -212,6 +247,7 @@ async def _of_work(chat: Chat, work: Submission) -> ReviewList:
         [*received, *written],
         [button(_("Open the work"), "submissions", work.id)],
         reviews_button(work.assignment_id),
+        _review_columns(),
     )
 
 
@@ -241,6 +277,9 @@ async def list_reviews(chat: Chat, values: ReviewsArgs) -> Reply:
     found = await review_list(chat, item_id)
     shown = paginate(found.rows, values["page"], "reviews", *filter(None, [item_id]))
     reply = shown.card(
-        found.title, *found.summary, *listings(shown.items), buttons=[*found.buttons, found.parent]
+        found.title,
+        *found.summary,
+        *listings(shown.items, found.columns),
+        buttons=[*found.buttons, found.parent],
     )
     return reply.at("reviews", item_id)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TypedDict
 
 from bot import arguments
@@ -14,7 +15,7 @@ from bot.commands.people.sign_in_links import one_link
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Badge, Facts, Listing, Row, Tone, facts
+from bot.core.blocks import Badge, Cell, Column, Facts, Listing, Narrow, Row, Tone, facts
 from bot.core.declarations.arg_kinds import PasswordArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Confirmation
@@ -171,7 +172,7 @@ async def list_users(chat: Chat, values: UsersArgs) -> Reply:
     return shown.card(
         matching if who else ngettext("{count} user", "{count} users", shown.total),
         *search,
-        Listing([*map(user_row, shown.items)]),
+        user_listing(shown.items),
         buttons=[menu_button("adduser")],
     ).at("users", words=who)
 
@@ -277,13 +278,26 @@ def _states(user: User) -> list[str]:
     return [state for state, applies in has_state.items() if applies]
 
 
-def user_row(user: User) -> Row:
+def user_listing(users: Sequence[User]) -> Listing:
+    columns = [_("Name"), _("User name"), _("Role"), _("Section")]
+    return Listing(
+        [*map(_user_row, users)], columns=[*map(Column, columns), Column(_("Status"), narrow=Narrow.BESIDE)]
+    )
+
+
+def _user_row(user: User) -> Row:
     roles, states = phrases.role_names(user.shown_role, administers=user.administers), _states(user)
+    badge = Badge(states[0], Tone.BAD if user.disabled else Tone.NEUTRAL) if states else None
     return Row(
         user.display_name,
         [user.username, roles, *user.sections, *states[1:]],
-        badge=Badge(states[0], Tone.BAD if user.disabled else Tone.NEUTRAL) if states else None,
+        badge=badge,
         button=button(user.username, "users", user.username),
+        cells=[
+            *map(Cell, (user.username, phrases.capitalize(roles), ", ".join(user.sections))),
+            Cell(", ".join(states[1:]), badge=badge),
+        ],
+        picture="avatar",
     )
 
 

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.chat import Chat
 from bot.commands.places import router
-from bot.commands.places.views import PlaceRequest, PlaceView, details, has_more, name_term
+from bot.commands.places.tabs import in_lectures
+from bot.commands.places.views import Empty, PlaceRequest, PlaceView, details, has_more, name_term
 from bot.commands.polls.attendance import of_lecture, of_student, of_term
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
@@ -22,13 +25,17 @@ async def attendance(chat: Chat, request: PlaceRequest) -> PlaceView:
     else:
         found = await (of_student(chat, item) if item or chat.role is Role.STUDENT else of_term(chat))
     note_list(found.singled_out)
-    return PlaceView(
-        found.title,
-        details() if is_lecture else details(*found.summary),
-        found.buttons,
-        menu_button("attendance") if item else None,
-        search=_("Search by name") if is_lecture else "",
-        groups=[Listing(found.rows[part.skip : part.skip + part.size])],
-        checklist=item if is_lecture else "",
+    view = PlaceView(found.title, buttons=found.buttons, parent=menu_button("attendance") if item else None)
+    if is_lecture:
+        return replace(view, checklist=item, groups=[Listing(found.rows[part.skip : part.skip + part.size])])
+    is_of_class = not item and chat.role is not Role.STUDENT
+    sentences = [each for each in found.summary if isinstance(each, str)]
+    view = replace(
+        view,
+        details=details(*(each for each in found.summary if not isinstance(each, str))),
+        facts=sentences if found.rows else [],
+        empty=Empty(_("No meetings yet"), " ".join(sentences) if is_of_class else ""),
+        groups=[Listing(found.rows[part.skip : part.skip + part.size], columns=found.columns)],
         has_more=has_more(part, len(found.rows)),
     )
+    return in_lectures("attendance", view) if is_of_class else view

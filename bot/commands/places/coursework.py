@@ -15,7 +15,7 @@ from bot.commands.places import router
 from bot.commands.places.assignment_list import assignment_list
 from bot.commands.places.assignment_page import assignment_page, with_threads
 from bot.commands.places.offline import can_be_kept
-from bot.commands.places.views import PlaceRequest, PlaceView, card_view, details, has_more, name_term
+from bot.commands.places.views import Empty, PlaceRequest, PlaceView, card_view, has_more, name_term
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing
 from bot.core.context import PAST_TERM
@@ -50,13 +50,12 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.words:
         return await _with_hits(chat, view, request)
     found = await chat.lms.get_all(Material)
-    if not found:
-        view = replace(view, details=details(_("There are no materials yet.")))
-    view = replace(view, groups=await material_groups(chat, found, await chat.lms.get_all(Assignment)))
+    groups = await material_groups(chat, found, await chat.lms.get_all(Assignment))
+    empty = Empty(_("No materials yet"), _("Slides, readings and recordings will appear here."))
+    view = replace(view, groups=groups, empty=empty)
     if PAST_TERM.get() or not chat.roles & MAY_PUBLISH:
         return view
-    hint = _("Add files, assignments and quizzes to a week. Students see them only when you publish it.")
-    return replace(view, details=details(hint), outline=await read_outline(chat))
+    return replace(view, outline=(await read_outline(chat)).as_table())
 
 
 async def _with_hits(chat: Chat, view: PlaceView, request: PlaceRequest) -> PlaceView:

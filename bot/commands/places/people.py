@@ -8,11 +8,14 @@ from bot.arguments.people import require_instructor
 from bot.chat import Chat
 from bot.client import CourseRules, Progress, User
 from bot.commands.gradebook.course_total import progress_of, standing
-from bot.commands.people.users import user_card, user_row
+from bot.commands.people.users import user_card, user_listing
 from bot.commands.places import router
+from bot.commands.places.tabs import in_students
 from bot.commands.places.views import (
+    Empty,
     PlaceRequest,
     PlaceView,
+    ViewOption,
     card_view,
     details,
     has_more,
@@ -20,15 +23,15 @@ from bot.commands.places.views import (
     name_term,
 )
 from bot.commands.routing import menu_button
-from bot.commands.students.progress import own_progress, student_card, student_row
+from bot.commands.students.progress import own_progress, progress_listing, student_card
 from bot.commands.students.record import record_of
-from bot.core.blocks import Listing
+from bot.core.blocks import SEPARATOR, Cell, Column, Facts, Listing, Narrow, Row, Tone
 from bot.core.declarations.roles import ADMINISTRATORS, MAY_EXTEND, STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
-from bot.core.richtext import bold
 from bot.replies import button
 from bot.replies.student_actions import message_buttons
+from protos.shared.name_order import as_spoken
 
 
 @router.query("progress", STUDENTS | STAFF, adapt=name_term)
@@ -37,10 +40,10 @@ async def progress(chat: Chat, request: PlaceRequest) -> PlaceView:
         require_instructor(chat, request.item, "/progress")
         return await _student(chat, await progress_of(chat, request.item), request)
     if chat.role is not Role.STUDENT:
-        return await in_sections(chat, request, _students)
+        return in_students(chat, "progress", await in_sections(chat, request, _students))
     if own := await chat.lms.get_all(Progress):
         return card_view(await own_progress(chat, own[0]), button(_("Grades"), "grades"))
-    return PlaceView(_("Progress"), details(_("You have no grades yet.")))
+    return PlaceView(_("Progress"), empty=Empty(_("You have no grades yet.")))
 
 
 async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> PlaceView:
@@ -50,55 +53,95 @@ async def _student(chat: Chat, progress: Progress, request: PlaceRequest) -> Pla
     view = card_view(student_card(chat, progress, more=record.facts), button(_("Students"), "students"))
     message = message_buttons(chat, [progress.student])
     extra_time = [button(_("Extra time"), "extratime", progress.student)] if chat.roles & MAY_EXTEND else []
-    released = [bold(standing(progress))] if progress.total or progress.maximum else []
+    account = [button(_("Account"), "users", progress.student)] if chat.roles & ADMINISTRATORS else []
     lists = [record.threads] if request.part else [record.work, record.attendance, record.threads]
-    return replace(
+    tabs = {"": _("Overview"), "total": _("Course total")}
+    page = replace(
         view,
-        title=progress.student_name,
-        details=details(*released, view.details.content),
-        buttons=[offer.primary if offer in message else offer for offer in (*view.buttons, *extra_time)],
-        groups=[listing for listing in lists if listing.rows],
+        title=as_spoken(progress.student_name),
+        facts=[standing(progress)] if progress.total or progress.maximum else [],
+        tabs=[ViewOption(value, label, value == request.tab) for value, label in tabs.items()],
+        buttons=[
+            *(offer.primary if offer in message else offer for offer in view.buttons),
+            *extra_time,
+            *account,
+        ],
+    )
+    if request.tab == "total":
+        return page
+    return replace(
+        page,
+        details=details(Facts(record.facts)),
+        empty=Empty(_("No assignments yet")),
+        groups=[_as_table(listing) for listing in lists if listing.rows],
         has_more=has_more(part, record.thread_count),
     )
+
+
+def _as_table(listing: Listing) -> Listing:
+    def cells(row: Row) -> list[Cell]:
+        notes = Cell(SEPARATOR.join(filter(None, row.details)))
+        if row.badge and row.badge.tone is Tone.SCORE:
+            return [Cell(when=row.when), notes, Cell(), Cell(row.badge.words)]
+        return [Cell(when=row.when), notes, Cell(badge=row.badge), Cell()]
+
+    columns = [
+        Column(_("Title")),
+        Column(_("Date")),
+        Column(_("Details")),
+        Column(_("Status"), narrow=Narrow.BESIDE),
+        Column(_("Points"), True, Narrow.BESIDE),
+    ]
+    return replace(listing, rows=[replace(row, cells=cells(row)) for row in listing.rows], columns=columns)
 
 
 async def class_buttons(chat: Chat) -> list[Button]:
     roster = [menu_button("importusers")] if chat.roles & ADMINISTRATORS else []
     late_days = [menu_button("latedays")] if (await chat.lms.get_only(CourseRules)).late_days.days else []
-    return [menu_button("invite"), *roster, menu_button("teams"), *late_days]
+    return [menu_button("invite").primary, *roster, menu_button("sections"), *late_days]
 
 
 async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await chat.lms.get_part(Progress, request.rows(), words=request.words)
     return PlaceView(
         _("Progress"),
-        details(ngettext("{count} student", "{count} students", found.total)),
-        [] if request.part else await class_buttons(chat),
-        button(_("Students"), "students"),
-        search=_("Search by name"),
-        groups=[Listing([*map(student_row, found.items)])],
+        buttons=[] if request.part else await class_buttons(chat),
+        facts=[ngettext("{count} student", "{count} students", found.total)],
+        empty=Empty(_("No students yet"), _("Invite the class with one link.")),
+        search=_("Search by name") if found.total or request.words else "",
+        groups=[progress_listing(found.items)],
         has_more=has_more(request.rows(), found.total),
     )
 
 
 @router.query("users", ADMINISTRATORS, adapt=name_term)
 async def users(chat: Chat, request: PlaceRequest) -> PlaceView:
-    if not request.item:
-        return await in_sections(chat, request, _users)
-    if user := await chat.lms.get_first(User, person=request.item):
-        return card_view(user_card(chat, user), menu_button("users"))
+    if request.item and (user := await chat.lms.get_first(User, person=request.item)):
+        accounts = button(_("Staff and accounts"), "users") if chat.roles & STAFF else menu_button("users")
+        return replace(card_view(user_card(chat, user), accounts), title=as_spoken(user.display_name))
     # As for /users, the item can be a role.
-    view = await in_sections(chat, replace(request, words=request.words or request.item), _users)
-    return replace(view, parent=menu_button("users"))
+    searched = replace(request, words=request.words or request.item)
+    return in_students(chat, "users", await in_sections(chat, searched, _users))
 
 
 async def _users(chat: Chat, request: PlaceRequest) -> PlaceView:
-    found = await chat.lms.get_part(User, request.rows(), words=request.words)
+    roles = {
+        "all": _("All"),
+        Role.INSTRUCTOR.value: _("Teaching staff"),
+        Role.ADMINISTRATOR.value: _("Administrators"),
+        Role.STUDENT.value: _("Students"),
+    }
+    chosen = request.chip if request.chip in roles else "all"
+    found = await chat.lms.get_part(
+        User, request.rows(), words=request.words, enabled_role="" if chosen == "all" else chosen
+    )
     return PlaceView(
         _("Users"),
-        details(ngettext("{count} user", "{count} users", found.total)),
-        [menu_button("adduser"), menu_button("importusers"), menu_button("invite")],
+        buttons=[menu_button("adduser").primary, menu_button("importusers"), menu_button("invite")],
+        facts=[ngettext("{count} account", "{count} accounts", found.total)],
+        chips=[ViewOption(role, label, role == chosen) for role, label in roles.items()],
+        empty=Empty(_("Nobody has this role yet")),
         search=_("Search by name"),
-        groups=[Listing([*map(user_row, found.items)])],
+        groups=[user_listing(found.items)],
         has_more=has_more(request.rows(), found.total),
     )

@@ -9,8 +9,18 @@ from bot.arguments.sections import chosen_sections, section_option
 from bot.chat import Chat
 from bot.client import ListSlice, LivePoll, PreparedPoll
 from bot.commands.places import router
-from bot.commands.places.views import PART_ROWS, PlaceRequest, PlaceView, details, name_term, section_choices
+from bot.commands.places.tabs import in_lectures
+from bot.commands.places.views import (
+    PART_ROWS,
+    Empty,
+    PlaceRequest,
+    PlaceView,
+    details,
+    name_term,
+    section_choices,
+)
 from bot.commands.polls.cards import (
+    change_buttons,
     open_button,
     poll_row,
     prepared_buttons,
@@ -22,7 +32,7 @@ from bot.commands.polls.fields import PREPARED_LETTER
 from bot.commands.routing import menu_button
 from bot.content.polls import PollPreview, poll_view, vote_count
 from bot.content.quiz_formats.markdown import formatted
-from bot.core.blocks import SEPARATOR, Badge, Listing, Row, Tone, facts
+from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Row, Tone
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from bot.core.richtext import join
@@ -43,7 +53,7 @@ async def polls(chat: Chat, request: PlaceRequest) -> PlaceView:
     if request.item:
         view = _prepared(chat, await chat.lms.get(PreparedPoll, request.item), options)
     else:
-        view = await _list(chat, request.part * PART_ROWS, sections, options)
+        view = in_lectures("polls", await _list(chat, request.part * PART_ROWS, sections, options))
     return replace(view, sections=await section_choices(chat, sections))
 
 
@@ -56,30 +66,47 @@ async def _list(chat: Chat, skip: int, sections: Sequence[str], options: Sequenc
     running = [poll for poll in asked.items if poll.open]
     past = [poll for poll in asked.items[: PART_ROWS - len(prepared.items)] if not poll.open]
     total = prepared.total + asked.total
-    empty = _("There are no polls yet. Prepare one now, and open it in the lecture with one press.")
+    groups = {
+        _("Open now"): [_asked_row(chat, poll) for poll in running if not skip],
+        _("Prepared"): [_prepared_row(poll, options) for poll in prepared.items],
+        _("Past polls"): [_asked_row(chat, poll) for poll in past],
+    }
+    columns = [Column(_("Question")), Column(_("Date")), Column(_("Votes"))]
+    prepare = menu_button("preparepoll").primary
     return PlaceView(
         _("Polls"),
-        details(*(_running(chat, poll) for poll in running)) if total else details(empty),
-        [menu_button("preparepoll").primary, projector_button(*options), menu_button("attendance")],
-        groups=[
-            Listing([_prepared_row(poll, options) for poll in prepared.items], _("Prepared")),
-            Listing([poll_row(chat, poll) for poll in past], _("Past polls")),
-        ],
+        buttons=[prepare, projector_button(*options), menu_button("takeattendance")],
+        empty=Empty(
+            _("No polls yet"), _("Prepare one now, and open it in the lecture with one press."), prepare
+        ),
+        groups=[Listing(rows, heading, columns) for heading, rows in groups.items()],
         has_more=skip + PART_ROWS < total,
         fresh_seconds=OPEN_SECONDS if running else 0,
     )
 
 
-def _running(chat: Chat, poll: LivePoll) -> Listing:
-    """The heading has the count, because a row that changes loses the focus."""
-    close = button(_("Close the poll"), "polls", poll.id, "close")
-    row = replace(poll_row(chat, poll), details=[poll.section], badge=None, actions=[close])
-    return Listing([row], _("Open now") + SEPARATOR + vote_count(poll))
+def _asked_row(chat: Chat, poll: LivePoll) -> Row:
+    row = poll_row(chat, poll)
+    asked = Cell(
+        SEPARATOR.lstrip() + poll.section if poll.section and row.when else poll.section, row.when, row.badge
+    )
+    return replace(
+        row,
+        actions=[button(_("Close the poll"), "polls", poll.id, "close")] if poll.open else [],
+        cells=[asked, Cell(vote_count(poll))],
+        picture="bars",
+    )
 
 
 def _prepared_row(poll: PreparedPoll, options: Sequence[str]) -> Row:
-    choices = join([formatted(choice) for choice in poll.question.choices], SEPARATOR)
-    return replace(prepared_row(poll, *options), body=choices, actions=[open_button(poll, *options)])
+    return replace(
+        prepared_row(poll, *options),
+        body=join([formatted(choice) for choice in poll.question.choices], SEPARATOR),
+        actions=[open_button(poll, *options)],
+        menu=change_buttons(poll),
+        cells=[Cell(), Cell()],
+        picture="bars",
+    )
 
 
 def _prepared(chat: Chat, poll: PreparedPoll, options: Sequence[str]) -> PlaceView:
@@ -97,12 +124,10 @@ def _asked(poll: LivePoll) -> PlaceView:
     buttons = [button(label, "polls", poll.id, step) for step, label in steps]
     return PlaceView(
         _("Poll"),
-        details(
-            facts((_("Votes"), str(poll.votes)), (_("Section"), poll.section), (_("Room code"), poll.code)),
-            PollPreview(poll_view(poll)),
-        ),
+        details(PollPreview(poll_view(poll))),
         [projector_button(poll.id).primary, *buttons],
         menu_button("polls"),
         Badge(_("open"), Tone.NEW) if poll.open else Badge(_("closed")),
+        facts=[vote_count(poll), poll.section, poll.code and f"{_('Room code')}: {poll.code}"],
         fresh_seconds=OPEN_SECONDS if poll.open else 0,
     )

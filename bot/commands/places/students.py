@@ -17,8 +17,8 @@ from bot.client import Selection, StudentList, StudentRow
 from bot.commands.places import router
 from bot.commands.places.people import class_buttons
 from bot.commands.places.student_filters import ReadCondition, StudentFilter, applied_filter
-from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
-from bot.commands.routing import menu_button
+from bot.commands.places.tabs import class_tabs
+from bot.commands.places.views import SectionChoice, ViewOption, past_term_reminder, section_choices
 from bot.commands.students.students import headline
 from bot.core import phrases
 from bot.core.declarations.roles import STAFF
@@ -61,6 +61,8 @@ class StudentTable:
     buttons: Sequence[Button]
     """For the class."""
     past_term: str
+    tabs: Sequence[ViewOption]
+    class_size: int
 
 
 @router.query("students", STAFF)
@@ -94,8 +96,10 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
         applied.conditions,
         sections,
         list_buttons(chat, [row.username for row in rows], applied.selection),
-        [button(_("Current term"), "term", "current")] if reminder else [*buttons, menu_button("progress")],
+        [button(_("Current term"), "term", "current")] if reminder else buttons,
         reminder,
+        class_tabs(chat, "students"),
+        found.class_size,
     )
 
 

@@ -15,7 +15,7 @@ from bot.commands.polls import router
 from bot.commands.polls.advance_excuses import coming_excuses
 from bot.commands.routing import menu_button
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Badge, Listing, Row, Tone
+from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Narrow, Row, Tone
 from bot.core.declarations.arg_kinds import ButtonOption, PeopleArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import People
@@ -50,6 +50,7 @@ class AttendanceList:
     buttons: Sequence[Button] = ()
     singled_out: Sequence[Attendee] = ()
     """Whom "them" means below a meeting: those who were asked for, or else the absent."""
+    columns: Sequence[Column] = ()
 
 
 def meeting_name(chat: Chat, lecture: Lecture) -> str:
@@ -75,15 +76,18 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
     if attendee.counts_elsewhere and attendee.presence is not Presence.PRESENT:
         badge = Badge(_("not expected"))
     answered = _("Polls answered: {answered} of {polls}", answered=attendee.answered, polls=attendee.polls)
+    notes = [
+        _("entered by staff") if attendee.corrected else "",
+        answered if is_partial else "",
+        _("guest") if attendee.guest else "",
+        _("changed section, counts once this week") if attendee.counts_elsewhere else "",
+    ]
+    badge = Badge(_("made up"), Tone.GOOD) if attendee.made_up else badge
     return Row(
         title,
-        [
-            _("entered by staff") if attendee.corrected else "",
-            answered if is_partial else "",
-            _("guest") if attendee.guest else "",
-            _("changed section, counts once this week") if attendee.counts_elsewhere else "",
-        ],
-        badge=Badge(_("made up"), Tone.GOOD) if attendee.made_up else badge,
+        notes,
+        badge=badge,
+        cells=[Cell(badge=badge), Cell(SEPARATOR.join(filter(None, notes)))],
         actions=[
             button(
                 _CORRECTIONS[each] if chat.incoming.draws_blocks else f"{title}: {PRESENCE_WORDS[each]}",
@@ -126,9 +130,17 @@ async def of_term(chat: Chat) -> AttendanceList:
             meeting_name(chat, lecture),
             [turnout(lecture)],
             button=button(meeting_name(chat, lecture), "attendance", f"day={lecture.id}"),
+            cells=[
+                Cell(
+                    f"{lecture.present} / {lecture.expected}",
+                    share=lecture.present / max(1, lecture.expected),
+                ),
+                Cell(badge=None if lecture.counts else Badge(_("does not count"))),
+            ],
         )
         for lecture in lectures
     ]
+    columns = [Column(_("Meeting")), Column(_("Present"), narrow=Narrow.BESIDE), Column(_("Notes"))]
     summary = _("Students are present if you tick them, or if they take part in a poll.")
     excuses = await coming_excuses(chat)
     other_day = button(_("Another day or section"), "takeattendance", "ask=yes")
@@ -136,14 +148,20 @@ async def of_term(chat: Chat) -> AttendanceList:
     if len(registers) > 1:
         in_use = {lecture.register_id for lecture in lectures if lecture.counts}
         listed = Listing([_register_row(chat, register, register.id in in_use) for register in registers])
-        return AttendanceList(_("Attendance"), [summary, listed, *excuses], rows, [other_day, *settings])
+        return AttendanceList(
+            _("Attendance"), [summary, listed, *excuses], rows, [other_day, *settings], columns=columns
+        )
     buttons = [
         menu_button("gradeattendance" if rows else "poll"),
         menu_button("takeattendance").primary,
         other_day,
     ]
     return AttendanceList(
-        _("Attendance"), [_graded_note(chat, registers[0]) or summary, *excuses], rows, [*buttons, *settings]
+        _("Attendance"),
+        [_graded_note(chat, registers[0]) or summary, *excuses],
+        rows,
+        [*buttons, *settings],
+        columns=columns,
     )
 
 
@@ -217,6 +235,7 @@ async def of_student(chat: Chat, student: str = "") -> AttendanceList:
         [*(summary or [_tally(())]), *await coming_excuses(chat, student)],
         [_row(chat, meeting_name(chat, each), each, each.attendees[0]) for each in lectures],
         [] if student else [button(_("Grades"), "grades")],
+        columns=[Column(_("Meeting")), Column(_("Status")), Column(_("Notes"))],
     )
 
 
@@ -283,7 +302,12 @@ async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
         *([f"only={only.value}"] if only else []),
     )
     shown = card(
-        found.title, *found.summary, Listing(page.items), *page.place, buttons=found.buttons, pager=page.pager
+        found.title,
+        *found.summary,
+        Listing(page.items, columns=found.columns),
+        *page.place,
+        buttons=found.buttons,
+        pager=page.pager,
     )
     return shown if only else shown.at("attendance", item)
 

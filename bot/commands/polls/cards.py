@@ -75,9 +75,12 @@ def open_button(poll: PreparedPoll, *options: str) -> Button:
     return button(_("Open the poll"), "poll", f"prepared={poll.id}", *options)
 
 
+def change_buttons(poll: PreparedPoll) -> list[Button]:
+    return [menu_button("changepoll", poll.id), menu_button("removepoll", poll.id)] if poll.changeable else []
+
+
 def prepared_buttons(poll: PreparedPoll, *options: str) -> list[Button]:
-    changes = [menu_button("changepoll", poll.id), menu_button("removepoll", poll.id)]
-    return [open_button(poll, *options).primary, *(changes if poll.changeable else ())]
+    return [open_button(poll, *options).primary, *change_buttons(poll)]
 
 
 def prepared_card(headline: str, poll: PreparedPoll) -> Reply:

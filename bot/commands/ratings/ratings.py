@@ -44,12 +44,20 @@ async def _choices(chat: Chat, values: object) -> list[Choice]:
     return arguments.item_choices(rated or found, _("There are no assignments yet."))
 
 
+async def rated_assignments(chat: Chat) -> list[Assignment]:
+    assignments = await chat.lms.get_all(Assignment, without_counts=True)
+    return [each for each in assignments if each.rules.ratings_due and not each.withdrawn]
+
+
 async def _begun(chat: Chat, values: object) -> list[Choice]:
     """Students are asked for their ratings after the due date."""
-    assignments = await chat.lms.get_all(Assignment, without_counts=True)
-    begun = {each.id for each in assignments if each.rules.ratings_due and each.past_due}
+    begun = {each.id for each in await rated_assignments(chat) if each.past_due}
     choices = await _choices(chat, values)
     return [each for each in choices if each.value in begun] or choices
+
+
+def start_button(assignment_id: str) -> Button:
+    return button(_("Let teammates rate each other"), "changeassignment", assignment_id, "ratings")
 
 
 RATED_ASSIGNMENT = replace(ASSIGNMENT, choices=_choices, known=arguments.only_choice(_begun))
@@ -77,9 +85,8 @@ async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
     )
     if ratings is None:
         assignment = await find_assignment(chat, values["assignment"])
-        start = button(_("Let teammates rate each other"), "changeassignment", assignment.id, "ratings")
         headline = _("Teammates do not rate each other in {assignment}.", assignment=assignment.label)
-        return card(headline, buttons=[] if assignment.questions else [start.primary])
+        return card(headline, buttons=[] if assignment.questions else [start_button(assignment.id).primary])
     if values["team"]:
         return _team_card(ratings)
     headline = _(
@@ -91,17 +98,7 @@ async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
     members = members_of(ratings)
     owing = [member for member in members if not member.has_rated]
     note_list(owing)
-    can_rate = [
-        each.username
-        for team in ratings.teams
-        if not team.is_final
-        for each in team.members
-        if not each.has_rated
-    ]
-    remind = message_buttons(chat, can_rate if ratings.is_open else [each.username for each in owing])
-    shown = paginate(
-        sorted(ratings.teams, key=lambda team: not _disagrees(team)), values["page"], "ratings", ratings.id
-    )
+    shown = paginate(disputed_first(ratings), values["page"], "ratings", ratings.id)
     return shown.card(
         headline,
         facts(
@@ -110,20 +107,33 @@ async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
             (_("Have not rated"), names_of(owing)),
         ),
         *without_team(ratings),
-        *_outdated(ratings),
+        *outdated(ratings),
         _("A factor of 1 is an equal share of the work."),
         Listing([_team_row(ratings, team) for team in shown.items]),
-        *withheld_factors([member for member in members if member.factor_percent is not None]),
-        buttons=[
-            *(
-                _grading_buttons(ratings)
-                if any(member.factor_counts or member.is_outdated for member in members)
-                else []
-            ),
-            *(replace(each, label=_("Message those who have not rated")) for each in remind),
-            menu_button("teams", ratings.id),
-        ],
+        *withheld_among(members),
+        buttons=next_steps(chat, ratings),
+    ).at("ratings", ratings.id)
+
+
+def disputed_first(ratings: TeamRatings) -> list[RatedTeam]:
+    return sorted(ratings.teams, key=lambda team: not _disagrees(team))
+
+
+def next_steps(chat: Chat, ratings: TeamRatings) -> list[Button]:
+    teams = [team for team in ratings.teams if not (ratings.is_open and team.is_final)]
+    remind = message_buttons(
+        chat, [each.username for team in teams for each in team.members if not each.has_rated]
     )
+    can_grade = any(member.factor_counts or member.is_outdated for member in members_of(ratings))
+    return [
+        *(_grading_buttons(ratings) if can_grade else []),
+        *(replace(each, label=_("Message those who have not rated")) for each in remind),
+        menu_button("teams", ratings.id),
+    ]
+
+
+def withheld_among(members: Sequence[RatedMember]) -> list[str]:
+    return withheld_factors([member for member in members if member.factor_percent is not None])
 
 
 def members_of(ratings: TeamRatings) -> list[RatedMember]:
@@ -159,7 +169,7 @@ def withheld_factors(members: Sequence[RatedMember]) -> list[str]:
     ]
 
 
-def _outdated(ratings: TeamRatings) -> list[Content]:
+def outdated(ratings: TeamRatings) -> list[Content]:
     names = names_of([member for member in members_of(ratings) if member.is_outdated])
     if names and not (ratings.is_multiplied or ratings.column_id):
         return [_("No grade includes the ratings yet.")]
@@ -186,7 +196,7 @@ def _factor(member: RatedMember) -> str:
 
 
 def _team_name(team: RatedTeam) -> str:
-    return phrases.names_together([member.display_name for member in team.members])
+    return team.name or phrases.names_together([member.display_name for member in team.members])
 
 
 def _team_row(ratings: TeamRatings, team: RatedTeam) -> Row:
@@ -197,8 +207,12 @@ def _team_row(ratings: TeamRatings, team: RatedTeam) -> Row:
         ),
         badge=Badge(_("They disagree"), Tone.WARNING) if _disagrees(team) else None,
         body=lines(*(f"{member.display_name}: {_factor(member)}" for member in team.members)),
-        button=button(_team_name(team), "ratings", ratings.id, f"team={team.members[0].username}"),
+        button=team_button(ratings, team),
     )
+
+
+def team_button(ratings: TeamRatings, team: RatedTeam) -> Button:
+    return button(_team_name(team), "ratings", ratings.id, f"team={team.members[0].username}")
 
 
 def _team_card(ratings: TeamRatings) -> Reply:

@@ -24,7 +24,7 @@ from bot.commands.routing import menu_button
 from bot.commands.sections import router
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Badge, Listing, Row, Tone, facts
+from bot.core.blocks import Badge, Cell, Column, Listing, Narrow, Row, Tone, facts
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Arg
@@ -141,10 +141,14 @@ async def _list(chat: Chat, page: int | None) -> Reply:
             [listed(each.staff)],
             badge=Badge(ngettext("{count} student", "{count} students", each.students)),
             button=button(phrases.shorten(each.id), "sections", handle(each.id)),
+            cells=[Cell(listed(each.staff)), Cell(str(each.students))],
         )
         for each in shown.items
     ]
-    return shown.card(ngettext("{count} section", "{count} sections", shown.total), Listing(rows))
+    columns = [Column(_("Section")), Column(_("Teaching staff")), Column(_("Students"), True, Narrow.BESIDE)]
+    return shown.card(
+        ngettext("{count} section", "{count} sections", shown.total), Listing(rows, columns=columns)
+    )
 
 
 async def _sections_of(chat: Chat, words: str, page: int | None) -> Reply:

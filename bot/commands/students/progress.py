@@ -26,7 +26,7 @@ from bot.commands.routing import menu_button
 from bot.commands.students import router
 from bot.commands.students.record import Record, record_of
 from bot.core import phrases
-from bot.core.blocks import Badge, Fact, Facts, Listing, Row, facts, row_buttons
+from bot.core.blocks import Badge, Cell, Column, Fact, Facts, Listing, Narrow, Row, facts, row_buttons
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import N_, _, ngettext
@@ -95,7 +95,7 @@ async def show_progress(chat: Chat, values: ProgressArgs) -> Reply:
     reply = card(
         nobody_matches(words) if words and not shown.total else headline,
         *shown.name_search(words),
-        Listing([*map(student_row, shown.items)]),
+        progress_listing(shown.items),
         *shown.place,
         buttons=[menu_button("pending"), button(_("Students"), "students")],
         pager=shown.pager,
@@ -158,14 +158,34 @@ def _details(progress: Progress, more: Sequence[Fact] = ()) -> list[Content]:
     return [*missing_work(progress), *total_details(progress), Facts([*counts.facts, *more])]
 
 
-def student_row(progress: Progress) -> Row:
-    read, handed_in, points = (label for label, _fraction in _shares(progress))
+def progress_listing(students: Sequence[Progress]) -> Listing:
+    columns = [
+        Column(_("Student")),
+        Column(_("Materials read"), narrow=Narrow.HIDDEN),
+        Column(_("Handed in"), narrow=Narrow.HIDDEN),
+        Column(_("Points"), True),
+        Column(_("Total"), True, Narrow.BESIDE),
+    ]
+    return Listing([*map(_student_row, students)], columns=columns)
+
+
+def _student_row(progress: Progress) -> Row:
+    shares = _shares(progress)
+    read, handed_in, points = (label for label, _fraction in shares)
     details = [_("read {share}", share=read), _("handed in {share}", share=handed_in)]
     state = _("{share} points", share=points) if progress.assignments_graded else _("no grades yet")
+    total = ""
     if progress.assignments_graded and progress.total is not None:
-        details, state = [*details, state], total_or_reason(progress.total)
-    opening = button(phrases.shorten(progress.student_name), "progress", progress.student)
-    return Row(progress.student_name, details, badge=Badge(state), button=opening)
+        total = total_or_reason(progress.total)
+        details, state = [*details, state], total
+    return Row(
+        progress.student_name,
+        details,
+        badge=Badge(state),
+        button=button(phrases.shorten(progress.student_name), "progress", progress.student),
+        cells=[*(Cell(label, share=share) for label, share in shares[:2]), Cell(points), Cell(total)],
+        picture="avatar",
+    )
 
 
 def _shares(progress: Progress) -> list[tuple[str, float]]:

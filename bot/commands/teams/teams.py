@@ -27,6 +27,7 @@ from bot.client import (
     TeamMember,
     TeamRatings,
     User,
+    Window,
     team_change,
 )
 from bot.commands.assignments.assignment_lines import open_button
@@ -49,7 +50,7 @@ from bot.content.tables.spoilt_cells import why_lost
 from bot.content.tables.student_rows import StudentRows, users_in_rows
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
-from bot.core.blocks import Listing, Row
+from bot.core.blocks import SEPARATOR, Cell, Column, Listing, Narrow, Row
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption, ItemArg, NameArg, OptionalFiles, PeopleArg
 from bot.core.declarations.args import Choice, Option
@@ -63,7 +64,7 @@ from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
-from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, read_page, saved_card, searched
+from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched
 from bot.replies.publication import unless_unpublished
 from protos.limits import (
     DISPLAY_NAME_CHARACTERS_MAX,
@@ -119,30 +120,15 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
         details = [assignment.label, *team_size(assignment)]
     instructor, words = chat.role is Role.INSTRUCTOR, values["search"]
     of = [wanted] if wanted else []
-    if words:
-        found = [
-            team for team in await chat.lms.get_all(Team, assignment_id=wanted) if _has_name(team, words)
-        ]
-        found.sort(
-            key=lambda team: (
-                arguments.number_of(team.assignment_id),
-                [*map(_by_name, _joined_by_name(team))],
-            )
-        )
-        shown = paginate(found, values["page"], "teams", *of, *searched(words))
-    else:
-        shown = await read_page(
-            partial(chat.lms.get_part, Team, assignment_id=wanted),
-            values["page"],
-            "teams",
-            *of,
-            by_family_name=True,
-        )
-    without = []
-    if instructor and wanted and shown.total and not words:
-        first = ListSlice(0, NAMES_SHOWN, by_family_name=True)
-        alone = await chat.lms.get_part(User, first, enabled_role=Role.STUDENT.value, without_team=wanted)
-        without = _without_team([user.name for user in alone.items], alone.total)
+    shown = await read_page(
+        partial(teams_part, chat, wanted, words or ""),
+        values["page"],
+        "teams",
+        *of,
+        *searched(words),
+        by_family_name=True,
+    )
+    without = await without_partner(chat, wanted) if shown.total and not words else []
     if shown.total:
         headline = ngettext("{count} team", "{count} teams", shown.total)
     elif words:
@@ -160,7 +146,27 @@ async def list_teams(chat: Chat, values: TeamsArgs) -> Reply:
             menu_button("assignments"),
             *await rating_offers(chat, assignment, has_teams=bool(shown.total or words)),
         ],
+    ).at("teams", wanted, words)
+
+
+async def teams_part(chat: Chat, assignment_id: str, words: str, part: ListSlice) -> Window[Team]:
+    """Without `assignment_id`, the teams of all assignments."""
+    if not words:
+        return await chat.lms.get_part(Team, part, assignment_id=assignment_id)
+    teams = await chat.lms.get_all(Team, assignment_id=assignment_id)
+    found = sorted(
+        (team for team in teams if _has_name(team, words)),
+        key=lambda team: (arguments.number_of(team.assignment_id), [*map(_by_name, _joined_by_name(team))]),
     )
+    return Window(tuple(found[part.skip : part.skip + part.size]), len(found))
+
+
+async def without_partner(chat: Chat, assignment_id: str) -> list[str]:
+    if chat.role is not Role.INSTRUCTOR or not assignment_id:
+        return []
+    first = ListSlice(0, NAMES_SHOWN, by_family_name=True)
+    alone = await chat.lms.get_part(User, first, enabled_role=Role.STUDENT.value, without_team=assignment_id)
+    return _without_team([user.name for user in alone.items], alone.total)
 
 
 @Replaceable
@@ -569,15 +575,38 @@ def team_row(chat: Chat, team: Team, *, of_assignment: bool) -> Row:
     """In the list `of_assignment`, the row does not repeat that."""
     invited = [member for member in team.members if member.invited]
     actions = [] if chat.role is Role.INSTRUCTOR else team_buttons(team)
-    return Row(
-        member_names(_joined_by_name(team)),
-        [
+    row = _named_row(team, _joined_by_name(team))
+    return replace(
+        row,
+        details=[
+            *row.details,
             "" if of_assignment else phrases.item_label(team.assignment_id, team.assignment_title),
             _("invited: {names}", names=member_names(invited)) if invited else "",
         ],
         actions=actions,
         action_label=_("Join") if team.invited else _("Leave"),
     )
+
+
+def team_listings(chat: Chat, teams: Sequence[Team], *, of_assignment: bool) -> list[Listing]:
+    """A table, with a group for each assignment."""
+    columns = [Column(_("Team")), Column(_("Members")), Column(_("Size"), True, Narrow.HIDDEN)]
+    groups: dict[str, list[Row]] = {}
+    for team in (each for each in teams if each.members):
+        joined, invited = _joined_by_name(team), [member for member in team.members if member.invited]
+        waiting = _("invited: {names}", names=member_names(invited)) if invited else ""
+        row = replace(
+            team_row(chat, team, of_assignment=True),
+            title=team.name or _("Team of {name}", name=(joined or invited)[0].display_name),
+            cells=[
+                Cell(SEPARATOR.join(filter(None, (member_names(joined), waiting)))),
+                Cell(str(len(joined))),
+            ],
+            picture="people",
+        )
+        heading = "" if of_assignment else phrases.item_label(team.assignment_id, team.assignment_title)
+        groups.setdefault(heading, []).append(row)
+    return [Listing(rows, heading, columns) for heading, rows in groups.items()]
 
 
 def _named_row(team: Team, members: Sequence[TeamMember]) -> Row:

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import announce, set_assignment
 from tests.bot.web.test_overview import hand_in, overview, showing
 
@@ -195,7 +195,9 @@ async def test_the_form_of_a_material_says_how_it_gets_into_a_week(room) -> None
     grace = await room.open("grace")
     assert "For example Week 5." in json.dumps(await grace.say("/upload"))
     await grace.say('/upload Clocks topic="Week 5" notify=no', files=[await grace.upload("a.md", b"Tick.")])
-    assert "Week 5 · This week" in str((await place(grace, "materials"))["groups"])
+    (week,) = (await place(grace, "materials"))["groups"]
+    assert (week["heading"], week["note"]) == ("Week 5", "This week")
+    assert week["rows"][0]["cells"][0]["text"] == "Document"
 
 
 async def test_places_lead_to_a_copy_to_extra_time_and_to_the_roster(room) -> None:
@@ -214,6 +216,44 @@ async def test_places_lead_to_a_copy_to_extra_time_and_to_the_roster(room) -> No
         await page.say("/cancel")
     assert "Make a copy" not in json.dumps(await place(ada, "assignments", item="A1"))
     assert "Import a roster" not in json.dumps(await place(grace, "progress"))
+
+
+async def test_teams_and_their_ratings_are_tables_with_the_names_of_the_teams(room) -> None:
+    grace, ada, edsger = [await room.open(name) for name in ("grace", "ada", "edsger")]
+    assert (await place(grace, "teams"))["empty"]["button"]["data"] == "setteams"
+    await grace.say("/newassignment Essay 10 +1d ratings=+3d Write.")
+    await grace.press("Confirm")
+    file = await grace.upload("teams.csv", b"team,username\nKites,linus\nKites,ada\n")
+    await grace.say("/setteams A1", files=[file])
+    await grace.press("Confirm")
+    for reader in (grace, ada):
+        (team,) = (await place(reader, "teams"))["groups"][0]["rows"]
+        assert [team["title"], *(cell["text"] for cell in team["cells"])] == ["Kites", "Ada and Linus", "2"]
+    assert titles(await place(grace, "teams", words="kite")) == ["Kites"]
+    assert titles(await place(edsger, "teams", item="A1")) == []
+    rated = await place(grace, "ratings")
+    assert (rated["groups"][0]["heading"], titles(rated)) == ("Kites", ["Ada", "Linus"])
+    assert rated["facts"][0] == "0 of 2 have rated"
+    with pytest.raises(Refused, match="403"):
+        await ada.act("ratings", {"item": "A1"})
+
+
+async def test_accounts_are_a_tab_of_students_for_those_who_manage_them(room) -> None:
+    grace, root = await room.open("grace"), await room.open("root")
+    assert [tab["link"] for tab in (await place(grace, "progress"))["tabs"]] == [
+        "students",
+        "progress",
+        "teams",
+    ]
+    staff = await place(root, "users", chip="instructor")
+    assert (staff["title"], staff["tabs"]) == ("Users", [])
+    assert "Grace" in str(titles(staff))
+    assert "Ada" not in str(titles(staff))
+    await root.say("/teach")
+    await root.press("Confirm")
+    view = await place(root, "users")
+    assert (view["title"], view["tabs"][-1]["isChosen"]) == ("Students", True)
+    assert "users:ada" in [each["data"] for each in (await place(root, "progress", item="ada"))["buttons"]]
 
 
 async def test_the_page_of_a_quiz_has_its_time_limit(room) -> None:

@@ -91,6 +91,7 @@ export interface Queries {
   quiz_attempt: { data: ShownAttempt; result: StoredAttempt };
   quiz_to_edit: { data: WhichQuizData; result: QuizToEdit };
   quiz_writers: { data: FindWritersData; result: Writers };
+  ratings: { data: PlaceRequest; result: PlaceView };
   regions: { data: WhichRegions; result: MarkedRegions };
   review_desk: { data: ReviewKeyData; result: ReviewDesk };
   reviews: { data: PlaceRequest; result: PlaceView };
@@ -99,6 +100,7 @@ export interface Queries {
   student_actions: { data: TickedStudents; result: StudentActions };
   students: { data: StudentFilter; result: StudentTable };
   submissions: { data: PlaceRequest; result: PlaceView };
+  teams: { data: PlaceRequest; result: PlaceView };
   thread: { data: WhichThread; result: ThreadView };
   thread_form: { data: Record<string, never>; result: ThreadForm };
   threads: { data: WhichThreads; result: ThreadList };
@@ -862,6 +864,7 @@ export interface Outline {
   weeks: OutlineGroup[];
   others: OutlineGroup[];
   nextWeek: number | null;
+  columns: Column[];
 }
 
 export interface OutlineGroup {
@@ -883,6 +886,7 @@ export interface OutlineItem {
   isUnpublished: boolean;
   isVisible: boolean;
   isWithdrawn: boolean;
+  kind: string;
 }
 
 export interface OwnVote {
@@ -1434,6 +1438,8 @@ export interface StudentTable {
   actions: Button[];
   buttons: Button[];
   pastTerm: string;
+  tabs: ViewOption[];
+  classSize: number;
 }
 
 export interface TakeBackComment {

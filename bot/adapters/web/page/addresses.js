@@ -24,8 +24,10 @@ const PLACES = {
   pending: "A\\d{1,9}",
   polls: "[FL]\\d{1,9}",
   progress: USER,
+  ratings: "A\\d{1,9}",
   reviews: "[AS]\\d{1,9}",
   submissions: `[AS]\\d{1,9}|${USER}`,
+  teams: "A\\d{1,9}",
   users: USER,
 };
 const ALIASES = new Map([

@@ -15,15 +15,18 @@ export function keepStillWhileDragging(event) {
 }
 
 /**
- * For `pointerdown` on a tile. The list keeps its order until the drop.
+ * For `pointerdown` on a tile, or on its handle. The list keeps its order until the drop.
  * @param {PointerEvent} start
  * @param {(position: number) => void} onDrop
+ * @param {{list: HTMLElement, tiles: Element[]}} [among] if the tiles are not all children of the list
  */
-export function beginDrag(start, onDrop) {
-  const tile = /** @type {HTMLElement} */ (start.currentTarget);
-  const list = /** @type {HTMLElement} */ (tile.parentElement);
-  const isOnButton = start.target instanceof Element && start.target.closest("button");
-  if (start.button !== 0 || !start.isPrimary || isOnButton || list.children.length < 2) return;
+export function beginDrag(start, onDrop, among) {
+  const handle = /** @type {HTMLElement} */ (start.currentTarget);
+  const list = among?.list ?? /** @type {HTMLElement} */ (handle.parentElement);
+  const tiles = among?.tiles ?? [...list.children];
+  const tile = /** @type {HTMLElement} */ (tiles.find((each) => each.contains(handle)));
+  const isOnButton = start.target instanceof Element && (start.target.closest("button") ?? handle) !== handle;
+  if (start.button !== 0 || !start.isPrimary || isOnButton || tiles.length < 2) return;
   const scroller = scrollerOf(list);
   const listTop = list.getBoundingClientRect().top;
   const listening = new AbortController();
@@ -33,7 +36,10 @@ export function beginDrag(start, onDrop) {
   let frame = 0;
   let drawnAt = 0;
   const hasMoved = () => Math.hypot(pointer.x - start.x, pointer.y - start.y) > SLACK_PIXELS;
-  const target = () => [...list.children].find((other) => other !== tile && isUnder(pointer, other));
+  /** @param {number} slack */
+  const tileWithin = (slack) => tiles.find((other) => other !== tile && isUnder(pointer, other, slack));
+  // The gap around a tile counts too.
+  const target = () => tileWithin(1) ?? tileWithin(SLACK_PIXELS);
 
   function lift() {
     tile.classList.add("is-dragged");
@@ -49,7 +55,7 @@ export function beginDrag(start, onDrop) {
     const scrolled = listTop - list.getBoundingClientRect().top;
     tile.style.translate = `${pointer.x - start.x}px ${pointer.y - start.y + scrolled}px`;
     const covered = target();
-    for (const other of list.children) other.classList.toggle("is-target", other === covered);
+    for (const other of tiles) other.classList.toggle("is-target", other === covered);
     frame = requestAnimationFrame(draw);
   }
 
@@ -58,7 +64,7 @@ export function beginDrag(start, onDrop) {
     clearTimeout(holding);
     cancelAnimationFrame(frame);
     tile.style.translate = "";
-    for (const other of list.children) other.classList.remove("is-dragged", "is-target");
+    for (const other of tiles) other.classList.remove("is-dragged", "is-target");
   }
 
   /** @param {PointerEvent} event */
@@ -73,7 +79,7 @@ export function beginDrag(start, onDrop) {
   function drop() {
     const covered = frame && target();
     end();
-    if (covered) onDrop([...list.children].indexOf(covered));
+    if (covered) onDrop(tiles.indexOf(covered));
   }
 
   const options = { signal: listening.signal };
@@ -83,10 +89,10 @@ export function beginDrag(start, onDrop) {
   addEventListener("contextmenu", (event) => event.preventDefault(), options);
 }
 
-/** @type {(pointer: PointerEvent, tile: Element) => boolean} the gap around the tile counts too */
-function isUnder({ x, y }, tile) {
+/** @type {(pointer: PointerEvent, tile: Element, slack: number) => boolean} */
+function isUnder({ x, y }, tile, slack) {
   const { left, right, top, bottom } = tile.getBoundingClientRect();
-  return Math.max(left - x, x - right, top - y, y - bottom) < SLACK_PIXELS;
+  return Math.max(left - x, x - right, top - y, y - bottom) < slack;
 }
 
 /** @type {(element: Element) => Element} */

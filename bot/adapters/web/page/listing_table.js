@@ -19,10 +19,13 @@ export function TableListing({ block, controls }) {
  * @param {{groups: (Group & {attributes?: object})[], controls: Controls}} props
  */
 export function ListingTable({ groups, controls }) {
-  /** @param {Row} row */
-  const drawn = (row) => ({ ...rowParts(row, controls), cells: (row.cells ?? []).map(cellContent) });
   return html`<${DataTable} columns=${groups[0].columns ?? []}
-    groups=${groups.map((group) => ({ ...group, rows: group.rows.map(drawn) }))} />`;
+    groups=${groups.map((group) => ({ ...group, rows: group.rows.map((row) => tableRow(row, controls)) }))} />`;
+}
+
+/** @type {(row: Row, controls: Controls) => import("./components/table.js").TableRow} */
+export function tableRow(row, controls) {
+  return { ...rowParts(row, controls), cells: (row.cells ?? []).map(cellContent) };
 }
 
 /** @param {Cell} cell */

@@ -75,7 +75,9 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     place = grace.page.locator("#place")
     await grace.page.goto(f"{grace.url}#assignments/A1")
     await grace.choose("Peer reviews")
-    await expect(place).to_contain_text("median 17.5 / 20")
+    await expect(place.locator("tr.opens", has_text="Linus").locator(".number, .beside")).to_have_text(
+        "17.5 / 20"
+    )
     await grace.screenshot("review-staff")
     await place.get_by_role("button", name="Linus").click()
     await expect(place).to_contain_text("Say <b>why</b> it holds.")

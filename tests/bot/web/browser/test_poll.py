@@ -25,7 +25,7 @@ async def window_of(tab: Tab, opener: Locator) -> Tab:
 async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(site) -> None:
     grace = await site.open("grace", viewport={"width": 1366, "height": 768})
     await grace.place("Polls").click()
-    await expect(grace.view).to_contain_text("no polls yet")
+    await expect(grace.view).to_contain_text("No polls yet")
     await grace.screenshot("polls-empty")
     await grace.view_button("Prepare a poll").click()
     await grace.page.get_by_role("textbox", name="Question").fill("Which solves $y' = -y^2$?")
@@ -47,14 +47,14 @@ async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(si
 
     await (await site.other("alan")).say("/preparepoll Is it clear? yes / no")
     await grace.resize({"width": 390, "height": 760})
-    await grace.place("Overview").click()
-    await grace.overview.get_by_role("button", name="Polls", exact=True).click()
+    await grace.place("Course").click()
+    await grace.place("Polls").click()
     await grace.view_button("Open the poll").first.click()
     await expect(grace.view_button("Close the poll")).to_be_visible()
     await grace.screenshot("polls-opened-phone")
     await grace.page.goto(f"{grace.url}#polls")
     await (await site.other("ada")).say("/vote c")
-    await expect(grace.view).to_contain_text("Open now · 1 vote")
+    await expect(grace.view.locator("tbody", has_text="Open now")).to_contain_text("1 vote")
     await grace.check_screen("polls-phone")
 
     await grace.page.evaluate("() => { window.open = () => null }")  # as with a pop-up blocker
@@ -70,7 +70,7 @@ async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(si
     await expect(next_poll).to_be_enabled()
     assert not await next_poll.evaluate(REACTS_TO_SECOND_CLICK)
     await next_poll.click()
-    await expect(grace.view).to_contain_text("Open now · 0 votes")
+    await expect(grace.view.locator("tbody", has_text="Open now")).to_contain_text("0 votes")
     await grace.resize({"width": 1366, "height": 768})
     await grace.screenshot("polls-list")
 

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
 def names(tab: Tab) -> Locator:
-    return tab.view.locator("tbody a")
+    return tab.view.locator("tbody .row-target")
 
 
 def action(tab: Tab, label: str) -> Locator:
@@ -94,7 +94,8 @@ async def test_on_a_phone_those_who_are_behind_are_one_press_away_and_get_a_sect
     await course.assign()
     await give_points(course, ada=19, edsger=9, linus=4)
     grace = await site.open("grace", **PHONE)
-    await grace.overview.get_by_role("button", name="Students", exact=True).tap()
+    await grace.place("Class").tap()
+    await grace.place("Students").tap()
     await grace.view_button("Falling behind").tap()
     await expect(grace.view.get_by_role("rowheader")).to_have_text(["Linustotal 20%", "Edsgertotal 45%"])
     async with grace.page.expect_response(lambda sent: "linus" in (sent.request.post_data or "")) as ticks:

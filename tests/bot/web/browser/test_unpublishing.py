@@ -28,8 +28,9 @@ async def test_an_unpublished_week_leaves_a_phone_at_its_next_connection(site: S
     await ada.page.context.set_offline(True)
 
     grace = await site.open("grace", viewport=DESKTOP, fragment="#materials")
-    week = grace.view.get_by_role("group", name="Week 2")
+    week = grace.view.get_by_role("rowgroup", name="Week 2")
     await grace.screenshot("unpublish-week-before")
+    await grace.view_button("More about Week 2").click()
     await week.get_by_role("button", name="Unpublish").click()
     await expect(grace.task).to_contain_text("Unpublish “Week 2”?")
     await grace.check_screen("unpublish-week-card")
@@ -40,7 +41,7 @@ async def test_an_unpublished_week_leaves_a_phone_at_its_next_connection(site: S
     await ada.page.context.set_offline(False)
     await until_stored(ada, lambda stored: not any(":material:" in name for name in stored))
     assert "colonies" not in repr(await cached(ada))
-    await expect(ada.view).to_contain_text("There are no materials yet.")
+    await expect(ada.view).to_contain_text("No materials yet")
 
     await week.get_by_role("button", name="Week 2 notes", exact=True).click()
     await expect(grace.view).to_contain_text("Unpublished: only staff see it.")

@@ -8,6 +8,7 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.tabs import Tab
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -23,6 +24,11 @@ def day(days_ahead: int) -> str:
     return f"{datetime.now(UTC) + timedelta(days_ahead):%Y-%m-%d}"
 
 
+async def choose_for(tab: Tab, title: str, label: str) -> None:
+    await tab.view_button(f"More about {title}").click()
+    await tab.view_button(label).click()
+
+
 async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     grace = await site.open("grace", viewport={"width": 1366, "height": 768})
     ada = await site.open("ada", fragment="#materials")
@@ -36,7 +42,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
         await page.keyboard.press("Enter")
         await expect(view.get_by_role("heading", name=title)).to_be_visible()
         await expect(grace.view_button("Add a week")).to_be_focused()
-    week = view.get_by_role("group", name="Week 1: Birds")
+    week = view.get_by_role("rowgroup", name="Week 1: Birds")
     items = week.locator(".row-target")
     await week.evaluate(DROP, ["herons.txt", "hw1_solutions.txt", "owls.txt"])
     await expect(items).to_have_text(["herons", "owls"])
@@ -52,15 +58,15 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(items).to_have_text(["herons", "owls", "Count"])
 
     # The focus moves with the row, so a key can be pressed again.
-    await grace.view_button("Move “herons” down").press("Enter")
+    await grace.view_button("Move “herons”").press("ArrowDown")
     await expect(items).to_have_text(["owls", "herons", "Count"])
-    await page.keyboard.press("Enter")
-    await grace.view_button("Move “Week 1: Birds” down").press("Enter")
+    await page.keyboard.press("ArrowDown")
+    await grace.view_button("Move “Week 1: Birds”").press("ArrowDown")
     for old, new in (("owls", "Owls"), ("Count", "Census")):
-        await grace.view_button(f"Edit “{old}”").click()
+        await choose_for(grace, old, "Rename or move")
         await week.get_by_label("Title").fill(new)
         await page.keyboard.press("Enter")
-        await expect(grace.view_button(f"Edit “{new}”")).to_be_focused()
+        await expect(grace.view_button(f"More about {new}")).to_be_focused()
     await expect(items).to_have_text(["Owls", "Census", "herons"])
     await expect(view.locator(".week h3")).to_have_text(["Week 2: Bats", "Week 1: Birds"])
 
@@ -85,9 +91,9 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(week).to_contain_text("Students do not see 4 items yet.")
     await grace.close_result()
     await grace.resize({"width": 390, "height": 844})
-    await grace.view_button("Edit “Owls”").click()
+    await choose_for(grace, "Owls", "Rename or move")
     await grace.check_screen("weeks-phone")
-    await expect(ada.view).to_contain_text("There are no materials yet.")
+    await expect(ada.view).to_contain_text("No materials yet")
 
     await week.get_by_role("button", name="Publish now").click()
     await grace.task.get_by_role("button", name="Publish", exact=True).click()
@@ -99,10 +105,19 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await ada.screenshot("weeks-student")
 
     await grace.close_result()
-    await grace.view_button("Edit “herons”").click()
+    await choose_for(grace, "herons", "Rename or move")
     await week.get_by_label("Title").fill("Herons")
     await week.get_by_role("combobox").select_option(label="Week 2: Bats")
     await grace.view_button("Save").click()
-    await expect(view.get_by_role("group", name="Week 2: Bats").locator(".row-target")).to_have_text(
+    await expect(view.get_by_role("rowgroup", name="Week 2: Bats").locator(".row-target")).to_have_text(
         ["Herons"]
     )
+
+    await grace.resize({"width": 1366, "height": 768})
+    await grace.view_button("Move “Census”").hover()
+    await page.mouse.down()
+    await view.locator("tr.row", has_text="Herons").hover()
+    await page.mouse.up()
+    await choose_for(grace, "Owls", "Move down")
+    await expect(view.locator(".row-target")).to_have_text(["Census", "Herons", "Check", "Owls"])
+    await expect(view.locator("tr.row", has_text="Check")).to_contain_text("Quiz")

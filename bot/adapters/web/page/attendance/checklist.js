@@ -2,6 +2,7 @@
 // It has the whole list, so that its search needs no connection.
 
 import { actions } from "../actions.js";
+import { SearchField } from "../components/filters.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useState } from "../ui.js";
@@ -73,8 +74,9 @@ export function Checklist({ lecture, title }) {
     );
   }
   /** @param {KeyboardEvent} event */
-  function markOnlyMatch({ key, isComposing }) {
-    if (key !== "Enter" || isComposing || wanted.length === 0 || shown.length !== 1) return;
+  function markOnlyMatch({ key, isComposing, target }) {
+    if (!(target instanceof HTMLInputElement) || key !== "Enter" || isComposing) return;
+    if (wanted.length === 0 || shown.length !== 1) return;
     markAll(shown, "present");
     setWords("");
   }
@@ -91,11 +93,8 @@ export function Checklist({ lecture, title }) {
   else if (isLeftOut) progress = _("does not count");
   const canUndo = markedTogether.length > 0;
   return html`
-    <div class="filters checklist-bar">
-      <div class="search">
-        <input type="search" maxlength="100" aria-label=${_("Search by name")} placeholder=${_("Search")} value=${words}
-          onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setWords(target.value)} onKeyDown=${markOnlyMatch} />
-      </div>
+    <div class="toolbar checklist-bar" onKeyDown=${markOnlyMatch}>
+      <${SearchField} label=${_("Search by name")} value=${words} onInput=${setWords} />
       <button type="button" class="button" disabled=${wanted.length > 0 || !(canUndo || rest.length > 0)} onClick=${canUndo ? undo : markRest}>
         <span key=${canUndo}>${canUndo ? _("Undo") : _("Mark the rest present")}</span>
       </button>

@@ -24,6 +24,8 @@ const COLUMN_REM = 7;
  * @property {unknown} [actions] buttons in sight
  * @property {unknown} [menu] buttons behind the three dots
  * @property {object} [attributes] of its element
+ * @property {unknown} [handle] for dragging
+ * @property {unknown} [below] a form across all columns
  */
 
 /**
@@ -32,8 +34,12 @@ const COLUMN_REM = 7;
  * @property {string} [key]
  * @property {string} [heading]
  * @property {unknown} [note] after the heading
- * @property {unknown} [actions] at the end of the heading. With them, a group without rows is shown too
+ * @property {unknown} [actions] at the end of the heading
+ * @property {unknown} [menu] with it, a group without rows is shown too
  * @property {object} [attributes] of its element
+ * @property {unknown} [handle]
+ * @property {unknown} [below] the heading
+ * @property {unknown} [footer]
  */
 
 /**
@@ -43,7 +49,7 @@ const COLUMN_REM = 7;
 export function DataTable({ columns, rows = [], groups = [{ rows }], label, hasFigures }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const isNarrow = useNarrow(frame, hasFigures ? 0 : TITLE_REM + COLUMN_REM * (columns.length - 1));
-  const hasEnd = groups.some((group) => group.rows.some((row) => row.actions || row.menu));
+  const hasEnd = groups.some((group) => [group, ...group.rows].some((row) => row.actions || row.menu));
   const span = (isNarrow ? 2 : columns.length) + Number(hasEnd);
   return html`
     <div class="data-table ${isNarrow ? "narrow" : ""} ${hasFigures ? "figures" : ""}" ref=${frame}
@@ -57,22 +63,42 @@ export function DataTable({ columns, rows = [], groups = [{ rows }], label, hasF
           </tr></thead>`
         }
         ${groups.map(
-          ({ heading, note, rows, actions, attributes, key }, at) => html`
-            <tbody key=${key ?? at} ...${attributes}>
-              ${
-                heading &&
-                (rows.length > 0 || actions) &&
-                html`<tr class="table-group"><th scope="rowgroup" colspan=${span}><div class="group-head">
-                  <h3 key=${heading}>${heading}</h3>${note && html` <span class="group-note">${note}</span>`}
-                  ${actions && html`<div class="row-actions">${actions}</div>`}
-                </div></th></tr>`
-              }
-              ${rows.map((row, at) => html`<${Line} key=${row.key ?? at + row.name} row=${row} columns=${columns} isNarrow=${isNarrow} hasEnd=${hasEnd} />`)}
+          (group, at) => html`
+            <tbody key=${group.key ?? at} ...${group.attributes}>
+              ${headingLine(group, span)}
+              ${across(group.below, span, "below")}
+              ${group.rows.flatMap((row, at) => [
+                html`<${Line} key=${row.key ?? at + row.name} row=${row} columns=${columns} isNarrow=${isNarrow} hasEnd=${hasEnd} />`,
+                across(row.below, span, `below ${row.key}`),
+              ])}
+              ${across(group.footer, span, "footer")}
             </tbody>`,
         )}
       </table>
     </div>`;
 }
+
+/** @type {(group: TableGroup, span: number) => unknown} */
+function headingLine({ heading, note, handle, rows, actions, menu }, span) {
+  if (!heading || !(menu || rows.length > 0)) return null;
+  return html`
+    <tr key="heading" class="table-group"><th scope="rowgroup" colspan=${span}><div class="group-head">
+      ${handle}
+      <div class="row-text"><h3 key=${heading}>${heading}</h3>${note && html` <span class="group-note">${note}</span>`}</div>
+      ${(actions || menu) && rowActions(heading, actions, menu)}
+    </div></th></tr>`;
+}
+
+/** @type {(content: unknown, span: number, key: string) => unknown} */
+const across = (content, span, key) =>
+  content && html`<tr key=${key}><td colspan=${span}>${content}</td></tr>`;
+
+/** @type {(title: string, actions: unknown, menu: unknown) => unknown} */
+const rowActions = (title, actions, menu) => html`
+  <div class="row-actions">
+    ${actions}
+    ${menu && html`<${Menu} label=${_("More about {title}", { title })}>${menu}<//>`}
+  </div>`;
 
 /**
  * @param {{current: HTMLElement | null}} frame
@@ -112,6 +138,7 @@ function Line({ row, columns: [, ...columns], isNarrow, hasEnd }) {
     <tr class="row ${row.opens ? "opens" : ""}" onClick=${openRow} ...${row.attributes}>
       <th scope="row">
         <div class="row-head">
+          ${row.handle}
           ${row.picture && html`<span class="row-picture">${row.picture}</span>`}
           <div class="row-text">
             <div class="row-title">${row.title ?? row.name}</div>
@@ -121,12 +148,6 @@ function Line({ row, columns: [, ...columns], isNarrow, hasEnd }) {
         </div>
       </th>
       ${cells}
-      ${
-        hasEnd &&
-        html`<td key="end" class="row-end"><div class="row-actions">
-          ${row.actions}
-          ${row.menu && html`<${Menu} label=${_("More about {title}", { title: row.name })}>${row.menu}<//>`}
-        </div></td>`
-      }
+      ${hasEnd && html`<td key="end" class="row-end">${rowActions(row.name, row.actions, row.menu)}</td>`}
     </tr>`;
 }

@@ -1,5 +1,6 @@
 // The place "This device": the app on the home screen, notifications, and what is kept for offline use.
 
+import { PageHeader } from "../components/header.js";
 import { isTouch, isWriting } from "../focus.js";
 import { IconButton } from "../icons.js";
 import { navigation } from "../navigation.js";
@@ -25,8 +26,8 @@ export function Place({ isShown }) {
     "The app and offline reading need an https address, and a browser window that is not private or inside another app.",
   );
   return html`
-    <section id="device" class="pane device" tabindex="0" inert=${!isShown} aria-labelledby="device-title">
-      <h2 id="device-title" ref=${heading} tabindex="-1">${_("This device")}</h2>
+    <section id="device" class="pane device" tabindex="0" inert=${!isShown} aria-label=${_("This device")}>
+      <div ref=${heading} tabindex="-1"><${PageHeader} title=${_("This device")} /></div>
       ${canKeep() ? html`<${HomeScreen} />` : html`<section><p>${unable}</p></section>`}
       <${Notifications} />
       ${canKeep() && html`<${Offline} />`}

@@ -169,8 +169,9 @@ function Summary({ visit, view }) {
  * The prominent button, the plain ones, and those for the menu. What the content offers itself is left out.
  * @param {PlaceView} view
  */
-function ranked({ buttons, details, empty }) {
-  const shown = new Set(buttonsIn([details, empty]).map(({ data }) => data));
+function ranked({ buttons, details, empty, groups }) {
+  const isEmpty = groups.every(({ rows }) => rows.length === 0);
+  const shown = new Set(buttonsIn([details, isEmpty && empty]).map(({ data }) => data));
   const loose = buttons.filter(({ data }) => !shown.has(data));
   const first = loose.find(({ weight }) => weight === "primary");
   /** @param {string[]} weights */

@@ -1,8 +1,12 @@
 // The place Students: its filters, the buttons for the shown or ticked students, and the table.
 
 import { query } from "../actions.js";
+import { STUDENTS } from "../addresses.js";
 import { RequestError } from "../api.js";
 import { ReplyButton } from "../blocks.js";
+import { Tabs } from "../components/filters.js";
+import { PageHeader } from "../components/header.js";
+import { EmptyState } from "../components/notes.js";
 import { focusChat, isWriting } from "../focus.js";
 import { choose, navigation } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
@@ -59,23 +63,38 @@ export function Place({ address, isShown }) {
     frame.current?.querySelector("tbody")?.querySelector("input")?.focus();
   }
   const problem = view ? _("This may be out of date. {reason}", { reason: failure }) : failure;
+  const isEmpty = view?.classSize === 0 && Object.keys(filter.conditions).length === 0;
   return html`
     <section id="place" class="pane students" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure} aria-label=${_("Students")}>
       <div class="place-content" ref=${content} tabindex="-1">
-        <div class="students-title">
-          <h2>${_("Students")}</h2>
-          ${view?.buttons.map((button) => html`<${ReplyButton} key=${button.data} button=${button} controls=${CONTROLS} />`)}
-        </div>
+        <${Header} view=${view} />
         ${view?.pastTerm && html`<p class="banner">${view.pastTerm}</p>`}
-        <${FilterBar} conditions=${filter.conditions} view=${view} onEnter=${focusResult} onChange=${changeConditions} />
+        ${!isEmpty && html`<${FilterBar} conditions=${filter.conditions} view=${view} onEnter=${focusResult} onChange=${changeConditions} />`}
         ${failure && html`<p class="problem" role="alert">${problem}</p>`}
-        <p class="students-count" role="status">
-          ${view && html`<strong key=${view.headline}>${view.headline}</strong>${view.notes.map((note) => ` · ${note}`)}`}
-          ${!view && !failure && _("Loading…")}
-        </p>
+        ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
         ${view && view.rows.length > 0 && html`<${Actions} buttons=${view.actions} /><${Table} view=${view} />`}
+        ${
+          view?.rows.length === 0 &&
+          (isEmpty
+            ? html`<${EmptyState} picture="people" title=${_("No students yet")} text=${_("Invite the class with one link.")} />`
+            : html`<${EmptyState} picture="search" title=${_("No student matches these filters")} />`)
+        }
+        <p class="visually-hidden" role="status">${view?.headline}</p>
       </div>
     </section>`;
+}
+
+/** @param {{view: import("../action_types.js").StudentTable | null}} props */
+function Header({ view }) {
+  const buttons = (view?.buttons ?? []).map(
+    (button) => html`<${ReplyButton} key=${button.data} button=${button} controls=${CONTROLS} />`,
+  );
+  return html`
+    <div class="summary">
+      <${PageHeader} title=${_("Students")} facts=${view ? [view.headline, ...view.notes] : []}
+        primary=${buttons[0]} secondary=${buttons[1]} menu=${buttons.slice(2)} />
+      <${Tabs} label=${_("Students")} options=${view?.tabs ?? []} chosen=${STUDENTS} onChoose=${choose} />
+    </div>`;
 }
 
 /** @param {Record<string, string>} changes */

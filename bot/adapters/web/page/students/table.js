@@ -1,5 +1,8 @@
 // The rows of the students. Tab stops at one row only, and the arrow keys lead to the others.
+// They have the look of `DataTable`, which has no ticks and no sorting.
 
+import { Avatar } from "../components/labels.js";
+import { go } from "../navigation.js";
 import { _ } from "../texts.js";
 import { html, useMemo, useState } from "../ui.js";
 import { sortedBy } from "./filter.js";
@@ -27,12 +30,12 @@ export function Table({ view: { columns, rows } }) {
   function head({ title, sortBy, isNumber }) {
     const onClick = () => setFilter(sortedBy({ ...filter, sortBy: filter.sortBy || order }, sortBy));
     return html`
-      <th key=${title} scope="col" class=${isNumber ? "is-number" : undefined} aria-sort=${sortBy && sortBy === order ? direction : undefined}>
+      <th key=${title} scope="col" class=${isNumber ? "number" : undefined} aria-sort=${sortBy && sortBy === order ? direction : undefined}>
         ${sortBy ? html`<button type="button" onClick=${onClick}>${title}</button>` : title}
       </th>`;
   }
   return html`
-    <table class="student-table" aria-busy=${filter !== shownFilter}>
+    <div class="data-table student-table"><table aria-busy=${filter !== shownFilter}>
       <caption class="visually-hidden">${_("Students. The arrow keys move between the rows.")}</caption>
       <thead>
         <tr>
@@ -52,7 +55,7 @@ export function Table({ view: { columns, rows } }) {
               isTabStop=${student === tabStop} onFocus=${setFocused} />`,
         )}
       </tbody>
-    </table>`;
+    </table></div>`;
 }
 
 /** @param {{student: ListedStudent, columns: StudentColumn[], isTicked: boolean, isTabStop: boolean, onFocus: (username: string) => void}} props */
@@ -61,7 +64,7 @@ function Row({ student, columns, isTicked, isTabStop, onFocus }) {
   const tabindex = isTabStop ? 0 : -1;
   return useMemo(
     () => html`
-      <tr class=${isTicked ? "is-ticked" : undefined} onFocusIn=${() => onFocus(username)}>
+      <tr class="row ${isTicked ? "is-ticked" : ""}" onFocusIn=${() => onFocus(username)}>
         <td class="student-tick">
           <label>
             <input type="checkbox" aria-label=${name} tabindex=${tabindex} checked=${isTicked}
@@ -69,12 +72,17 @@ function Row({ student, columns, isTicked, isTabStop, onFocus }) {
           </label>
         </td>
         <th scope="row">
-          <a href="#progress/${username}" tabindex=${tabindex} dir="auto">${name}</a>
-          ${reasons && html`<small>${reasons}</small>`}
+          <div class="row-head">
+            <${Avatar} name=${name} />
+            <div>
+              <button type="button" class="row-target" tabindex=${tabindex} dir="auto" onClick=${() => go(`progress/${username}`)}>${name}</button>
+              ${reasons && html`<small>${reasons}</small>`}
+            </div>
+          </div>
         </th>
         ${columns.map(
           ({ title, isNumber }, at) =>
-            html`<td class=${isNumber ? "is-number" : undefined} data-title=${title}>${cells[at] || null}</td>`,
+            html`<td class=${isNumber ? "number" : undefined} data-title=${title}>${cells[at] || null}</td>`,
         )}
       </tr>`,
     [student, isTicked, isTabStop],
@@ -114,5 +122,5 @@ function moveFocus(event) {
   if (!row || !STEPS[key] || event.altKey) return;
   event.preventDefault();
   const next = Math.max(0, Math.min(row.sectionRowIndex + STEPS[key], body.rows.length - 1));
-  body.rows[next].querySelector(target.matches("a") ? "a" : "input")?.focus();
+  body.rows[next].querySelector(target.matches("button") ? "button" : "input")?.focus();
 }

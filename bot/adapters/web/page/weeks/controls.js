@@ -1,22 +1,51 @@
 // The controls that weeks and their items share.
 
-import { IconButton } from "../icons.js";
+import { icon } from "../icons.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 
-/** @param {{title: string, at: number, count: number, onMove: (from: number, to: number) => void}} props */
-export function Arrows({ title, at, count, onMove }) {
-  if (count < 2) return null;
+/** @typedef {{at: number, count: number, onMove: (to: number) => void}} Position */
+
+/** @type {Record<string, number>} */
+const STEPS = { ArrowUp: -1, ArrowDown: 1 };
+
+/**
+ * Moves its row by dragging, or with the arrow keys.
+ * @param {{title: string, place: Position, onDrag: (event: PointerEvent) => void}} props
+ */
+export function Handle({ title, place: { at, count, onMove }, onDrag }) {
+  /** @param {KeyboardEvent} event */
+  function onKeyDown(event) {
+    if (!STEPS[event.key]) return;
+    event.preventDefault();
+    const to = at + STEPS[event.key];
+    if (to >= 0 && to < count) onMove(to);
+  }
   return html`
-    <${IconButton} name="up" label=${_("Move “{title}” up", { title })} isOff=${at === 0} onClick=${() => onMove(at, at - 1)} />
-    <${IconButton} name="down" label=${_("Move “{title}” down", { title })} isOff=${at === count - 1} onClick=${() => onMove(at, at + 1)} />`;
+    <button type="button" class="handle" aria-label=${_("Move “{title}”", { title })} title=${_("Drag, or use the arrow keys")}
+      onPointerDown=${onDrag} onKeyDown=${onKeyDown}>${icon("grip")}</button>`;
+}
+
+/** @type {(label: string, onClick: () => unknown, name?: string) => unknown} */
+export const menuItem = (label, onClick, name) =>
+  html`<button key=${label} type="button" class=${name} onClick=${onClick}>${label}</button>`;
+
+/**
+ * For those who can neither drag nor use keys.
+ * @param {Position} place
+ */
+export function moveItems({ at, count, onMove }) {
+  return [
+    ...(at > 0 && count > 1 ? [menuItem(_("Move up"), () => onMove(at - 1))] : []),
+    ...(at < count - 1 ? [menuItem(_("Move down"), () => onMove(at + 1))] : []),
+  ];
 }
 
 /**
  * Edits a title in its row. `onSave` resolves to the refusal, if there is one.
- * @param {{title: string, onSave: (title: string) => Promise<string | undefined>, onClose: () => void, field?: unknown, buttons?: unknown}} props
+ * @param {{title: string, onSave: (title: string) => Promise<string | undefined>, onClose: () => void, field?: unknown}} props
  */
-export function TitleForm({ title, onSave, onClose, field, buttons }) {
+export function TitleForm({ title, onSave, onClose, field }) {
   const [typed, setTyped] = useState(title);
   const [problem, setProblem] = useState("");
   const [isSaving, setSaving] = useState(false);
@@ -59,7 +88,6 @@ export function TitleForm({ title, onSave, onClose, field, buttons }) {
       <div class="buttons">
         <button class="button primary" aria-disabled=${isSaving}>${isSaving ? _("Saving…") : _("Save")}</button>
         <button type="button" class="button" onClick=${close}>${_("Cancel")}</button>
-        ${buttons}
       </div>
     </form>`;
 }

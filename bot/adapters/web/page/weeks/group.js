@@ -1,92 +1,101 @@
-// One week with its items, or a topic outside the weeks.
+// The rows of one week, or of a topic outside the weeks.
 
 import { act } from "../actions.js";
 import { ReplyButton } from "../blocks.js";
-import { IconButton } from "../icons.js";
+import { StateLabel } from "../components/labels.js";
+import { IconButton, icon } from "../icons.js";
+import { tableRow } from "../listing_table.js";
 import { CONTROLS } from "../overview.js";
 import { _ } from "../texts.js";
-import { whenText } from "../times.js";
 import { html, useState } from "../ui.js";
-import { Arrows, TitleForm } from "./controls.js";
-import { AddFiles, useDrop } from "./files.js";
+import { Handle, menuItem, moveItems, TitleForm } from "./controls.js";
 
 /** @import { OutlineGroup, OutlineItem } from "../action_types.js" */
+/** @import { TableGroup, TableRow } from "../components/table.js" */
 /** @import { Button } from "../protocol.js" */
-/** @typedef {(group: OutlineGroup, from: number, to: number) => void} MoveItem */
+/** @import { Building } from "./board.js" */
 
 /** @param {Button} button */
 const commandButton = (button) =>
   html`<${ReplyButton} key=${button.data + button.label} button=${button} controls=${CONTROLS} />`;
 
-/** @param {OutlineGroup["badge"]} badge */
-const badgeOf = (badge) =>
-  badge && html`<span key=${badge.words} class="badge ${badge.tone}">${badge.words}</span>`;
+/** @type {(group: OutlineGroup, board: Building) => TableGroup} */
+export function tableGroup(group, board) {
+  const { week, name, items, note, badge } = group;
+  const rows = items.map((item) => itemRow(item, group, board));
+  if (week === null) return { key: `topic ${name}`, heading: name, rows };
 
-/** @param {{group: OutlineGroup, weeks: OutlineGroup[], onMove: (from: number, to: number) => void, onMoveItem: MoveItem}} props */
-export function Group({ group, weeks, onMove, onMoveItem }) {
-  const { week, name, items, note } = group;
-  const [isEditing, setEditing] = useState(false);
-  const drop = useDrop(week);
+  const { weeks, files } = board;
+  const key = `week ${week}`;
+  const place = { at: weeks.indexOf(group), count: weeks.length, onMove: board.moveWeek.bind(null, group) };
   /** @param {string} title */
   const rename = async (title) => (await act("name_week", { week, title })).refusal;
-  const remove = () => act("delete_week", { week: week ?? 0 }, { label: _("Delete the week") });
-  const deletion =
-    items.every(({ isWithdrawn }) => isWithdrawn) &&
-    html`<button type="button" class="button dangerous" onClick=${remove}>${_("Delete the week")}</button>`;
-  return html`
-    <div class="week ${drop.isOver ? "is-over" : ""}" role="group" aria-label=${name} ...${drop.listeners}>
-      <div class="week-head">
-        <div class="week-name"><h3 key=${name}>${name}</h3>${badgeOf(group.badge)}</div>
-        ${
-          week !== null &&
-          html`<div class="week-tools">
-            <${Arrows} title=${name} at=${weeks.indexOf(group)} count=${weeks.length} onMove=${onMove} />
-            <${IconButton} name="edit" label=${_("Edit “{title}”", { title: name })} onClick=${() => setEditing(!isEditing)} />
-          </div>`
-        }
-        ${isEditing && html`<${TitleForm} title=${name} onSave=${rename} onClose=${() => setEditing(false)} buttons=${deletion} />`}
-      </div>
-      <ul>${items.map((item) => html`<${Item} key=${item.id} item=${item} group=${group} weeks=${weeks} onMove=${onMoveItem} />`)}</ul>
-      ${
-        week !== null &&
-        html`<div class="buttons">
-          <${AddFiles} onFiles=${drop.add} />
-          ${[...group.adding, ...(note ? [] : group.publishing)].map(commandButton)}
-          ${items.length === 0 && html`<span class="drop-hint">${_("You can also drop files here.")}</span>`}
-        </div>`
-      }
-      ${drop.problem && html`<p class="problem" role="alert">${drop.problem}</p>`}
-      ${note && html`<div class="buttons publishing"><p key=${note}>${note}</p>${group.publishing.map(commandButton)}</div>`}
-    </div>`;
+  const remove = () => act("delete_week", { week }, { label: _("Delete the week") });
+  // Only a week in the making shows its next steps. The others have them in the menu.
+  const isInTheMaking = Boolean(note) || items.length === 0 || group === weeks.at(-1);
+  const [publishing, unpublishing] = note ? [group.publishing, []] : [[], group.publishing];
+  const steps = html`
+    <div class="week-steps">
+      <button type="button" class="button" onClick=${() => files.choose(week)}>${icon("attach")}${_("Add files")}</button>
+      ${group.adding.map(commandButton)}
+      ${items.length === 0 && html`<span class="drop-hint">${_("You can also drop files here.")}</span>`}
+    </div>
+    ${
+      note &&
+      html`<div class="week-steps publishing"><p key=${note}>${note}</p>${publishing.map(commandButton)}</div>`
+    }`;
+  const problem = files.problemOf(week);
+  return {
+    key,
+    heading: name,
+    note: badge && html`<${StateLabel} ...${badge} />`,
+    rows,
+    attributes: { "aria-label": name, ...files.target(week, "week") },
+    handle: html`<${Handle} title=${name} place=${place} onDrag=${(/** @type {PointerEvent} */ event) => board.dragWeek(event, group)} />`,
+    actions:
+      !isInTheMaking &&
+      html`<${IconButton} name="attach" label=${_("Add files")} onClick=${() => files.choose(week)} />`,
+    menu: [
+      ...(isInTheMaking ? [] : group.adding.map(commandButton)),
+      menuItem(_("Rename"), () => board.edit(key)),
+      ...moveItems(place),
+      ...unpublishing.map(commandButton),
+      items.every(({ isWithdrawn }) => isWithdrawn) && menuItem(_("Delete the week"), remove, "dangerous"),
+    ],
+    below:
+      board.edited === key &&
+      html`<${TitleForm} title=${name} onSave=${rename} onClose=${() => board.edit("")} />`,
+    footer: (isInTheMaking || problem) && html`${isInTheMaking && steps}${problem}`,
+  };
 }
 
-/** @param {{item: OutlineItem, group: OutlineGroup, weeks: OutlineGroup[], onMove: MoveItem}} props */
-function Item({ item, group, weeks, onMove }) {
-  const { title, details, when, badge, button } = item.row;
-  const [isEditing, setEditing] = useState(false);
-  const repeatsWeek = group.items.every(({ row }) => row.badge?.words === group.badge?.words);
-  const below = [when && whenText(when), ...details].filter(Boolean);
-  /** @type {(from: number, to: number) => void} */
-  const move = (from, to) => onMove(group, from, to);
-  return html`
-    <li class="row">
-      <div class="row-text" key=${JSON.stringify(item.row)}>
-        <div class="row-title">
-          ${button ? html`<${ReplyButton} class="row-target" button=${{ ...button, label: title }} controls=${CONTROLS} />` : title}
-          ${!repeatsWeek && badgeOf(badge)}
-        </div>
-        <div class="row-details">${below.map((each) => html`<bdi>${each}</bdi>`)}</div>
-      </div>
-      <div class="week-tools">
-        ${group.week !== null && html`<${Arrows} title=${title} at=${group.items.indexOf(item)} count=${group.items.length} onMove=${move} />`}
-        ${
-          item.isWithdrawn
-            ? item.buttons.map(commandButton)
-            : html`<${IconButton} name="edit" label=${_("Edit “{title}”", { title })} isOff=${item.buttons.length === 0} onClick=${() => setEditing(!isEditing)} />`
-        }
-      </div>
-      ${isEditing && !item.isWithdrawn && html`<${ItemForm} item=${item} week=${group.week} weeks=${weeks} onClose=${() => setEditing(false)} />`}
-    </li>`;
+/** @type {(item: OutlineItem, group: OutlineGroup, board: Building) => TableRow} */
+function itemRow(item, group, board) {
+  const { id, title, buttons, isWithdrawn } = item;
+  const place = {
+    at: group.items.indexOf(item),
+    count: group.week === null ? 1 : group.items.length,
+    onMove: board.moveItem.bind(null, item, group),
+  };
+  const canEdit = !isWithdrawn && buttons.length > 0;
+  const menu = [
+    ...(canEdit ? [menuItem(_("Rename or move"), () => board.edit(id))] : []),
+    ...moveItems(place),
+    ...buttons.map(commandButton),
+  ];
+  return {
+    ...tableRow(item.row, CONTROLS),
+    key: id,
+    handle:
+      group.week === null
+        ? html`<span class="handle" />`
+        : html`<${Handle} title=${title} place=${place} onDrag=${(/** @type {PointerEvent} */ event) => board.dragItem(event, item)} />`,
+    menu: menu.length > 0 && menu,
+    below:
+      canEdit &&
+      board.edited === id &&
+      html`<${ItemForm} item=${item} week=${group.week} weeks=${board.weeks} onClose=${() => board.edit("")} />`,
+  };
 }
 
 /** @param {{item: OutlineItem, week: number | null, weeks: OutlineGroup[], onClose: () => void}} props */
@@ -110,5 +119,5 @@ function ItemForm({ item, week, weeks, onClose }) {
         ${weeks.map((each) => html`<option value=${String(each.week)}>${each.name}</option>`)}
       </select>
     </label>`;
-  return html`<${TitleForm} title=${item.title} onSave=${save} onClose=${onClose} field=${field} buttons=${item.buttons.map(commandButton)} />`;
+  return html`<${TitleForm} title=${item.title} onSave=${save} onClose=${onClose} field=${field} />`;
 }
