@@ -50,8 +50,7 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await finish("A 93; A- 90")
 
     await grace.resize(PHONE)
-    await grace.place("Overview").click()
-    await grace.overview.get_by_role("button", name="Settings").click()
+    await grace.from_account("Settings")
     await grace.view_button("Edit: Posts to the class").click()
     await grace.task.get_by_role("combobox").select_option("held")
     await grace.screenshot("settings-phone-form")
