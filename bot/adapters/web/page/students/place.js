@@ -22,7 +22,9 @@ import { Table } from "./table.js";
 /** @import { Button } from "../protocol.js" */
 
 await Promise.all(
-  ["../places/places.css", "students.css"].map((path) => loadStyles(new URL(path, import.meta.url))),
+  ["../places/places.css", "../components/table.css", "students.css"].map((path) =>
+    loadStyles(new URL(path, import.meta.url)),
+  ),
 );
 
 const TICKS_PAUSE_MS = 200;
