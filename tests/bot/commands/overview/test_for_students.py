@@ -27,7 +27,8 @@ async def test_work_becomes_overdue_without_an_event(
     clock.pass_by(timedelta(days=1, minutes=2))
     screen = await overview.screen(ada, {})
     assert screen.reply.text.plain.startswith("Overdue")
-    assert (screen.places[0].count, screen.changes_at) == (1, None)
+    counts = {place.button.data: place.count for place in screen.places}
+    assert (counts["assignments"], screen.changes_at) == (1, None)
 
 
 async def test_reviews_appear_and_end_without_an_event(

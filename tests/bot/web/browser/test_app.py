@@ -69,7 +69,7 @@ async def test_a_phone_reads_offline_and_keeps_unsent_work_over_a_new_release(si
 
     # A sign-out needs no connection to remove everything, and ends the session at the next one.
     page.once("dialog", lambda question: question.accept())
-    await ada.from_account("Sign out")
+    await ada.button("Sign out").tap()
     await expect(offline).to_contain_text("Everything is removed")
     await until_stored(ada, lambda stored: stored.keys() <= {"homeroom-sign-out:/class/", "homeroom:/class/"})
     await site.start()
