@@ -30,7 +30,6 @@ SCREENS = [
     *_of(
         "amara",
         ("overview", ALL, "#"),
-        ("course", EMPTY_AND_DEMO, "#course"),
         ("assignments", ALL, "#assignments"),
         ("assignment", DEMO, "#assignments/{Clocks}"),
         ("grades", ALL, "#grades"),
