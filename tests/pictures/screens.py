@@ -130,6 +130,9 @@ class Album:
 async def _close_what_is_open(tab: Tab) -> None:
     if await tab.page.locator(".side, dialog[open], [popover]:popover-open").count():
         await tab.page.keyboard.press("Escape")
+    cancel = tab.replies().last.get_by_role("button", name="Cancel", exact=True, disabled=False)
+    if await cancel.count():
+        await take(tab, ":press ^Cancel$")
 
 
 def join_into_sheets(pictures: list[Path], grid: tuple[int, int], stem: Path) -> None:
