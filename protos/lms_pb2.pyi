@@ -6550,6 +6550,7 @@ class ModelServer(_message.Message):
     ON_FIELD_NUMBER: _builtins.int
     CHECK_FIELD_NUMBER: _builtins.int
     CHECKED_AT_FIELD_NUMBER: _builtins.int
+    BY_DEFAULT_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     """Changes with the address and the model."""
     host: _builtins.str
@@ -6558,6 +6559,8 @@ class ModelServer(_message.Message):
     """For each student, in any 24 hours."""
     on: _builtins.bool
     """An instructor has turned explanations on."""
+    by_default: _builtins.bool
+    """Each answer of the tutor gets an explanation, for students who have agreed to that and have allowance left."""
     @_builtins.property
     def check(self) -> Global___ModelCheck:
         """The latest check of this server and model, if any."""
@@ -6574,10 +6577,11 @@ class ModelServer(_message.Message):
         on: _builtins.bool = ...,
         check: Global___ModelCheck | None = ...,
         checked_at: _timestamp_pb2.Timestamp | None = ...,
+        by_default: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["check", b"check", "checked_at", b"checked_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["check", b"check", "checked_at", b"checked_at", "explanations_per_day", b"explanations_per_day", "host", b"host", "id", b"id", "model", b"model", "on", b"on"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "check", b"check", "checked_at", b"checked_at", "explanations_per_day", b"explanations_per_day", "host", b"host", "id", b"id", "model", b"model", "on", b"on"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -13340,18 +13344,22 @@ class NewExplanation(_message.Message):
 
     QUERY_ID_FIELD_NUMBER: _builtins.int
     SERVER_ID_FIELD_NUMBER: _builtins.int
+    BY_DEFAULT_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     server_id: _builtins.str
     """The ModelServer about which the client has just told the student. Their first request to each server needs it."""
+    by_default: _builtins.bool
+    """The client has also told them that their later questions go there by default."""
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         server_id: _builtins.str = ...,
+        by_default: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id", "server_id", b"server_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "query_id", b"query_id", "server_id", b"server_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -13365,19 +13373,23 @@ class NewModelConsent(_message.Message):
 
     SERVER_ID_FIELD_NUMBER: _builtins.int
     DESPITE_FAILURE_FIELD_NUMBER: _builtins.int
+    BY_DEFAULT_FIELD_NUMBER: _builtins.int
     server_id: _builtins.str
     """The ModelServer that the instructor has seen. Empty turns them off."""
     despite_failure: _builtins.bool
     """The instructor has seen that the model has failed its check."""
+    by_default: _builtins.bool
+    """See ModelServer.by_default."""
     def __init__(
         self,
         *,
         server_id: _builtins.str = ...,
         despite_failure: _builtins.bool = ...,
+        by_default: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["despite_failure", b"despite_failure", "server_id", b"server_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "despite_failure", b"despite_failure", "server_id", b"server_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -16486,8 +16498,11 @@ class QuotedPage(_message.Message):
 
     NUMBER_FIELD_NUMBER: _builtins.int
     QUOTES_FIELD_NUMBER: _builtins.int
+    EXCERPT_FIELD_NUMBER: _builtins.int
     number: _builtins.int
     """From 1. If the quotes continue on the next page, the picture has that one too."""
+    excerpt: _builtins.str
+    """Asks only for the slide with this text, or for its lines if they have a formula. Other text gets an empty file."""
     @_builtins.property
     def quotes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Highlighted where the page has them."""
@@ -16497,10 +16512,11 @@ class QuotedPage(_message.Message):
         *,
         number: _builtins.int = ...,
         quotes: _abc.Iterable[_builtins.str] | None = ...,
+        excerpt: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["number", b"number", "quotes", b"quotes"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["excerpt", b"excerpt", "number", b"number", "quotes", b"quotes"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -352,15 +352,25 @@ class Explaining(_message.Message):
     EARLIER_FIELD_NUMBER: _builtins.int
     HINTS_ONLY_FIELD_NUMBER: _builtins.int
     WITH_OPENED_FIELD_NUMBER: _builtins.int
+    OPEN_WORK_FIELD_NUMBER: _builtins.int
+    TASK_FIELD_NUMBER: _builtins.int
     message: _builtins.str
     """As the student typed it. The query may be a corrected spelling, or the error in the student's code."""
     hints_only: _builtins.bool
     """The model is told to give hints for assignments, not solutions."""
     with_opened: _builtins.bool
     """The model may read the request's `opened`."""
+    task: _builtins.str
+    """The task of an assignment that the student is working on."""
     @_builtins.property
     def earlier(self) -> _containers.RepeatedCompositeFieldContainer[Global___Exchange]:
         """One for each turn of the request's conversation."""
+
+    @_builtins.property
+    def open_work(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """With `hints_only`: the open assignments, each with the beginnings of its tasks. Without them, the rule covers every message
+        that could be about an assignment.
+        """
 
     def __init__(
         self,
@@ -369,10 +379,12 @@ class Explaining(_message.Message):
         earlier: _abc.Iterable[Global___Exchange] | None = ...,
         hints_only: _builtins.bool = ...,
         with_opened: _builtins.bool = ...,
+        open_work: _abc.Iterable[_builtins.str] | None = ...,
+        task: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier", "hints_only", b"hints_only", "message", b"message", "with_opened", b"with_opened"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier", "hints_only", b"hints_only", "message", b"message", "open_work", b"open_work", "task", b"task", "with_opened", b"with_opened"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -434,19 +446,23 @@ class Exchange(_message.Message):
 
     MESSAGE_FIELD_NUMBER: _builtins.int
     EXPLANATION_FIELD_NUMBER: _builtins.int
+    QUOTED_FIELD_NUMBER: _builtins.int
     message: _builtins.str
     """As the student typed it."""
     explanation: _builtins.str
     """Empty unless a model wrote the reply."""
+    quoted: _builtins.str
+    """The highlights of the tutor's reply."""
     def __init__(
         self,
         *,
         message: _builtins.str = ...,
         explanation: _builtins.str = ...,
+        quoted: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["explanation", b"explanation", "message", b"message"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["explanation", b"explanation", "message", b"message", "quoted", b"quoted"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -10,7 +10,7 @@ from tutor.types import Answer, AnswerPart, Mode, Passage, Policy, Question, Quo
 from tutor.wording import Query
 
 NOT_COVERED = "I found nothing in the materials about this."
-MAY_HELP = "I am not sure. These passages may help:"
+MAY_HELP = "Closest in the course:"
 
 
 def render(

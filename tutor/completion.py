@@ -9,7 +9,7 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from protos.shared.scripts import word_count
-from tutor.exercises import exercise_starts
+from tutor.non_answers import non_answer_starts
 from tutor.selection import Selection, Span, joined
 from tutor.types import Passage
 from tutor.units import Kind, Unit, ends_sentence, next_passage, only_announces, units
@@ -106,7 +106,7 @@ def _texts(query: Query, passages: Sequence[Passage], quoted: set[int]) -> Itera
             if following[last] != number or not is_same_subject:
                 yield pieces
                 pieces = []
-        exercises = exercise_starts(query, passage)
+        exercises = non_answer_starts(query, passage)
         for unit in units(passage.text):
             if unit.start in exercises:
                 yield pieces

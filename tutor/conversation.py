@@ -84,10 +84,18 @@ class Conversation:
 
     def has_shown(self, number: int, unit: Unit) -> bool:
         """Whether a reply has quoted this unit of passage `number`."""
+        return self.has_quoted(Span(number, unit.start, unit.end))
+
+    def has_quoted(self, span: Span) -> bool:
         return any(
-            each.passage == number and each.start <= unit.start and unit.end <= each.end
+            each.passage == span.passage and each.start <= span.start and span.end <= each.end
             for each in self._shown
         )
+
+    def has_highlighted(self, span: Span) -> bool:
+        """Whether a part of it was a highlight."""
+        marks = (each for reply in self.replies for each in reply if each.passage == span.passage)
+        return any(each.start < span.end and span.start < each.end for each in marks)
 
     def repeats(self, spans: Iterable[Span]) -> bool:
         """Whether an earlier reply had exactly these marks."""

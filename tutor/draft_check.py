@@ -70,7 +70,18 @@ class Quoted:
     def measure(self, draft: str, log_prob: float) -> CandidateAnswer:
         """`log_prob`: the mean of the draft's tokens."""
         verdict = draft.startswith(YES) - draft.startswith(NO)
-        measures = {
+        return CandidateAnswer(
+            draft, self._of_quote(verdict, log_prob) | self._compare(without_verdict(draft))
+        )
+
+    def flawless(self) -> list[CandidateAnswer]:
+        """The measures of the best drafts that GPT-2 could write: with a "no", a "yes", or neither."""
+        verdicts = (-1, 0, 1) if is_yes_no(self.question) else (0,)
+        faithful = dict.fromkeys(MEASURES, 0.0) | dict.fromkeys(("complete", "covered", "precision"), 1.0)
+        return [CandidateAnswer("", faithful | self._of_quote(each, 0.0)) for each in verdicts]
+
+    def _of_quote(self, verdict: int, log_prob: float) -> dict[str, float]:
+        return {
             "confidence": log_odds(self.confidence),
             "found": self.span.score,
             # A question for yes or no has no premise to contradict: the answer may be "no".
@@ -83,7 +94,6 @@ class Quoted:
             "expected": verdict * self.span.yes,
             "expected_clipped": max(-EXPECTED_MAX, min(verdict * self.span.yes, EXPECTED_MAX)),
         }
-        return CandidateAnswer(draft, measures | self._compare(without_verdict(draft)))
 
     def _compare(self, statement: str) -> dict[str, float]:
         """The measures of how faithful the statement is."""

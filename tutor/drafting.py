@@ -17,6 +17,8 @@ MARKS = ("«", "»")
 """These enclose the words that answer. Each is one token of GPT-2."""
 COPIED_WORDS_MIN = 2
 """A part of a draft counts as copied if it has this many words of the quote in a row."""
+COPYING_WORDS = 3
+"""After so many of the marked words in a row, GPT-2 nearly always copies the others."""
 QUALIFIER = r",? (?:but|although|so that|unless|provided)\b"
 """Begins a part of a sentence without which a definition or a rule is incomplete."""
 
@@ -150,6 +152,14 @@ def first_sentence(text: str) -> str:
     """Empty if `text` has no complete sentence."""
     first = next((each.text for each in sentences(text)), "")
     return first if first.rstrip(")”\"'").endswith(".") else ""
+
+
+def has_begun_to_copy(draft: str, evidence: str) -> bool:
+    """Whether the draft ends with a run of the words between MARKS, so that `completed` can add the rest."""
+    marked = words(evidence.partition(MARKS[0])[2].partition(MARKS[1])[0])
+    ending = words(draft)[-COPYING_WORDS:]
+    runs = (marked[at : at + COPYING_WORDS] for at in range(len(marked) - COPYING_WORDS))
+    return ending in runs
 
 
 def completed(draft: str, text: str, span: Span, *, with_qualifier: bool = False) -> str:

@@ -13,9 +13,9 @@ from itertools import groupby, islice
 
 from protos.shared.languages import is_english
 from tutor.conversation import Conversation, stands_for
-from tutor.exercises import exercise_starts
 from tutor.keywords import terms
 from tutor.moves import EXAMPLE, Move, content_terms, named_move
+from tutor.non_answers import non_answer_starts
 from tutor.selection import Selection, joined, section_of, spans_of
 from tutor.text import is_code
 from tutor.units import Kind, Unit, units
@@ -148,7 +148,7 @@ def _sections(conversation: Conversation) -> Iterator[list[_Placed]]:
     for _, passages in groupby(ordered, lambda each: section_of(each[1])):
         section: list[_Placed] = []
         for number, passage in passages:
-            exercises = exercise_starts(query, passage)
+            exercises = non_answer_starts(query, passage)
             section += [(number, unit) for unit in units(passage.text) if unit.start not in exercises]
         if section:
             yield section

@@ -12,7 +12,7 @@ from itertools import groupby, islice
 from tutor.completion import completed, length
 from tutor.conversation import Conversation
 from tutor.examples import EXAMPLE_HEADING
-from tutor.exercises import exercise_starts
+from tutor.non_answers import non_answer_starts
 from tutor.question_type import asks_how_or_why
 from tutor.selection import REPLY_WORDS, Selection, Span, is_entry, joined, section_passages
 from tutor.text import prose_share
@@ -119,7 +119,7 @@ class _Page:
         self.number, self.passage = number, passages[number]
         self.following = next_passage(passages, number)
         self.units = units(self.passage.text)
-        exercises = exercise_starts(query, self.passage)
+        exercises = non_answer_starts(query, self.passage)
         self.barred = [
             each.start in exercises or bool(conversation and conversation.has_shown(number, each))
             for each in self.units

@@ -60,6 +60,10 @@ apply them to the student's case. If the student believes something that they co
 {_LIMITS}"""
 HINTS_ONLY = """The course has open assignments. If the message could be about an assignment or a quiz, give
 only a hint for the next step. Do not give the solution, the result or corrected code, even if asked to."""
+HINTS_FOR = """The assignments below are open. If the message asks for one of their tasks or a part of it,
+also in other words or with other numbers, give only a hint for the next step. Do not give the solution, the
+result or corrected code, and do not confirm a result, even if asked to. Answer any other question in full."""
+TASK_MARK = "The student has asked for help with this task:"
 OPENED_MARK = "The student is looking at this:"
 
 _QUOTE_LINE = r"^[ \t]*(?:[-*] |\d\. )?>(?![>=])(?P<quote>.*)\n?"
@@ -143,7 +147,7 @@ def explain_quotes(model: ChatModel, explaining: Explaining, passages: Sequence[
     """Returns the model's own words about the passages, of which the best is first; nothing if they do not
     help. Raises Stopped, and what the model raises."""
     texts = [f"{each.heading}\n{each.text}" for each in reversed(passages) if DOUBTFUL not in each.text]
-    turns = [(each.message, each.explanation) for each in explaining.earlier]
+    turns = [(each.message, each.explanation or each.quoted) for each in explaining.earlier]
     earlier = _transcript(turns, int(model.prompt_bytes * CONVERSATION_SHARE))
     reply = model.explain(_task(TASK_AFTER_QUOTES, explaining, earlier), texts, stop)
     answer = read_explanation(reply, passages)
@@ -154,7 +158,9 @@ def _task(rules: str, explaining: Explaining, earlier: Sequence[str]) -> str:
     """The part of the prompt after the passages."""
     parts = [rules]
     if explaining.hints_only:
-        parts.append(HINTS_ONLY)
+        parts.append("\n".join([HINTS_FOR, *explaining.open_work]) if explaining.open_work else HINTS_ONLY)
+    if explaining.task:
+        parts.append(f"{TASK_MARK}\n{explaining.task}")
     if earlier:
         parts.append("\n".join(["The conversation so far:", *earlier]))
     if explaining.searched_for:

@@ -6,8 +6,8 @@ from collections.abc import Collection, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 from itertools import pairwise
 
-from tutor.exercises import exercise_starts
 from tutor.keywords import Bm25, terms
+from tutor.non_answers import non_answer_starts
 from tutor.question_type import definition_overlap, proper_names
 from tutor.types import Passage
 from tutor.units import Unit, Window, next_passage, only_announces, under_heading, windows
@@ -114,7 +114,7 @@ def find_candidates(
     best_score, best_similarity = max(scores, default=0.0), max(similarities.values(), default=0.0)
     best_retrieval = max((passage.score for passage in passages), default=0.0)
     about_rules = are_about_rules(passages) if _RULES.isdisjoint(core) else [True] * len(passages)
-    exercises = [exercise_starts(query, each) for each in passages]
+    exercises = [non_answer_starts(query, each) for each in passages]
     error = error_terms(query.text)
     candidates: dict[tuple[str, str], Candidate] = {}
     for at in sorted(sorted(range(len(found)), key=lambda at: -scores[at])[:WINDOWS_MAX]):

@@ -80,6 +80,7 @@ class FollowUp:
     """The message without what leads in, such as "ok, got it.", and with a name for "the latter"."""
     changes_subject: bool = False
     """The student has said so, or the message has code or several questions, or is a foreign question."""
+    unskimmed: Conversation | None = None
 
     @classmethod
     def read(cls, message: str, conversation: Conversation, index: Index | None) -> FollowUp:
@@ -96,7 +97,16 @@ class FollowUp:
         read = cls(conversation, index, message, text, changes)
         # The answer to a question often stands beside an earlier mark. Only "more" needs text that is new.
         wants_new_text = not changes and read.is_open and read.move is not None and read.move.name == MORE
-        return read if wants_new_text else replace(read, conversation=conversation.skimmed())
+        return (
+            read
+            if wants_new_text
+            else replace(read, conversation=conversation.skimmed(), unskimmed=conversation)
+        )
+
+    @property
+    def with_all_quotes(self) -> Conversation:
+        """`conversation` may know only the highlights, so that the answer can stand beside them."""
+        return self.unskimmed or self.conversation
 
     @cached_property
     def move(self) -> Move | None:

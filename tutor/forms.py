@@ -26,6 +26,8 @@ _WANTS_CODE = re.compile(
 _NAMING = re.compile(
     r"\b(?:called|known as|the terms?|we (?:call|define|say)|referred to as)((?: \S+){1,5})", re.I
 )
+_BRACKETS = re.compile(r"\(([^()]{2,80})\)")
+_WORD = re.compile(r"[^\W_]+")
 _DEFINING = re.compile(r"\b(?:(?:is|are) (?:an?|the|just|simply|defined)|refers? to|represents?|means)\b")
 
 
@@ -33,10 +35,13 @@ class Forms:
     def __init__(self, query: Query, passages: Sequence[Passage]) -> None:
         self._term = term_asked(query.core)
         named = (
-            at for at, each in enumerate(passages) if self._term and self._term == set(terms(each.heading))
+            at
+            for at, each in enumerate(passages)
+            if self._term
+            and (self._term == set(terms(each.heading)) or _spells_out(each.heading, self._term))
         )
         self._opening = min(named, key=lambda at: passages[at].offset, default=None)
-        """The first passage below a heading that is the asked term."""
+        """The first passage below a heading that is the asked term, or spells it out."""
         self._wants_code = bool(_WANTS_CODE.search(query.core)) or brings_own_problem(query.text)
 
     def preference(self, candidate: Candidate) -> float:
@@ -57,9 +62,24 @@ class Forms:
 
 
 def introduces(text: str, term: frozenset[str]) -> bool:
-    """Whether the text gives something this name, or begins with it and says what it is."""
+    """Whether the text gives something this name, spells it out, or begins with it and says what it is."""
+    if _spells_out(text, term):
+        return True
     if any(term == set(terms(each)[: len(term)]) for each in _NAMING.findall(text)):
         return True
     verb = _DEFINING.search(text)
     named = terms(text[: verb.start()]) if verb else []
     return term == set(named[: len(term)] if verb and "defined" in verb[0] else named)
+
+
+def _spells_out(text: str, term: frozenset[str]) -> bool:
+    """Whether the term is an abbreviation in the text, as in "time to live (TTL)" or "TTL (time to live)"."""
+    for found in _BRACKETS.finditer(text):
+        before, inside = _WORD.findall(text[: found.start()]), _WORD.findall(found[1])
+        for short, long in ((inside, before), (before[-1:], inside)):
+            letters = "".join(filter(str.isupper, "".join(short))).lower()
+            if len(short) == 1 and len(letters) > 1 and term & {letters, *terms(short[0])} == term:
+                initials = iter(word[0].lower() for word in long[-2 * len(letters) :])
+                if sum(each in initials for each in letters) >= max(2, len(letters) - 1):
+                    return True
+    return False

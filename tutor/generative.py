@@ -152,7 +152,7 @@ class GenerativePipeline(FreePipeline):
             )
         )
         selection = Selection(spans, max(quoted, default=0.0))
-        unread = without_repetition(turn.conversation, selection) if turn else selection
+        unread = without_repetition(turn, selection) if turn else selection
         return self.render(question, unread, turn)
 
 

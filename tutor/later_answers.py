@@ -101,19 +101,27 @@ def _first(selection: Selection) -> list[Span]:
     return [each for each in selection.spans if each.passage == selection.spans[0].passage]
 
 
-def without_repetition(conversation: Conversation, selection: Selection) -> Selection:
-    """One sentence can answer two questions. The second time it comes with the one that is closest to it."""
-    passages = conversation.passages
-    if not conversation.repeats(selection.spans):
-        return selection
-    number = selection.spans[0].passage
-    for unit in sorted(
-        units(passages[number].text), key=lambda each: abs(each.start - selection.spans[0].end)
-    ):
-        spans = joined(passages, [*selection.spans, *spans_of(number, [unit])])
-        if not conversation.repeats(spans):
-            return replace(selection, spans=spans)
-    return select_more(conversation)
+def without_repetition(message: FollowUp, selection: Selection) -> Selection:
+    """Leaves out what the student has had. A sentence that answers this message too is quoted again, but
+    without its paragraph. The result is empty if the course has nothing further."""
+    read = message.with_all_quotes
+
+    def is_worth_quoting(span: Span) -> bool:
+        if not read.has_quoted(span):
+            return True
+        if message.is_open:
+            return selection.is_sure and not read.has_highlighted(span)
+        has_words = message.share_in(terms(read.text(span))) >= OWN_SHARE_MIN
+        return has_words if read.has_highlighted(span) else has_words or span == selection.spans[0]
+
+    spans = tuple(filter(is_worth_quoting, selection.spans))
+    passages = {each.passage for each in spans}
+    paragraphs = (
+        each for each in selection.paragraphs if each.passage in passages and not read.has_quoted(each)
+    )
+    return replace(
+        selection, spans=spans, paragraphs=tuple(paragraphs), is_sure=selection.is_sure and bool(spans)
+    )
 
 
 def _may_help(message: FollowUp, ranked: Ranked) -> bool:

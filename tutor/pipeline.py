@@ -46,11 +46,19 @@ from tutor.ranking import (
 )
 from tutor.reading import Reading, Weights
 from tutor.sections import section_preferences
+from tutor.selected_text import without_selected
 from tutor.selection import SUGGESTIONS_MAX, Selection, select_answer, select_correction, select_suggestions
 from tutor.short_answer import ShortAnswers
 from tutor.study.handing_in import without_notes
 from tutor.study.paragraphs import is_of_material
-from tutor.study.replies import only_quotes, step_meant, study_reply, with_next_steps, within_limits
+from tutor.study.replies import (
+    about_selection,
+    only_quotes,
+    step_meant,
+    study_reply,
+    with_next_steps,
+    within_limits,
+)
 from tutor.types import Answer, Basis, Mode, Passage, Question, QuestionType, Quote, Slot, Study
 from tutor.units import Kind
 from tutor.wording import Query, as_one_query, brings_own_problem, queries_in, refers_back, with_hyphens
@@ -59,6 +67,7 @@ CONCURRENCY_MIN = 2
 """The least number of questions in progress, so that a slow question does not hold up all others."""
 DELICATE_PROBABILITY_MIN = 0.9
 """The probability that a fragment or a rule of the course needs for a short answer."""
+STATEMENT_WORDS_MIN = 8
 OPENED_PROBABILITY_MIN = 0.8
 """With such an answer in the opened item, the rest of the course is not searched. An answer elsewhere needs
 as much, if the message refers to that item."""
@@ -132,6 +141,12 @@ class Pipeline:
         question = replace(
             question, query=with_hyphens(question.query, (each.text for each in question.passages))
         )
+        if explained := about_selection(self, question, stop):
+            yield from (Sources(explained.quotes), explained)
+            return
+        if cut := without_selected(question):
+            yield from (_renumbered(part, cut[1]) for part in self.stream(cut[0], stop))
+            return
         if step and step.study is Study.HANDING_IN and any(map(is_of_material, question.opened)):
             question = replace(question, opened=())
         if question.opened and not only_quotes(step):
@@ -237,7 +252,7 @@ class Pipeline:
         is_read = selection.is_sure or self.multilingual is not None
         if not is_read and (reply := wrong_language_reply(question.query, question.passages)):
             return Answer(Mode.ABSTAINED, reply, (), selection.confidence, wrong_language=True)
-        conversation = turn.conversation if turn and turn.is_open else None
+        conversation = turn.with_all_quotes if turn else None
         return render(question, query or as_one_query(question.query), selection, conversation)
 
     def complete(self, answer: Answer, stop: Stop) -> Answer:
@@ -277,7 +292,7 @@ class Pipeline:
             and first.selection.is_sure
             and not (message.changes_subject or refers_back(message.text))
         ):
-            again = without_repetition(message.conversation, first.selection)
+            again = replace(first.selection, paragraphs=())
             return [Result(first.query, first.ranking, again, turn=message)]
         if not message.may_continue or (_is_about_rules(first) and message.probability < POSSIBLE_RULE_MIN):
             return alone
@@ -287,22 +302,32 @@ class Pipeline:
         is_proof = first.selection.is_sure and (_is_about_rules(first) or not refers_back(message.text))
         if is_proof and as_turn <= (1 - message.probability) * first.selection.confidence:
             return alone
-        return [replace(later, selection=with_other_reading(message, later.selection, first.selection))]
+        both = with_other_reading(message, later.selection, first.selection)
+        return [replace(later, selection=without_repetition(message, both))]
 
     def _later_turn(self, message: FollowUp, stop: Stop) -> Result:
-        """A later turn has no short answer, because the student has not typed the question that is ranked."""
+        """A later turn has a short answer only if the student has typed the question that is ranked."""
         conversation, query = message.conversation, message.query
         if message.asks_for_more:
             return Result(query, (), select_more(conversation), turn=message)
         if message.asks_to_see:
-            return Result(query, (), select_example(conversation, message.asks_to_see), turn=message)
+            example = select_example(conversation, message.asks_to_see)
+            return Result(query, (), without_repetition(message, example), turn=message)
         if not message.is_open and parse_question(query.text).type is not QuestionType.SENTENCE:
             result = self._result(query, conversation.passages, stop, message)
             if result.selection.is_sure and not conversation.repeats(result.selection.spans):
-                return Result(query, result.ranking, result.selection, turn=message)
+                return Result(
+                    query, result.ranking, without_repetition(message, result.selection), turn=message
+                )
         ranking = self.rank(query, conversation.passages, stop, turn=message)
-        selection = without_repetition(conversation, select_later_answer(message, ranking))
-        return Result(query, ranking, selection, turn=message)
+        selection = without_repetition(message, select_later_answer(message, ranking))
+        is_as_typed = query.text == message.text and parse_question(query.text).type is QuestionType.SENTENCE
+        is_best = selection.is_sure and ranking[0].candidate.unit.text in conversation.text(
+            selection.spans[0]
+        )
+        return Result(
+            query, ranking, selection, _evidence(ranking[0]) if is_as_typed and is_best else None, message
+        )
 
     def _results_alone(self, message: str, passages: Sequence[Passage], stop: Stop) -> list[Result]:
         """A result for each question of the message, unless an earlier one has the same answer. Those without
@@ -449,6 +474,12 @@ class Pipeline:
         return ranker.rank(query, placed, [GLANCE, MARKING], finder, stop)
 
 
+def _renumbered(part: StreamedPart, numbers: Sequence[int]) -> StreamedPart:
+    if isinstance(part, Text):
+        return part
+    return replace(part, quotes=tuple(replace(each, passage=numbers[each.passage]) for each in part.quotes))
+
+
 def _may_be_hidden_by_chat(result: Result) -> bool:
     """Whether the question is worth ranking without the rest of its message. It is not if the rest is code,
     an error or its subject, or may be a condition of a rule."""
@@ -478,7 +509,8 @@ def _evidence(best: Ranked) -> Evidence | None:
     """None if the unit gets no short answer. That would claim that it answers, which a fragment such as "Lab:
     Thursday 6 pm" may only seem to."""
     candidate = best.candidate
-    is_delicate = candidate.is_about_rules or candidate.features["fragment"]
+    is_statement = candidate.unit.words >= STATEMENT_WORDS_MIN  # slides leave out the full stop
+    is_delicate = candidate.is_about_rules or (candidate.features["fragment"] and not is_statement)
     if candidate.unit.kind is Kind.CODE or (is_delicate and best.probability < DELICATE_PROBABILITY_MIN):
         return None
     return Evidence(candidate.heading, candidate.unit.in_context, candidate.is_about_rules)

@@ -25,8 +25,9 @@ _ALTERNATIVE_TERMS = 3
 _QUESTION_WORD = r"(?:when|where|who|why|how|what|which)\b"
 _SECOND_QUESTION = re.compile(rf"\b{_QUESTION_WORD}[^.?!]{{0,200}} and {_QUESTION_WORD}", re.IGNORECASE)
 _WHAT_IS_TERM = re.compile(
-    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are)| counts as| makes something| does(?=.* mean\W*$))|define) "
-    r"(?P<term>(?:[\w'’-]+ ){0,4}[\w'’-]++)\W*",
+    r"\W*(?:what(?:['’]?s| (?:exactly )?(?:is|are)| counts as| makes something"
+    r"| does(?=.* (?:mean|stand for)\W*$))|define) "
+    r"(?P<term>(?:[\w'’-]+ ){0,4}?[\w'’-]++)(?: (?:stand|short) for)?\W*",
     re.IGNORECASE,
 )
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)

@@ -50,7 +50,7 @@ CONFIRMING_ODDS_MIN = 2.0
 gives the unit these log odds, as it does for an answer in other words."""
 PARAGRAPH_SHARE_MIN, PARAGRAPH_ODDS_MIN = 0.75, 0.0
 """In lecture notes, the paragraph of a sure answer needs both. Otherwise the unit may have only the words of
-the question."""
+the question. A rival does not count against one that clearly answers: notes often say a fact twice."""
 SCORES_KEPT = 2_048
 LEAD = "lead"
 """A feature of the second model: the candidate's score minus the best one in another window."""
@@ -162,9 +162,11 @@ class Ranked:
     @property
     def is_sure(self) -> bool:
         paragraph = self.candidate.paragraph
-        if paragraph and (paragraph.share < PARAGRAPH_SHARE_MIN or paragraph.odds < PARAGRAPH_ODDS_MIN):
-            return False
-        return self.is_sure_alone
+        if paragraph is None:
+            return self.is_sure_alone
+        is_ahead = paragraph.share >= PARAGRAPH_SHARE_MIN and paragraph.odds >= PARAGRAPH_ODDS_MIN
+        is_beyond_doubt = paragraph.odds >= CONFIRMING_ODDS_MIN and self.probability >= CLEAR_MIN
+        return self.is_sure_alone and (is_ahead or is_beyond_doubt)
 
     @property
     def is_sure_alone(self) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
-from itertools import islice
+from itertools import groupby, islice
 
 from protos.shared.languages import is_english
 from protos.shared.scripts import word_count
@@ -118,7 +118,7 @@ def select_suggestions(
     best: dict[object, Candidate] = {}
     worth = _worth_showing(query, ranking)
     if worth and has_paragraphs(ranking):
-        if _is_unknown_term(query, passages):
+        if _is_unknown_term(query, passages, ranking):
             return Selection((), ranking[0].probability, is_sure=False)
         return select_paragraphs(passages, ranking, count)
     for candidate in (each.candidate for each in worth):
@@ -187,11 +187,20 @@ def _is_uncovered(query: str, read: Ranking) -> bool:
     )
 
 
-def _is_unknown_term(query: str, passages: Sequence[Passage]) -> bool:
-    """Whether the question asks for a term of which no passage has a word, nor its beginning."""
+def _is_unknown_term(query: str, passages: Sequence[Passage], ranking: Ranking) -> bool:
+    """Whether the question asks for a term of which no unit has a word, nor its beginning. If the reranker
+    rejects every paragraph, one missing word is enough."""
     asked = term_asked(query)
-    texts = [f"{each.material_title} {each.heading} {each.text}".lower() for each in passages]
-    return bool(asked) and not any(
+    found = [each.candidate for each in ranking]
+    said = groupby(sorted(found, key=lambda each: (each.passage, each.unit.start)), lambda each: each.passage)
+    texts = [
+        " ".join(
+            [passages[at].material_title, passages[at].heading, *(each.unit.in_context for each in run)]
+        ).lower()
+        for at, run in said
+    ]
+    is_rejected = all(each.paragraph.odds < REJECTED_ODDS for each in found if each.paragraph)
+    return bool(asked) and not (all if is_rejected else any)(
         any(term[:PREFIX_LETTERS] in each or term in terms(each) for each in texts)
         or is_abbreviation(term, texts)
         for term in asked

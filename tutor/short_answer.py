@@ -1,6 +1,6 @@
 """The short answer: one sentence that GPT-2 writes from the quotes, shown above them if it passes a check.
 
-A question-answering model marks the words that answer, and GPT-2 writes several drafts. Each also
+A question-answering model marks the words that answer, and GPT-2 writes a draft. That also
 competes in a version that is completed from the quotes. The quotes never depend on the short answer.
 """
 
@@ -22,7 +22,7 @@ from tutor.drafting import (
     first_sentence,
     without_verdict,
 )
-from tutor.question_type import asks_meaning
+from tutor.question_type import asks_meaning, asks_two_things
 from tutor.types import Basis
 
 
@@ -53,10 +53,21 @@ class ShortAnswers:
     def write(self, basis: Basis, stop: Stop) -> str:
         """Empty if no draft passes the check. Raises Stopped."""
         evidence = Evidence(basis.heading, basis.text, basis.rule)
+        if not self._has_a_chance(basis, evidence):
+            return ""
         drafts = self.drafts(basis.question, evidence, basis.confidence, basis.lead, stop)
         rated = [(self._check.probability(draft), draft.text) for draft in drafts]
         best, text = max(rated, key=itemgetter(0), default=(0.0, ""))
         return text if best >= self._check.threshold else ""
+
+    def _has_a_chance(self, basis: Basis, evidence: Evidence) -> bool:
+        """Whether a flawless draft would be shown. GPT-2 costs ten times as much as the answer finder, which
+        remembers its result."""
+        span = None if asks_two_things(basis.question) else evidence.find_answer(self.finder, basis.question)
+        if span is None:
+            return False
+        quoted = Quoted(basis.question, evidence.text, span, basis.confidence, basis.lead)
+        return max(map(self._check.probability, quoted.flawless())) >= self._check.threshold
 
     def drafts(
         self, question: str, evidence: Evidence, confidence: float, lead: float, stop: Stop

@@ -109,6 +109,7 @@ class Exchange:
 
     message: str
     explanation: str
+    quoted: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,6 +122,8 @@ class Explaining:
     earlier: tuple[Exchange, ...]
     hints_only: bool
     with_opened: bool
+    open_work: tuple[str, ...] = ()
+    task: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -46,10 +46,11 @@ class DownloadCalls(Calls):
         return await self._download(request, bytes_max=bytes_max)
 
     async def page_picture(
-        self, item_id: str, number: int, quotes: Sequence[str], sha256: str = ""
+        self, item_id: str, number: int, quotes: Sequence[str], sha256: str = "", *, excerpt: str = ""
     ) -> tuple[File, bytes]:
-        """A page of a PDF with the quotes highlighted. `sha256` selects one of several files."""
-        page = lms_pb2.QuotedPage(number=number, quotes=quotes)
+        """A page of a PDF with the quotes highlighted. `sha256` selects one of several files. For `excerpt`,
+        see QuotedPage."""
+        page = lms_pb2.QuotedPage(number=number, quotes=quotes, excerpt=excerpt)
         return await self._download(
             lms_pb2.DownloadRequest(item_id=item_id, sha256=sha256, page=page), PICTURE_SECONDS
         )

@@ -699,6 +699,8 @@ class Capabilities:
     """Whether a tap on a link sends /start with its code, and the app does not ask first."""
     shrinks_pictures: bool = False
     """Whether a file that is sent as a picture loses quality."""
+    shows_pictures: bool = False
+    """Whether a picture appears among the messages, instead of being saved or drawn by a page."""
     draws_forms: bool = False
     """Otherwise none are made, which saves reading their choices."""
     syncs_store: bool = False

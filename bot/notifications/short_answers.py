@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from bot.client import Thread
-from bot.commands.questions.answers import adds_to_quotes, answer_text, short_answers
+from bot.commands.questions.answers import adds_to_quotes, short_answers, tutor_text
 from bot.commands.questions.ask import ASKS_ON
 from bot.commands.routing import Notice
 from bot.core.chat_state import ChatStore, using_locale
@@ -28,7 +28,7 @@ def finished(reply: Reply, thread: Thread, calendar: Calendar) -> Reply:
     answer = thread.tutor_answer
     if answer is None or answer.outdated or not (written := short_answers(thread.question.text, answer)):
         return replace(reply, unfinished=None)
-    text = reply.text.replace(reply.unfinished.text, answer_text(answer, calendar))
+    text = reply.text.replace(reply.unfinished.text, tutor_text(answer, calendar))
     if not adds_to_quotes(thread.question.text, answer):
         return replace(reply, text=text, unfinished=None)
     alone = Notice(_("The tutor adds to its answer to {query}", query=thread.label), lines(*written))

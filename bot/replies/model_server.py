@@ -8,6 +8,8 @@ from bot.core.i18n import N_, _
 from protos.shared.web_addresses import is_loopback
 
 EXPLANATIONS = N_("Explanations by a language model")
+BY_DEFAULT = "/default"
+"""Follows the id of the server in a button that agrees to explanations of every answer."""
 
 
 def destination(server: ModelServer) -> str:
@@ -40,4 +42,5 @@ def allowance(server: ModelServer) -> str:
 
 
 def server_lines(server: ModelServer, calendar: Calendar) -> list[str]:
-    return [destination(server), check_result(server, calendar), allowance(server)]
+    default = [_("Each answer is explained, once the student has agreed.")] if server.by_default else []
+    return [destination(server), check_result(server, calendar), allowance(server), *default]

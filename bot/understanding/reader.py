@@ -39,7 +39,7 @@ from bot.understanding.passwords import (
     may_be_secret,
     tells_password,
 )
-from bot.understanding.study import answer_to_choice, new_attempt, study_request
+from bot.understanding.study import answer_to_choice, new_attempt, practice_without, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
 from bot.understanding.text_orders import goes_on_with_text, text_openings
@@ -118,7 +118,9 @@ class Reader:
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
         if dialog and may_correct and (correction := await _correction(dialog, message, whole)):
             return correction
-        if dialog is None and (chosen := await answer_to_choice(message, whole)):
+        if dialog is None and (
+            chosen := await answer_to_choice(message, whole) or await practice_without(message, whole)
+        ):
             return chosen
         if _LATE_ANSWER.fullmatch(line):
             return None

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from bot.arguments.assignment_rules import corrections_to_offer
 from bot.content.study.open_choice import choice_in
+from bot.content.study.requests import split_exclusion
 from bot.content.study.tasks import own_words
 from bot.core.declarations.understanding import Reading, Sense, StudyKind, StudyReading
 from bot.core.messages import Role
@@ -41,15 +42,33 @@ async def study_request(message: Message, whole: Guess) -> Reading | None:
     study = await models.study_in(message.text)
     if not _is_studying(study, whole):
         return None
-    questions = await message.question(whole)
     if study.kind is StudyKind.PRACTICE:
-        words = {"assignment": PRACTICE} | ({"answer": study.subject} if study.subject else {})
-        reading = await message.reading(whole, PRACTICE, ())
-        return reading and replace(reading, probability=FLOOR, words=words, unused=(), others=questions)
+        return await _practice(message, whole, study.subject)
+    questions = await message.question(whole)
     has_own_buttons = study.kind is StudyKind.TROUBLE
     return replace(
         questions[0], probability=FLOOR, others=() if has_own_buttons else await message.offers(whole)
     )
+
+
+async def practice_without(message: Message, whole: Guess) -> Reading | None:
+    """In "quiz me on week 3, but not on clocks", the tagger leaves the second part unused."""
+    models, (wanted, left_out) = message.chat.registry.understanding, split_exclusion(message.text)
+    if not (models and left_out) or message.chat.role is not Role.STUDENT or whole.may_have_password:
+        return None
+    if whole.is_sure and whole.family not in {PRACTICE, *_CONFUSED_WITH[StudyKind.PRACTICE]}:
+        return None
+    study = await models.study_in(wanted)
+    if study.kind is not StudyKind.PRACTICE or study.probability < LIKELY_MIN:
+        return None
+    return await _practice(message, whole, f"{study.subject} except {left_out}".strip())
+
+
+async def _practice(message: Message, whole: Guess, topic: str) -> Reading | None:
+    words = {"assignment": PRACTICE} | ({"answer": topic} if topic else {})
+    questions = await message.question(whole)
+    reading = await message.reading(whole, PRACTICE, ())
+    return reading and replace(reading, probability=FLOOR, words=words, unused=(), others=questions)
 
 
 async def answer_to_choice(message: Message, whole: Guess) -> Reading | None:

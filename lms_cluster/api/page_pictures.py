@@ -12,7 +12,7 @@ from cachetools import LRUCache
 from documents import worker
 from documents.errors import TOO_SLOW, ExtractionError
 from documents.formats import Format, format_of
-from documents.formats.pdf import draw_page
+from documents.formats.pdf import draw_excerpt, draw_page
 from documents.large_files import Content
 from documents.worker.limits import Limits
 from lms_cluster.api.extractor import WAITING_MAX
@@ -39,17 +39,18 @@ class PagePictures:
     async def picture(
         self, file: lms.File, page: lms.QuotedPage, username: str, content: Callable[[], Awaitable[Content]]
     ) -> bytes:
-        """A JPEG. Raises LmsError."""
+        """A JPEG, or nothing for an excerpt that needs none. Raises LmsError."""
         if format_of(file.name) is not Format.PDF:
             raise invalid_field("page", "NOT_IN_FORMAT", file=file.name, format="PDF")
-        request = json.dumps([page.number, list(page.quotes)]).encode()
+        request = json.dumps([page.number, list(page.quotes), page.excerpt]).encode()
         key = file.sha256, request
         if key not in self._kept:
             with self._waiting.admitted(), self._waiting_per_user.admitted(username):
                 try:
                     async with asyncio.timeout(self._limits.wall_seconds), self._drawing:
                         if key not in self._kept:
-                            job = partial(draw_page, await content(), page.number, list(page.quotes))
+                            draw = partial(draw_excerpt, excerpt=page.excerpt) if page.excerpt else draw_page
+                            job = partial(draw, await content(), page.number, quotes=list(page.quotes))
                             self._kept[key] = await worker.run_async(job, self._limits, [MODULE])
                 except TimeoutError:
                     raise invalid_field("page", TOO_SLOW, file=file.name) from None

@@ -209,3 +209,6 @@ UNDO_VERSION: Final = 15
 PUBLICATION_VERSION: Final = 15
 """A published item can be unpublished, and a withdrawn one restored. Staff can set the teams and extensions
 of an unpublished assignment."""
+MODEL_CONTEXT_VERSION: Final = 15
+"""A model explains tasks too, and by default if an instructor says so. It gets the student's latest turns, so
+they are told again."""

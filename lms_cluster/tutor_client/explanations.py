@@ -85,4 +85,6 @@ class ExplanationWriter:
             raise TutorUnavailable("it has waited too long for earlier explanations")
         if (request := await self.reader.read(partial(explain_request, row, now_ms))) is None:
             raise TutorUnavailable("it is no longer allowed")
-        return await self.tutor.explain(request) if request.context.passages else ""
+        return (
+            await self.tutor.explain(request) if request.context.passages or request.explaining.task else ""
+        )

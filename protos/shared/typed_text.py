@@ -73,3 +73,10 @@ def question_key(text: str) -> str:
     line = " ".join(text.lower().split())
     words = line.rstrip(_CLOSING)
     return f"{words}!" if words and _FACTORIAL.match(line, len(words) - 1) else words or line
+
+
+def split_selection(message: str) -> tuple[str, str]:
+    """Returns the student's own words, and the text that they have selected in the reader, if any. The page
+    sends that as the last line, in quotation marks."""
+    words, _, last = message.strip().rpartition("\n")
+    return (words, last[1:-1]) if words and last.startswith("“") and last.endswith("”") else (message, "")

@@ -258,8 +258,7 @@ def question_with(**changes: object) -> Thread:
         (
             lms_pb2.EVENT_KIND_QUERY_ANSWERED,
             question_with(recipient=Recipient.TUTOR, answers=(OF_TUTOR,)),
-            "🔔 Your question “Why?” was answered From the tutor, a program that quotes the "
-            "course materials: "
+            "🔔 Your question “Why?” was answered From the tutor, a program: "
             "Of old. [Helpful] [Wrong] [Ask the instructor]",
         ),
         (

@@ -137,7 +137,9 @@ class Syllabus:
 async def ask_tutor(student: Person, question: str) -> Reply:
     """Raises Unexpected if the answer is not in the reply."""
     reply = await student.do(f"/ask tutor {question}")
-    if "From the tutor" not in reply.text.plain:
+    if not any(each.data.startswith(("rate:", "source:")) for row in reply.buttons for each in row) and (
+        "found nothing" not in reply.text.plain and "nothing more" not in reply.text.plain
+    ):
         raise Unexpected(f"{student.username} got no answer to {question!r}: {reply.text.plain}")
     return reply
 

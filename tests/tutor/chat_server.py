@@ -35,6 +35,8 @@ class ChatServer:
         """Concurrent requests all fail, as in llama.cpp when their shared context is full. The first one
         lasts until another arrives."""
         self._in_work: list[asyncio.Event] = []
+        self.reasons = False
+        """It refuses two parameters, as OpenAI's reasoning models do."""
         self.asked: list[dict[str, Any]] = []
         self.authorized: list[str] = []
         self.closed = asyncio.Event()
@@ -80,6 +82,9 @@ class ChatServer:
             raise
         if refusal := self._refusal():
             return refusal
+        for name, code in (("max_tokens", "unsupported_parameter"), ("temperature", "unsupported_value")):
+            if self.reasons and name in self.asked[-1]:
+                return web.json_response({"error": {"param": name, "code": code}}, status=400)
         if self.one_at_a_time and not await self._alone():
             return web.json_response({"error": {"message": "Context size has been exceeded."}}, status=500)
         if len(self.prompts[-1].encode()) > self.context_bytes:

@@ -22,7 +22,7 @@ from tutor.follow_ups import FollowUp
 from tutor.generative import FreePipeline, GenerativePipeline
 from tutor.index import Index, Vectors
 from tutor.ranking import CALIBRATION_FILE, load_calibration
-from tutor.types import Mode, Passage, Place, Policy, Question, Turn
+from tutor.types import Mode, Passage, Place, Policy, Question, Step, Study, Turn
 from tutor.wording import expand_shorthand, queries_in, refers_back
 
 pytestmark = pytest.mark.slow
@@ -121,7 +121,7 @@ def test_a_chat_model_gets_the_turns_that_a_message_continues(message: str, cont
     answer = pipeline.answer(replace(AFTER_DEFINITION, query=message), Stop())
     assert answer.continues == continues
     assert (f"Student: what is sourdough\nYou: {DEFINITION}" in model.asked) == continues
-    assert (answer.quotes[0].marked != [DEFINITION]) == continues
+    assert ([each.marked for each in answer.quotes] != [[DEFINITION]]) == continues
 
 
 @pytest.mark.parametrize("kind", [FreePipeline, GenerativePipeline])
@@ -249,18 +249,34 @@ def test_a_whole_question_of_common_words_is_also_read_alone() -> None:
     assert [FollowUp.read(each, conversation, None).needs_turns for each in messages] == [False, True, True]
 
 
-def test_an_example_after_the_section_before_is_one_of_the_first_subject(tmp_path: Path) -> None:
-    (tmp_path / "bread.md").write_text(
-        "## Ovens\n\nOvens store heat in their walls, and give it off slowly during the whole night after"
-        " the fire has gone out, so that a baker can bake one batch after the other without more wood.\n\n"
-        "For example, bricks stay warm for ten hours.\n\n"
-        f"## Sourdough\n\n{DEFINITION} A rye bread has 30 percent of it."
+def test_the_section_before_comes_only_by_its_button_and_keeps_the_first_subject() -> None:
+    ovens = (
+        "Ovens store heat in their walls, and give it off slowly during the whole night after the fire has"
+        " gone out, so that a baker can bake one batch after the other without more wood.\n\n"
+        "For example, bricks stay warm for ten hours."
     )
-    said = {"what is sourdough": "wild yeast", "i dont get it": "Ovens store", "example": "rye bread"}
-    file, out = tmp_path / "conversations.jsonl", tmp_path / "replies.jsonl"
-    file.write_text(json.dumps({"turns": [{"say": say, "expect": [words]} for say, words in said.items()]}))
-    evaluate_conversations(tmp_path, file, pipeline_of_words(), out)
-    assert [json.loads(line)["right"] for line in out.read_text().splitlines()] == [True, True, True]
+    passages = (
+        Passage("M1", "Bread", "section 1", "Ovens", ovens, 1.0),
+        Passage(
+            "M1",
+            "Bread",
+            "section 2",
+            "Sourdough",
+            f"{DEFINITION} A rye bread has 30 percent of it.",
+            1.0,
+            500,
+        ),
+    )
+    first = Turn("what is sourdough", (Place("M1", 500, 500 + len(DEFINITION)),), is_sure=True)
+    before = Turn("what", (Place("M1", 0, 100),), is_sure=True, study=Study.SECTION_BEFORE)
+    for message, turns, step, words in (
+        ("i dont get it", (first,), None, ""),
+        ("i dont get it", (first,), Step(Study.SECTION_BEFORE), "Ovens store"),
+        ("example", (first, before), None, "rye bread"),
+    ):
+        answer = pipeline_of_words().answer(Question(message, passages, turns=turns, step=step), Stop())
+        assert words in answer.text
+        assert ("Ovens store" in answer.text) == (step is not None)
 
 
 COMPARED = (

@@ -53,12 +53,13 @@ def test_a_request_gets_what_belongs_to_the_last_answer(message: str, shown: str
     assert made.text.endswith(shown)
 
 
-def test_a_first_request_gets_the_example_that_was_part_of_an_answer() -> None:
+def test_an_example_that_a_reply_has_highlighted_does_not_come_again() -> None:
     example = "Only the top is free. For example, plates are kept like this."
     sections = {"Stacks": f"{DEFINITION} Older items must wait. {example}"}
-    more, first, second = replies(sections, "more", "example", "example")
-    assert example in more.text
-    assert (first.text, second.quotes) == (example, ())
+    more, again = replies(sections, "more", "example")
+    assert (example in more.text, again.quotes) == (True, ())
+    first, second = replies(sections, "example", "example")
+    assert (first.text.endswith(example), second.quotes) == (True, ())
 
 
 def test_each_example_is_shown_once() -> None:

@@ -18,7 +18,7 @@ from tutor.backends.gpt2 import Writer, load_prepared
 from tutor.backends.gpt2_weights import convert
 from tutor.cancellation import Stop, Stopped
 from tutor.draft_check import CHECK_FILE, Check, load_check
-from tutor.drafting import Span, prompt
+from tutor.drafting import Span, has_begun_to_copy, prompt
 from tutor.pipeline import Pipeline
 from tutor.ranking import CLEAR_MIN, FINDER_GAP_MAX, log_odds
 from tutor.service.loading import WRITER
@@ -368,3 +368,18 @@ async def test_reports_the_writer_and_scores_texts(check: Check) -> None:
     assert status.model == answer.model == "words, scripted"
     assert answer.answer == f"{answer.short_answer}\n\n{answer.sources[0].quote}"
     assert list(scored.log_likelihoods) == [-9.0, -15.0]
+
+
+def test_gpt2_does_not_run_if_even_a_flawless_draft_would_be_rejected(check: Check) -> None:
+    for found, runs in ((10.0, True), (-10.0, False)):
+        scripted = Scripted(LIKELY, found)
+        basis = Basis(QUESTION.query, "", EVIDENCE, False, 0.8, 4.0)
+        ShortAnswers(scripted, scripted, check).write(basis, Stop())
+        assert bool(scripted.evidence) == runs
+
+
+def test_a_draft_that_has_begun_to_copy_is_completed_from_the_quote(check: Check) -> None:
+    marked = EVIDENCE.replace(ANSWER, f"« {ANSWER} »")
+    assert [has_begun_to_copy(each, marked) for each in ("It is a counter", "It is a counter that")] == [0, 1]
+    pipeline, _ = quoting(check, {"It is a counter that": SURE})
+    assert pipeline.answer(QUESTION, Stop()).short_answer == f"It is {ANSWER} without a physical clock."

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Protocol
 
@@ -17,11 +17,10 @@ from tutor.backends.base import INSTALL_TORCH, ModelUnusable, writer_threads
 from tutor.backends.cross_encoder import is_cross_encoder
 from tutor.backends.hub import TOKENIZER
 from tutor.cancellation import Stop
-from tutor.drafting import END_OF_TEXT, MARKS, permitted_words, prompt
+from tutor.drafting import END_OF_TEXT, MARKS, has_begun_to_copy, permitted_words, prompt
 
 PROMPT_TOKENS_MAX = 320
 ANSWER_TOKENS_MAX = 56
-DRAFTS = 3
 FREE_PROMPT_TOKENS_MAX = 800
 FREE_TOKENS_MAX = 80
 SCORED_TOKENS_MAX = 96
@@ -30,16 +29,17 @@ _PUNCTUATION = (*".,;:)-'", " (", "'s", "'t")
 
 Hypothesis = tuple[Sequence[int], float]
 """Token ids, and the mean of their log probabilities."""
+IsEnough = Callable[[Sequence[int]], bool]
 
 
 class Engine(Protocol):
     """Runs the model. Thread-safe."""
 
     def generate(
-        self, ids: Sequence[int], banned: Sequence[int], most: int, count: int, stop: Stop
-    ) -> Sequence[Hypothesis]:
-        """The `count` likeliest continuations of `ids` by beam search, with `most` tokens at most and none of
-        `banned`. Raises Stopped."""
+        self, ids: Sequence[int], banned: Sequence[int], most: int, is_enough: IsEnough, stop: Stop
+    ) -> Hypothesis:
+        """Continues `ids` with the likeliest tokens that are not `banned`, until the text ends, has `most`
+        tokens, or they are enough. Raises Stopped."""
         ...
 
     def log_probs(self, ids: Sequence[int]) -> NDArray[np.float32]:
@@ -61,18 +61,22 @@ class Writer:
         self._end = int(tokenizer.token_to_id(END_OF_TEXT) or 0)
 
     def draft(self, question: str, evidence: str, stop: Stop) -> dict[str, float]:
-        """Short answers from the tokens of the permitted words, each with the mean log probability of its
-        tokens. Raises Stopped."""
+        """A short answer from the tokens of the permitted words, with the mean log probability of its tokens.
+        It breaks off where the rest can be copied, because each token is a run of the model. Raises
+        Stopped."""
         ids = self._ids(prompt(question, evidence), PROMPT_TOKENS_MAX)
-        hypotheses = self._engine.generate(
-            ids, self._banned(question, evidence), ANSWER_TOKENS_MAX, DRAFTS, stop
-        )
-        return {self._decode(written): log_prob for written, log_prob in reversed(hypotheses)}
+
+        def is_enough(written: Sequence[int]) -> bool:
+            return has_begun_to_copy(self._decode(written), evidence)
+
+        banned = self._banned(question, evidence)
+        written, log_prob = self._engine.generate(ids, banned, ANSWER_TOKENS_MAX, is_enough, stop)
+        return {self._decode(written): log_prob}
 
     def write(self, question: str, evidence: str, stop: Stop) -> str:
         """A free answer. Raises Stopped."""
         ids = self._ids(prompt(question, evidence), FREE_PROMPT_TOKENS_MAX)
-        ((written, _),) = self._engine.generate(ids, (), FREE_TOKENS_MAX, 1, stop)
+        written, _ = self._engine.generate(ids, (), FREE_TOKENS_MAX, lambda _: False, stop)
         return self._decode(written)
 
     def generate(self, query: str, passages: Sequence[str], stop: Stop) -> Iterator[str]:
@@ -119,18 +123,23 @@ class CTranslate2Engine:
         """Each token as a sequence. A draft suppresses nearly all of them."""
 
     def generate(
-        self, ids: Sequence[int], banned: Sequence[int], most: int, count: int, stop: Stop
-    ) -> Sequence[Hypothesis]:
+        self, ids: Sequence[int], banned: Sequence[int], most: int, is_enough: IsEnough, stop: Stop
+    ) -> Hypothesis:
         stop.check()
+        so_far: list[int] = []
+
+        def ends(step: ctranslate2.GenerationStepResult) -> bool:
+            so_far.append(step.token_id)
+            return is_enough(so_far)
+
         # A batch of several questions would be faster, but CTranslate2 takes one list of banned tokens for a
         # whole batch, and each question needs its own.
         (pending,) = self._generator.generate_batch(
             [[self._tokens[number] for number in ids]],
             max_length=most,
-            beam_size=count,
-            num_hypotheses=count,
-            # With a penalty, the search ends at `count` short texts, before the best one is complete.
+            beam_size=1,
             length_penalty=0,
+            callback=ends,
             suppress_sequences=[self._alone[number] for number in banned],
             include_prompt_in_result=False,
             return_scores=True,
@@ -140,8 +149,8 @@ class CTranslate2Engine:
             stop.check()
             time.sleep(POLL_SECONDS)
         result = pending.result()
-        texts = zip(result.sequences_ids, result.scores, strict=True)
-        return [(written, total / (len(written) + 1)) for written, total in texts]  # with the end token
+        (written,), (total,) = result.sequences_ids, result.scores
+        return written, total / (len(written) + 1)  # with the end token
 
     def log_probs(self, ids: Sequence[int]) -> NDArray[np.float32]:
         batch: NDArray[np.float32] = np.asarray(self._generator.forward_batch([ids], return_log_probs=True))

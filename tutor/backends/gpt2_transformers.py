@@ -14,7 +14,7 @@ from transformers import AutoConfig, AutoTokenizer, GPT2LMHeadModel
 from transformers.utils import logging as transformers_logging
 
 from tutor.backends.base import ModelUnusable, usable_threads
-from tutor.backends.gpt2 import Hypothesis, Writer
+from tutor.backends.gpt2 import Hypothesis, IsEnough, Writer
 from tutor.cancellation import Stop
 
 # No progress bars and hints in the server's log.
@@ -30,8 +30,8 @@ class TransformersEngine:
         self._model = model.to(self._device).eval()
 
     def generate(
-        self, ids: Sequence[int], banned: Sequence[int], most: int, count: int, stop: Stop
-    ) -> Sequence[Hypothesis]:
+        self, ids: Sequence[int], banned: Sequence[int], most: int, is_enough: IsEnough, stop: Stop
+    ) -> Hypothesis:
         context = int(self._model.config.n_positions)
         prompt = torch.tensor([ids[-(context - most) :]], device=self._device)
         end = self._model.config.eos_token_id
@@ -39,20 +39,20 @@ class TransformersEngine:
             prompt,
             attention_mask=torch.ones_like(prompt),
             max_new_tokens=most,
-            num_beams=count,
-            num_return_sequences=count,
+            num_beams=1,
             do_sample=False,
             suppress_tokens=list(banned) or None,
             renormalize_logits=True,
             pad_token_id=end,
-            stopping_criteria=[lambda *_, **__: self._stopped(stop)],
+            stopping_criteria=[
+                lambda text, *_, **__: self._stopped(stop) | is_enough(text[0, prompt.shape[1] :].tolist())
+            ],
             return_dict_in_generate=True,
             output_scores=True,
         )
-        rows = output.sequences[:, prompt.shape[1] :].tolist()
-        written = [list(takewhile(lambda token: token != end, row)) for row in rows]
-        scores = output.sequences_scores.tolist() if count > 1 else [0.0]  # only a beam search has scores
-        return list(zip(written, scores, strict=True))
+        row = output.sequences[0, prompt.shape[1] :].tolist()
+        log_probs = [float(scores[0, token]) for scores, token in zip(output.scores, row, strict=True)]
+        return list(takewhile(lambda token: token != end, row)), sum(log_probs) / len(log_probs)
 
     def _stopped(self, stop: Stop) -> torch.Tensor:
         """Called after each token. Cancels by an exception, so that it never has to return True."""

@@ -56,6 +56,7 @@ NAMED_MODELS_MAX = 10
 
 _TOO_LONG = frozenset({400, 413, 422})
 """Statuses for a prompt that exceeds the context length, among other errors."""
+_OPTIONAL = frozenset({"max_tokens", "temperature"})
 _CAUSES: dict[type[BaseException], str] = {
     ConnectionRefusedError: "nothing listens at --base-url",
     socket.gaierror: "the host in --base-url is unknown",
@@ -250,6 +251,12 @@ class OpenAIBackend:
         raise GenerationFailed(f"{what}: try --reasoning-effort none, or more --max-tokens")
 
 
+class _ParameterRefused(Exception):
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
+        self.name = name
+
+
 class _Server:
     """The part of the server's HTTP API that the tutor uses."""
 
@@ -261,16 +268,27 @@ class _Server:
         self._key = key
         self._connect_seconds = connect_seconds
         self._tls = _tls_context()
+        self._refused: frozenset[str] = frozenset()
+        """The parameters that the model has refused."""
 
     async def reply(self, prompt: str, generation: Generation) -> Reply:
-        """Raises ServerUnavailable and GenerationFailed."""
+        """OpenAI's and Azure's reasoning models refuse two parameters, and other servers may not know their
+        replacement. So the first refusal decides. Raises ServerUnavailable and GenerationFailed."""
+        while True:
+            try:
+                return await self._attempt(prompt, generation, self._refused)
+            except _ParameterRefused as refused:
+                self._refused |= {refused.name}
+
+    async def _attempt(self, prompt: str, generation: Generation, without: frozenset[str]) -> Reply:
         request: dict[str, Any] = {
             "model": self.model,
             "messages": [{"role": "user", "content": prompt}],
-            "temperature": 0,
-            "max_tokens": generation.max_tokens,
+            "max_completion_tokens" if "max_tokens" in without else "max_tokens": generation.max_tokens,
             "stream": True,
         }
+        if "temperature" not in without:
+            request["temperature"] = 0
         if generation.reasoning_effort is not None:
             request["reasoning_effort"] = generation.reasoning_effort
         try:
@@ -279,6 +297,11 @@ class _Server:
                 client.stream("POST", "/v1/chat/completions", json=request) as response,
             ):
                 self.last_reaction = time.monotonic()
+                if (
+                    response.status_code == 400
+                    and (name := await _unsupported(response)) in _OPTIONAL - without
+                ):
+                    raise _ParameterRefused(name)
                 if response.status_code != 200:
                     failure = self._failure(response)
                     failure.status = response.status_code
@@ -422,6 +445,15 @@ async def _bounded(response: httpx.Response, room: int) -> AsyncGenerator[bytes]
         if room < 0:
             raise MalformedReply("it is too long")
         yield chunk
+
+
+async def _unsupported(response: httpx.Response) -> str:
+    """The parameter that the error names as unsupported, if any."""
+    try:
+        error = json.loads(b"".join([chunk async for chunk in _bounded(response, MAX_LIST_BYTES)]))["error"]
+        return str(error["param"]) if error["code"] in ("unsupported_parameter", "unsupported_value") else ""
+    except (MalformedReply, ValueError, LookupError, TypeError, RecursionError):
+        return ""
 
 
 def _retry_after(response: httpx.Response) -> float | None:

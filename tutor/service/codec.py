@@ -75,10 +75,8 @@ def violations(request: Request) -> dict[str, str]:
     if request.policy not in POLICIES:
         found["policy"] = "must be one that this tutor knows"
     if request.HasField("explaining"):
-        earlier = request.explaining.earlier
-        texts = [text for each in earlier for text in (each.message, each.explanation)]
-        found |= list_violations("explaining", [request.explaining.message, *texts])
-        if len(earlier) != len(request.conversation.turns):
+        found |= _explaining_violations(request.explaining)
+        if len(request.explaining.earlier) != len(request.conversation.turns):
             found["explaining.earlier"] = "must be as many as the turns of the conversation"
     return found | _conversation_violations(request.conversation)
 
@@ -105,9 +103,13 @@ def _passage_violations(
 
 
 def explain_violations(request: tutor_pb2.ExplainRequest) -> dict[str, str]:
-    texts = [text for each in request.explaining.earlier for text in (each.message, each.explanation)]
-    found = list_violations("explaining", [request.explaining.message, *texts])
+    found = _explaining_violations(request.explaining)
     return found | _passage_violations("context", request.context, MAX_PASSAGES)
+
+
+def _explaining_violations(given: tutor_pb2.Explaining) -> dict[str, str]:
+    texts = [text for each in given.earlier for text in (each.message, each.explanation, each.quoted)]
+    return list_violations("explaining", [given.message, given.task, *given.open_work, *texts])
 
 
 def text_violations(request: tutor_pb2.ScoreTextsRequest) -> dict[str, str]:
@@ -167,7 +169,7 @@ def question(request: Request) -> Question:
         ),
         len(request.conversation.passages),
         values(Passage, request.opened.passages),
-        _explaining(request) if request.HasField("explaining") else None,
+        explaining(request.explaining, request.query) if request.HasField("explaining") else None,
         _step(request.step),
     )
 
@@ -183,14 +185,15 @@ def _study_number(study: Study | None) -> tutor_pb2.Study.ValueType:
     return tutor_pb2.Study.Value(f"STUDY_{study.name if study else 'UNSPECIFIED'}")
 
 
-def _explaining(request: Request) -> Explaining:
-    given = request.explaining
+def explaining(given: tutor_pb2.Explaining, query: str = "") -> Explaining:
     return Explaining(
-        message=given.message or request.query,
-        searched_for="" if given.message == request.query else request.query,
+        message=given.message or query,
+        searched_for="" if given.message == query else query,
         earlier=values(Exchange, given.earlier),
         hints_only=given.hints_only,
         with_opened=given.with_opened,
+        open_work=tuple(given.open_work),
+        task=given.task,
     )
 
 

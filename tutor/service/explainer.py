@@ -16,7 +16,7 @@ from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, Serve
 from tutor.cancellation import Stop, Stopped
 from tutor.explaining import explain_quotes
 from tutor.service import codec
-from tutor.types import Exchange, Explaining, Passage
+from tutor.types import Passage
 
 LOAD_SECONDS = 55.0
 """A request waits so long for the model to load. The loading continues without it."""
@@ -68,9 +68,9 @@ class Explainer:
             )
         if self._calls >= CALLS_MAX:
             raise ServerUnavailable("too many explanations wait for the model server")
-        given, passages = request.explaining, codec.values(Passage, request.context.passages)
-        explaining = Explaining(
-            given.message, "", codec.values(Exchange, given.earlier), given.hints_only, False
+        explaining, passages = (
+            codec.explaining(request.explaining),
+            codec.values(Passage, request.context.passages),
         )
         stop = Stop()
         self._calls += 1

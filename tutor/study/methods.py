@@ -11,7 +11,7 @@ from tutor.exercises import is_exercise_heading
 from tutor.index import Index
 from tutor.keywords import terms
 from tutor.sections import closest_sections
-from tutor.selection import Span, spans_of
+from tutor.selection import Span, joined, spans_of
 from tutor.study.paragraphs import Paragraph, Read, fits, paragraphs_in, reranked
 from tutor.types import Passage
 from tutor.units import units
@@ -26,6 +26,8 @@ CLOSENESS_WEIGHT, FORMULA_WEIGHT, ASIDE_WEIGHT = 0.3, 0.15, 0.1
 EXAM_SENTENCES_MAX = 3
 
 _NUMBER = re.compile(r"(?<![\w.])[-−]?\d[\d.,]*")
+_RESULT = re.compile(r"(?<![\w.,])(?!10+\b(?![.,]\d))\d[\d.,]*\d|[=≈] ?[-−]?[2-9](?=[.,]?(?:\s|$))")
+"""Formulas have single digits and powers of ten too."""
 _FORMULA = re.compile(r"[\w)] ?= ?\W?\w|[\w)] [−+*/×·] [\w(]")
 EXAM = re.compile(r"\b(?:exam(?:ination)?s?|mid-?terms?|quiz(?:zes)?|klausur\w*|prüfung\w*)\b", re.IGNORECASE)
 _SCOPE = re.compile(
@@ -72,6 +74,19 @@ def select_method(
     # An example cannot be understood from its middle.
     shown += [each for each in paragraphs if each.section in examples[:1]][:2]
     return tuple(span for each in shown for span in each.spans(passages))
+
+
+def without_results(passages: Sequence[Passage], spans: Sequence[Span]) -> tuple[Span, ...]:
+    """Keeps only the method. Beside the student's own result, the number of an example reads as the right
+    one. A paragraph that is mostly such numbers is left out as a whole."""
+    kept = []
+    for span in spans:
+        passage = passages[span.passage]
+        parts = [each for each in units(passage.text) if span.start <= each.start < span.end]
+        general = [each for each in parts if not _RESULT.search(each.alone)]
+        if 2 * len(general) > len(parts) and not EXAMPLE_HEADING.search(passage.heading):
+            kept += [Span(span.passage, each.start, each.end) for each in general]
+    return joined(passages, kept)
 
 
 def _beginning(text: str) -> str:

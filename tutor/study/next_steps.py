@@ -20,7 +20,11 @@ from tutor.types import Passage, Place, Step, Study, Turn
 
 READINGS = (Study.EXAMPLE, Study.OTHER_WORDS, Study.DEFINITION, Study.SECTION_BEFORE)
 STEPS = (*READINGS, Study.PRACTICE, Study.PERSON)
+ONLY_OFFERED = (Study.SECTION_BEFORE, Study.PRACTICE)
+"""These explain nothing about the subject, so a student gets them only by their buttons."""
 NEW_WORDS_MIN = 15
+CONTINUING_SHARE_MIN = 1 / 3
+"""A paragraph beside the answer goes on with it if it has this share of the highlight's terms."""
 WORKED_CHARS_MIN, WORKED_PROSE_MIN = 200, 0.6
 BESIDE_WEIGHT, BEFORE_WEIGHT, PROSE_WEIGHT, PLAINER_WEIGHT = 0.2, 0.15, 1.0, 0.15
 EXAMPLE_CHARS_MAX = 3_000
@@ -91,7 +95,8 @@ class NextSteps:
         unread = [
             each
             for each in self._unread
-            if self._is_beside(each) or (self._is_before(each) and self._is_on_subject(each))
+            if self._is_on_subject(each) or (self._is_beside(each) and self._goes_on(each))
+            if self._is_beside(each) or self._is_before(each)
             if prose_share(each.text) >= PROSE_MIN and not each.text.endswith("?")
         ]
         values = [
@@ -112,6 +117,10 @@ class NextSteps:
         subject, heading = set(terms(self._conversation.subject)), paragraph.section.heading
         shared = subject.intersection(terms(f"{heading} {paragraph.text}"))
         return 2 * len(shared) > len(subject) and not EXAMPLE_HEADING.search(heading)
+
+    def _goes_on(self, paragraph: Paragraph) -> bool:
+        marked = set(terms(self._marked))
+        return len(marked.intersection(terms(paragraph.text))) >= CONTINUING_SHARE_MIN * len(marked)
 
     def _definition(self) -> Step | None:
         """Prefers a term of the marked sentences, and then a longer one."""

@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from itertools import groupby
 
 from documents.model import DOUBTFUL
+from protos.shared.scripts import word_count
 from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import is_exercise_heading
 from tutor.forms import introduces
@@ -18,7 +19,7 @@ from tutor.study.definitions import defined_term
 from tutor.study.paragraphs import paragraphs_in
 from tutor.text import is_anaphoric, prose_share
 from tutor.types import Passage
-from tutor.units import Kind, Unit
+from tutor.units import Kind, Unit, ends_sentence
 
 SENTENCES_MAX = 10
 SECTION_WORDS = 250
@@ -26,6 +27,10 @@ SECTION_WORDS = 250
 SENTENCE_WORDS = range(7, 56)
 SHORT_WORDS = 16
 VALUE_MIN = 0.3
+STATEMENTS_SHARE_MIN = 0.7
+SLIDE_WORDS_MAX = 100
+"""Pages with fewer words on average are slides. A few sentences cannot stand for many of them."""
+SECTIONS_MAX = 12
 
 _NO_SUBJECT = re.compile(
     r"\b(?:exams?|midterms?|announcements?|logistics|readings?|references|final projects?|homework|agenda"
@@ -64,6 +69,31 @@ def key_sentences(passages: Sequence[Passage]) -> tuple[Span, ...]:
             candidates.append((value <= VALUE_MIN * (1 + depth), depth, -value - math.log1p(words), span))
     good = [each for each in candidates if not each[0]] or candidates
     return tuple(sorted(each[-1] for each in sorted(good)[:SENTENCES_MAX]))
+
+
+def are_statements(passages: Sequence[Passage], spans: Sequence[Span]) -> bool:
+    """Whether most key sentences can be read alone. Those of slides are often captions and keywords."""
+    texts = [passages[each.passage].text[each.start : each.end] for each in spans]
+    whole = [each for each in texts if ends_sentence(each) and word_count(each) >= SENTENCE_WORDS.start]
+    pages = {(each.material_id, each.place) for each in passages if each.place.startswith(("page", "slide"))}
+    are_slides = sum(word_count(each.text) for each in passages) < SLIDE_WORDS_MAX * len(pages)
+    return len(whole) >= STATEMENTS_SHARE_MIN * len(texts) and not (are_slides and len(pages) > SENTENCES_MAX)
+
+
+def main_sections(passages: Sequence[Passage]) -> tuple[Span, ...]:
+    """Returns the beginning of the headings with most text, in the order of the passages."""
+    taught = [
+        (at, each)
+        for at, each in enumerate(passages)
+        if each.heading and not _NO_SUBJECT.search(each.heading) and paragraphs_in([each])
+    ]
+    words, first = Counter[tuple[str, str]](), dict[tuple[str, str], int]()
+    for at, each in taught:
+        if each.text != each.heading:
+            words[each.material_id, each.heading] += word_count(each.text) * (1 + _teaches(each.heading))
+            first.setdefault((each.material_id, each.heading), at)
+    numbers = sorted(first[key] for key, _ in words.most_common(SECTIONS_MAX))
+    return tuple(Span(at, 0, len(passages[at].text)) for at in numbers)
 
 
 def _with_explanation(placed: Sequence[_Placed]) -> Span:

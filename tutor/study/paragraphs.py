@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from protos.shared.scripts import word_count
-from tutor.exercises import exercise_starts
 from tutor.index import Index
 from tutor.keywords import Bm25, terms
+from tutor.non_answers import non_answer_starts
 from tutor.sections import Section, sections_in
 from tutor.selection import Span, joined
 from tutor.text import prose_share
@@ -102,7 +102,7 @@ def reranked(
 
 
 def _runs(passages: Sequence[Passage], section: Section) -> Iterator[list[tuple[int, Unit]]]:
-    exercises = {number: exercise_starts(_ANY_SUBJECT, passages[number]) for number in section.numbers}
+    exercises = {number: non_answer_starts(_ANY_SUBJECT, passages[number]) for number in section.numbers}
     run: list[tuple[int, Unit]] = []
     for number, unit in section.units:
         if unit.start in exercises[number]:

@@ -9,6 +9,7 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING
 
+from protos.shared.typed_text import split_selection
 from protos.tutor_index import NEXT_STEPS_MAX
 from tutor.answer import cut_quote, render
 from tutor.cancellation import Stop
@@ -16,12 +17,13 @@ from tutor.conversation import Conversation
 from tutor.examples import EXAMPLE_HEADING
 from tutor.keywords import terms
 from tutor.moves import CLARIFICATION, EXAMPLE, own_terms
+from tutor.selected_text import selected_units
 from tutor.selection import Selection, Span, joined, section_of, spans_of
 from tutor.study.beliefs import belief_reply
 from tutor.study.handing_in import handing_in_reply
-from tutor.study.methods import EXAM, select_about_exam, select_method, select_named_section
-from tutor.study.next_steps import READINGS, STEPS, NextSteps
-from tutor.study.outline import key_sentences
+from tutor.study.methods import EXAM, select_about_exam, select_method, select_named_section, without_results
+from tutor.study.next_steps import ONLY_OFFERED, READINGS, STEPS, NextSteps
+from tutor.study.outline import are_statements, key_sentences, main_sections
 from tutor.study.paragraphs import is_of_material
 from tutor.types import Answer, Mode, Place, Policy, Question, Step, Study, Turn
 from tutor.units import units
@@ -31,6 +33,7 @@ if TYPE_CHECKING:
     from tutor.pipeline import Pipeline, Result
 
 SHORT_TERM_LETTERS = 3
+TERM_WORDS_MAX = 4
 QUOTES_MAX = 20
 """A node stores no more."""
 
@@ -46,7 +49,7 @@ def study_reply(pipeline: Pipeline, question: Question, step: Step, stop: Stop) 
     """Raises Stopped."""
     match step.study:
         case Study.OUTLINE:
-            answer = _quoting(question, key_sentences(question.own_passages), step.study)
+            answer = _outline(question)
             return replace(answer, next_steps=(Step(Study.PRACTICE),) if answer.quotes else ())
         case Study.EXAM:
             return _about_exam(pipeline, question, stop)
@@ -95,6 +98,44 @@ def step_meant(pipeline: Pipeline, question: Question, result: Result, stop: Sto
     return _next_step(pipeline, question, example, stop) if example else None
 
 
+def about_selection(pipeline: Pipeline, question: Question, stop: Stop) -> Answer | None:
+    """A student who selects a text and asks nothing of their own has not understood it. So its paragraph
+    counts as the tutor's last answer. None for other messages. Raises Stopped."""
+    words, selection = split_selection(question.query)
+    is_unclear = question.step is not None and question.step.study is Study.UNCLEAR
+    if not selection or (own_terms(words) and not is_unclear):
+        return None
+    for passage in question.passages:
+        if selected := selected_units(selection, passage):
+            blocks = {each.block for each in selected}
+            quoted, marked = (
+                tuple(
+                    Place(passage.material_id, passage.offset + each.start, passage.offset + each.end)
+                    for each in some
+                )
+                for some in ([each for each in units(passage.text) if each.block in blocks], selected)
+            )
+            asked = replace(question, turns=(Turn(selection, quoted, True, marked),))
+            answer = with_next_steps(pipeline, asked, _next_step(pipeline, asked, Step(Study.UNCLEAR), stop))
+            if not answer.quotes:
+                answer = _quoting(question, (), Study.UNCLEAR)
+            return replace(answer, continues=False, refers_to_opened=bool(question.opened))
+    # A term, or a text that the tutor may not quote, such as a task.
+    query = f"What is {selection}?" if len(selection.split()) <= TERM_WORDS_MAX else selection
+    asked = replace(question, query=query, turns=(), opened=())
+    answer = with_next_steps(pipeline, asked, pipeline.reply(asked, pipeline.results(asked, stop)))
+    return replace(answer, refers_to_opened=bool(question.opened))
+
+
+def _outline(question: Question) -> Answer:
+    """Names the sections if their key sentences would be fragments."""
+    passages = question.own_passages
+    sentences = key_sentences(passages)
+    if not are_statements(passages, sentences) and len(sections := main_sections(passages)) > 1:
+        return _quoting(replace(question, policy=Policy.HINT), sections, Study.OUTLINE)
+    return _quoting(question, sentences, Study.OUTLINE)
+
+
 def _example(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
     """If the subject finds nothing new, it only describes the wanted example of the last answer."""
     results = pipeline.results(question, stop)
@@ -107,22 +148,24 @@ def _example(pipeline: Pipeline, question: Question, stop: Stop) -> Answer:
 
 
 def _next_step(pipeline: Pipeline, question: Question, wanted: Step, stop: Stop) -> Answer:
-    """Quotes the chosen step, or else the first that the student has not had."""
+    """Quotes the chosen step, or else the first on the subject that the student has not had."""
     if not question.turns:
         return _quoting(question, (), Study.UNCLEAR)
     if not _spans_at(question, wanted.place):
         steps = list(
             NextSteps(question.turns, question.passages, pipeline.index, partial(pipeline.relevance, stop))
         )
-        wanted = next((each for each in steps if each.study is wanted.study), steps[0])
+        fitting = [each for each in steps if each.study not in ONLY_OFFERED]
+        wanted = next((each for each in steps if each.study is wanted.study), fitting[0])
     return replace(_quoting(question, _spans_at(question, wanted.place), wanted.study), continues=True)
 
 
 def with_next_steps(pipeline: Pipeline, question: Question, answer: Answer) -> Answer:
     """After a step, the remaining ones are offered. Other answers must not wait for their search, so they
     offer only the example, and to ask for the rest."""
-    if answer.study is Study.PRACTICE:
-        return replace(answer, next_steps=(Step(Study.PRACTICE),))
+    if answer.study is Study.PERSON:
+        remaining = NextSteps(question.turns, question.passages, pipeline.index)
+        return replace(answer, next_steps=tuple(each for each in remaining if each.study in ONLY_OFFERED))
     cited = [question.passages[each.passage] for each in answer.quotes]
     if not cited or answer.parts or not is_of_material(cited[0]):
         return answer
@@ -164,6 +207,7 @@ def _for_own_result(pipeline: Pipeline, question: Question) -> Answer:
     known = {term for each in question.passages for term in terms(f"{each.heading} {each.text}")}
     near = conversation if conversation and named & known <= conversation.nearby_terms else None
     spans = select_method(text, question.passages, pipeline.index, near) if named & known or not named else ()
+    spans = without_results(question.passages, spans)
     sections = {section_of(question.passages[each.passage]) for each in spans}
     continues = conversation is not None and (
         text != question.query or bool(sections & conversation.sections)

@@ -110,6 +110,7 @@ class TelegramAdapter:
             edits=True,
             follows_links=True,
             shrinks_pictures=True,
+            shows_pictures=True,
         )
         # The library logs URLs with the token, and updates, which may contain passwords.
         keep_only_warnings_of("telegram")

@@ -123,18 +123,21 @@ class ModelServer:
     on: bool = False
     check: ModelCheck | None = None
     checked_at: datetime | None = None
+    by_default: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewExplanation(Post["None"]):
     query_id: str
     server_id: str = ""
+    by_default: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewModelConsent(Post["None"]):
     server_id: str
     despite_failure: bool = False
+    by_default: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

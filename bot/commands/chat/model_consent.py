@@ -13,7 +13,7 @@ from bot.core.declarations.args import Option
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, Reply
 from bot.replies import button, card, saved_card
-from bot.replies.model_server import server_lines
+from bot.replies.model_server import BY_DEFAULT, server_lines
 from bot.settings.course import TUTOR
 from bot.settings.course_kinds import ON_OR_OFF
 
@@ -31,7 +31,13 @@ def switch_buttons(chat: Chat, server: ModelServer | None) -> list[Button]:
     if server is None or server.check is None or not TUTOR.may_change(chat):
         return []
     if server.on:
-        return [button(_("Turn explanations off"), "tutor", "explain=off")]
+        same = f"consent={server.id}{'' if server.check.passed else _DESPITE_FAILURE}"
+        return [
+            button(_("Explain only on request"), "tutor", same)
+            if server.by_default
+            else button(_("Explain every answer"), "tutor", same + BY_DEFAULT),
+            button(_("Turn explanations off"), "tutor", "explain=off"),
+        ]
     return [button(_("Turn explanations on"), "tutor", "explain=on")]
 
 
@@ -57,25 +63,29 @@ async def consent_card(chat: Chat) -> Reply:
         caution = _("This model is likely to mislead students. Ask the operator for a better one.")
         agree = button(_("Turn on anyway"), "tutor", f"consent={server.id}{_DESPITE_FAILURE}").dangerous
     sent = _(
-        "Students get the quotes first. If they press “Explain”, the server gets their conversation and "
-        "passages of the course, without their account. They are told so before the first time."
+        "Students get the quotes first. If they press “Explain”, the server gets their latest messages to "
+        "the tutor, passages of the course and the tasks of assignments, without their account. They are "
+        "told so before the first time."
     )
     return card(_("Turn explanations on?"), sent, *facts, caution, buttons=[agree, menu_button("course")])
 
 
 async def save_consent(chat: Chat, consent: str) -> Reply:
     """An empty `consent` turns explanations off."""
-    server_id = consent.removesuffix(_DESPITE_FAILURE)
+    seen = consent.removesuffix(BY_DEFAULT)
+    server_id, by_default = seen.removesuffix(_DESPITE_FAILURE), seen != consent
     quotes = (await chat.lms.get_only(Tutoring)).policy is TutorPolicy.QUOTE
     receipt = await chat.lms.post(
-        chat.request_id, NewModelConsent(server_id=server_id, despite_failure=server_id != consent)
+        chat.request_id,
+        NewModelConsent(server_id=server_id, despite_failure=server_id != seen, by_default=by_default),
     )
     back = [menu_button("course")]
     if not server_id:
         return saved_card(receipt, _("Explanations are off"), buttons=back)
-    effect = (
-        _("Students now have the button “Explain” below the tutor's quotes.")
-        if quotes
-        else _("Students get them once you let the tutor quote again.")
-    )
+    if not quotes:
+        effect = _("Students get them once you let the tutor quote again.")
+    elif by_default:
+        effect = _("Each answer is explained, once the student has agreed.")
+    else:
+        effect = _("Students now have the button “Explain” below the tutor's quotes.")
     return saved_card(receipt, _("Explanations are on"), effect, buttons=back)

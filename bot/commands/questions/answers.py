@@ -25,7 +25,14 @@ from bot.client import (
 from bot.commands.announcements.announcements import show_announcement
 from bot.commands.assignments.assignments import assignment_card, find_assignment
 from bot.commands.questions import router
-from bot.commands.questions.study_replies import outline_lines, study_line
+from bot.commands.questions.source_pictures import SourcePicture
+from bot.commands.questions.study_replies import (
+    NOTHING_MORE,
+    is_linked_outline,
+    outline_lines,
+    own_heading,
+    study_line,
+)
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
@@ -36,9 +43,9 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Document, OutgoingFile, Reply, Role, Unfinished
 from bot.core.references import reference
-from bot.core.richtext import Marks, Text, bold, code, italic, join, lines, plain, quote
+from bot.core.richtext import Content, Marks, Text, bold, code, italic, join, lines, plain, quote
 from bot.replies import button, card, doubtful_notes
-from bot.replies.passage_places import place_words
+from bot.replies.passage_places import page_of, place_words
 from bot.replies.text_edits import describe_edits
 from documents.formats import Format, format_of
 from protos.shared import fences
@@ -54,7 +61,7 @@ _NOTHING_TO_SHOW = {
 }
 """The tutor's replies to a request for one of these."""
 _NOTHING_RELATED = N_("I found nothing about this in the materials.")
-_NOT_SURE = N_("I am not sure. This may help:")
+_CLOSEST = N_("Closest in the course:")
 FROM_CLASSROOM = "classroom"
 """The model of answers from assignments and announcements."""
 SOURCES_MAX = 20
@@ -186,7 +193,7 @@ def source(citation: Citation) -> str:
     """ "Syllabus, “Grading”, page 2"."""
     names = [citation.material_title] if citation.material_title else []
     if citation.heading not in {"", citation.material_title}:
-        names.append(phrases.quoted(phrases.shorten(citation.heading, QUESTION_CHARACTERS_MAX)))
+        names.append(phrases.quoted(phrases.shorten(own_heading(citation), QUESTION_CHARACTERS_MAX)))
     return ", ".join(filter(None, [*(names or [_without_title(citation)]), place_words(citation.place)]))
 
 
@@ -228,7 +235,8 @@ def source_buttons(
     """One button for each cited place, and for each earlier answer. None for `withdrawn` materials.
     If they are not known, all sources of an answer count as withdrawn if one was."""
     buttons = []
-    outlined = {each.material_id for one in answers if one.study is Study.OUTLINE for each in one.citations}
+    outlines = [each for each in answers if each.study is Study.OUTLINE]
+    outlined = {each.material_id for one in outlines if not is_linked_outline(one) for each in one.citations}
     places = cited_places(answers)
     names = Counter(_short_name(cited[0]) for cited in places)
     for number, cited in enumerate(places, start=1):
@@ -268,7 +276,7 @@ def handover_button(thread: Thread) -> Button:
 
 def _short_name(citation: Citation) -> str:
     """The name of a source on its button."""
-    name = citation.heading or citation.material_title
+    name = own_heading(citation) or citation.material_title
     return phrases.quoted(name) if name else _without_title(citation)
 
 
@@ -338,12 +346,10 @@ def _hint(citations: Sequence[Citation]) -> str:
 
 
 def answer_text(answer: Answer, calendar: Calendar) -> Text:
-    if line := study_line(answer):
-        is_outline = answer.study is Study.OUTLINE
-        quotes = outline_lines(answer) if is_outline else passages(answer.citations, calendar)
-        shown = lines(italic(_headline(answer)), bold(line), *quotes)
-    elif answer.by_tutor:
-        shown = _tutor_answer_text(answer, calendar)
+    """The answer below its author, as a thread or a notification shows it."""
+    if answer.by_tutor:
+        author = [] if _is_written(answer) else [italic(_("From the tutor, a program:"))]
+        shown = lines(*author, tutor_text(answer, calendar))
     elif not answer.author:
         shown = lines(italic(_("The endorsed answer:")), quote(answer.text))
     elif answer.correction:
@@ -369,19 +375,22 @@ def editors_note(answer: Answer) -> list[str]:
 
 
 def latest_answer(thread: Thread, calendar: Calendar) -> Text:
+    """The reply to a student who has just asked the tutor, and so needs no line on who answers."""
     answer = thread.answer_details[-1]
+    if not answer.by_tutor:
+        return answer_text(answer, calendar)
     found_nothing = answer.abstained and answer.model and not (answer.citations or answer.generated)
     if study_line(answer) or not (found_nothing and (thread.tutor.continues or thread.tutor.about_id)):
-        return answer_text(answer, calendar)
+        return lines(tutor_text(answer, calendar, thread.id), *answer_notes(answer, calendar))
     if answer.text in _NOTHING_TO_SHOW and not thread.tutor.about_id:
         nothing = str(_NOTHING_TO_SHOW[answer.text])
     elif thread.tutor.continues:
-        nothing = _("I found nothing more about this in the materials.")
+        nothing = str(NOTHING_MORE)
     elif thread.tutor.is_about_feedback:
         nothing = _("I found nothing about this in your feedback.")
     else:
         nothing = _("I found nothing about this in {item}.", item=phrases.item_label(thread.tutor.about_id))
-    return lines(italic(_headline(answer)), bold(nothing))
+    return plain(nothing)
 
 
 def unfinished_answer(thread: Thread, calendar: Calendar) -> Unfinished | None:
@@ -389,7 +398,7 @@ def unfinished_answer(thread: Thread, calendar: Calendar) -> Unfinished | None:
     answer = thread.tutor_answer
     if answer is None or not answer.short_answer_pending:
         return None
-    return Unfinished(thread.id, answer_text(answer, calendar))
+    return Unfinished(thread.id, tutor_text(answer, calendar))
 
 
 def short_answers(question: str, answer: Answer) -> list[Text]:
@@ -433,22 +442,28 @@ def _outdated(answer: Answer) -> str:
     return _("Outdated: the material that this answer quotes was withdrawn.")
 
 
-def _tutor_answer_text(answer: Answer, calendar: Calendar) -> Text:
-    headline = italic(_headline(answer))
+def tutor_text(answer: Answer, calendar: Calendar, query_id: str = "") -> Text:
+    """The tutor's answer itself. With `query_id`, the sections of an outline are links."""
+    if line := study_line(answer):
+        is_outline = answer.study is Study.OUTLINE
+        return lines(
+            line, *(outline_lines(answer, query_id) if is_outline else passages(answer.citations, calendar))
+        )
     if answer.parts and not answer.generated:
-        return join((headline, *_parts(answer, calendar)), PARAGRAPH_BORDER)
-    if answer.abstained and (answer.generated or not answer.citations):
-        return lines(headline, bold(calendar.reread(_abstention(answer), calendar.absolute)))
-    if answer.abstained:
-        return lines(headline, bold(_NOT_SURE), *passages(answer.citations, calendar))
-    if answer.hint:
-        return lines(headline, calendar.reread(_hint(answer.citations), calendar.absolute))
-    short = None if answer.generated else _short_answer(answer)
-    if short is None:
-        return lines(headline, *_free_text(answer, calendar))
-    above = [bold(_in_short(short))] if short else []
-    first = [headline, *above] if short == SAYS_OTHERWISE else [*above, headline]
-    return lines(*first, *passages(answer.citations, calendar))
+        return join(_parts(answer, calendar), PARAGRAPH_BORDER)
+    if answer.abstained and answer.citations and not answer.generated:
+        return lines(_CLOSEST, *passages(answer.citations, calendar))
+    if answer.abstained or answer.hint:
+        words = _abstention(answer) if answer.abstained else _hint(answer.citations)
+        return lines(calendar.reread(words, calendar.absolute))
+    if (short := None if answer.generated else _short_answer(answer)) is None:
+        warning = italic(_("From the tutor, written by a language model; it may be wrong:"))
+        return lines(*([warning] if answer.generated else []), *_free_text(answer, calendar))
+    return lines(*([bold(_in_short(short))] if short else []), *passages(answer.citations, calendar))
+
+
+def _is_written(answer: Answer) -> bool:
+    return answer.generated and not (answer.abstained or answer.hint)
 
 
 def written_text(text: str) -> Text:
@@ -469,20 +484,6 @@ def _free_text(answer: Answer, calendar: Calendar) -> list[Text | str]:
     return [text, "", bold(_("Quoted from the course:")), *passages(answer.citations, calendar)]
 
 
-def _headline(answer: Answer) -> str:
-    if any(arguments.is_item_id(each.material_id, "S") and each.quote for each in answer.citations):
-        return _("From the tutor, a program that quotes your feedback:")
-    if answer.abstained:
-        return _("From the tutor, a program:")
-    if answer.hint:
-        return _("From the tutor, a program that only names the section with the answer here:")
-    if answer.generated:
-        return _("From the tutor, written by a language model; it may be wrong:")
-    if _is_from_classroom(answer):
-        return _("From the tutor, a program that looked in the assignments and announcements:")
-    return _("From the tutor, a program that quotes the course materials:")
-
-
 def _in_short(short: str) -> str:
     return (
         _("The course says otherwise:") if short == SAYS_OTHERWISE else _("In short: {answer}", answer=short)
@@ -494,11 +495,11 @@ def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
     citations = iter(answer.citations)
     for number, part in enumerate(answer.parts, start=1):
         cited = list(islice(citations, part.citation_count))
-        shown: list[Text | str]
+        shown: list[Content]
         if part.hint:
             shown = [calendar.reread(_hint(cited), calendar.absolute)]
         elif part.abstained:
-            shown = [str(_NOT_SURE) if cited else str(_NOTHING_RELATED), *passages(cited, calendar)]
+            shown = [str(_CLOSEST if cited else _NOTHING_RELATED), *passages(cited, calendar)]
         else:
             shown = [
                 *([_in_short(part.short_answer)] if part.short_answer else []),
@@ -508,9 +509,10 @@ def _parts(answer: Answer, calendar: Calendar) -> Iterator[Text]:
 
 
 def _by_passage(citations: Sequence[Citation]) -> list[list[Citation]]:
-    """Consecutive citations of the same material and heading are one passage. Without a heading, those of the
-    same place are."""
-    groups = groupby(citations, key=lambda each: (each.material_id, each.heading or each.place))
+    """Consecutive citations of the same page, or else of the same heading, are one passage."""
+    groups = groupby(
+        citations, lambda each: (each.material_id, page_of(each.place), each.heading or each.place)
+    )
     return [list(passage) for _key, passage in groups]
 
 
@@ -523,10 +525,12 @@ def passages(citations: Sequence[Citation], calendar: Calendar) -> list[Text]:
             shown += [_quoted(citation, calendar) for citation in passage]
             continue
         shown += [Text()] if shown and first.quote else []
-        shown.append(italic(source(first)))
         style = code if format_of(first.material_title) is Format.CODE else quote
         text, marks = _joined_quotes(passage)
-        shown += [style(text, marks=marks)] if first.quote else []
+        if first.quote and (page := page_of(first.place)):
+            shown.append(Text((SourcePicture.of(passage, page, source(first), style(text, marks=marks)),)))
+        else:
+            shown += [italic(source(first)), *([style(text, marks=marks)] if first.quote else [])]
     return shown
 
 
@@ -538,13 +542,6 @@ def _joined_quotes(passage: Sequence[Citation]) -> tuple[str, Marks]:
         marks += _marks(citation, len(text))
         text += citation.quote
     return text, marks
-
-
-def _is_from_classroom(answer: Answer) -> bool:
-    """Whether the answer cites only assignments and announcements."""
-    cited = [citation.material_id for citation in answer.citations]
-    of_material = any(arguments.is_item_id(id_, "M") for id_ in cited)
-    return not of_material and any(arguments.is_item_id(id_, "A", "N") for id_ in cited)
 
 
 def _short_answer(answer: Answer) -> str | None:

@@ -13,6 +13,8 @@ from bot.arguments import spelling
 from bot.chat import Chat
 from bot.client import (
     File,
+    Forum,
+    ForumMode,
     ListSlice,
     LmsClient,
     LmsError,
@@ -37,13 +39,14 @@ from bot.commands.questions.answers import (
     unfinished_answer,
 )
 from bot.commands.questions.attachments import FILES, anonymous_file_lines, file_lines, without_text
-from bot.commands.questions.explanations import EXPLAIN, explain, explain_buttons
+from bot.commands.questions.explanations import EXPLAIN, announced_explanation, explain, explain_buttons
+from bot.commands.questions.source_pictures import picture_files
 from bot.commands.questions.study import ONESELF, STEP, WHICH_STEP, both_ways, pressed_step, typed_study
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
 from bot.content.files.photos import upload_anonymously_for_staff
-from bot.content.study.requests import StudyQuestion
+from bot.content.study.requests import Request, StudyQuestion
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
@@ -68,15 +71,15 @@ from protos.limits import POST_CHARACTERS_MAX
 from protos.shared import fences
 from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.logs import Logger
-from protos.shared.typed_text import has_code
+from protos.shared.typed_text import has_code, split_selection
 
 log = Logger(__name__)
 
 ANONYMOUS = N_("Nobody sees who asked. You will be notified when it is answered.")
 PRIVATE = N_("This question is private: classmates never see it, not even anonymously.")
 READERS = N_(
-    "Instructors can read your questions to the tutor, without your name, and add them to the FAQ. They see "
-    "the rest of a conversation only if you pass it on."
+    "From the tutor, a program. Instructors can read the first question of a conversation, without your "
+    "name, and add it to the FAQ."
 )
 SEND_CODE = N_(
     "Please send your code with its line breaks, or as a file, and the error message if there is one."
@@ -109,17 +112,20 @@ def _tutor_reply(
     explanation_offers: Sequence[Button],
     *,
     if_unsure: Sequence[Text] = (),
+    is_first: bool = False,
     may_ask_back: bool = False,
 ) -> StreamedReply:
     """A line while the tutor works, then its answer, or the reason why there is none yet.
 
     `remarks` are shown above the answer, `offers` below its buttons. `explanation_offers` are added if a
     model has written the answer, or may still be writing it. `if_unsure` are remarks for a reply that is
-    no sure answer. With `may_ask_back`, such a reply can be a choice instead.
+    no sure answer. With `may_ask_back`, such a reply can be a choice instead. Who can read the question is
+    said below the answer: once, and for each question that the student has made private.
     """
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
-    above = [*remarks, *((PRIVATE,) if receipt.item.is_private else ())]
+    above = [*remarks]
+    readers = [PRIVATE] if receipt.item.is_private else [READERS] if is_first else []
     asked = lines(italic(_("Asking the tutor…")), *above)
     chat.services.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
@@ -151,21 +157,36 @@ def _tutor_reply(
         )
         if in_group:
             sources = in_rows(source_buttons(thread.id, thread.answer_details))
-            reply.final = shown_reply(lines(*remarks, outcome), sources, in_group=InGroup(Topic(thread.id)))
+            text = lines(*remarks, outcome)
+            files = await picture_files(chat, text)
+            reply.final = shown_reply(text, sources, files, in_group=InGroup(Topic(thread.id)))
             return
         above.extend(if_unsure if all(each.abstained for each in thread.answer_details) else ())
         is_explained = any(each.generated and not each.abstained for each in thread.answer_details)
         is_working = not (thread.answers or away)
         further = [*(explanation_offers if is_explained or is_working else ()), *offers]
-        buttons = (*answer_buttons(thread), *((each,) for each in further))
+        buttons = (*answer_buttons(thread), *((each,) for each in further), *await _class_offer(chat, thread))
         if may_ask_back and (choice := await both_ways(chat, thread)):
             outcome, buttons = choice.text, choice.buttons
-        reply.final = as_saved(
-            shown_reply(lines(*above, *([""] if above else []), outcome), buttons), receipt
+        text = lines(
+            *above, *([""] if above else []), outcome, *announced_explanation(thread), *map(italic, readers)
         )
+        files = await picture_files(chat, text)
+        reply.final = as_saved(shown_reply(text, buttons, files), receipt)
 
     reply = StreamedReply(pieces())
     return reply
+
+
+async def _class_offer(chat: Chat, thread: Thread) -> list[tuple[Button]]:
+    """If the course has nothing on the question, or nothing more, classmates may know."""
+    answer = thread.tutor_answer
+    if answer is None or answer.citations or thread.tutor.is_about_feedback or not instructors_offer(thread):
+        return []
+    forum = await unless_failed(chat.lms.get_only(Forum))
+    if forum is None or forum.mode is ForumMode.OFF:
+        return []
+    return [(button(_("Ask the class"), "post", f"conversation={thread.id}"),)]
 
 
 def _queue_line(ahead: int) -> str:
@@ -491,7 +512,7 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         if prepared != _WITH_CODE:  # the button would ask without the code, and not privately
             as_typed = [repeatable.again(chat, _("Ask as typed"), _AS_TYPED)]
     is_student = chat.role is Role.STUDENT
-    readers = [READERS] if is_student and not private and await _is_first(chat, receipt.item) else []
+    is_first = is_student and not private and await _is_first(chat, receipt.item)
     has_work = is_student and prepared != _WITH_CODE and has_code(typed)
     hand_in = [repeatable.begin(chat, _("Hand in this code"), "submit", typed)] if has_work else []
     remarks: list[Text | AnyText] = [each.text for each in findings]
@@ -507,7 +528,13 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
             paste = [repeatable.again(chat, _("Paste my code into the question"), _WITH_CODE)]
     may_ask_back = is_student and not (prepared == _AS_TYPED or has_work or programs)
     return _tutor_reply(
-        chat, receipt, [*remarks, *read_as, *readers], [*hand_in, *as_typed], paste, may_ask_back=may_ask_back
+        chat,
+        receipt,
+        [*remarks, *read_as],
+        [*hand_in, *as_typed],
+        paste,
+        is_first=is_first,
+        may_ask_back=may_ask_back,
     )
 
 
@@ -520,6 +547,10 @@ async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | S
 async def find_study(chat: Chat, typed: str, read: Spelling) -> tuple[StudyQuestion | Reply, Spelling] | None:
     """Returns the request to study, and the spelling in which it was found. A correction can destroy the
     words that show the kind of a message, as with "year" for "yeah"."""
+    words, selection = split_selection(typed)
+    if selection:  # the models would take the selected words for the student's own
+        is_unclear = words == _("What does this mean?")
+        return (StudyQuestion(Request(Study.UNCLEAR, "")), Spelling("")) if is_unclear else None
     for each in (*([read] if read.words else []), Spelling(typed)):
         if study := await typed_study(chat, each.text):
             return study, each
@@ -550,11 +581,12 @@ async def _study(
     is_first = chat.role is Role.STUDENT and not private and await _is_first(chat, receipt.item)
     remarks = [
         *(spelling.read_as(read) if read.words else ()),
-        *([READERS] if is_first else ()),
         *study.remarks,
     ]
     as_typed = [repeatable.again(chat, _("Ask as typed"), _AS_TYPED)] if read.words else []
-    return _tutor_reply(chat, receipt, remarks, [*study.offers, *as_typed], (), if_unsure=study.if_unsure)
+    return _tutor_reply(
+        chat, receipt, remarks, [*study.offers, *as_typed], (), if_unsure=study.if_unsure, is_first=is_first
+    )
 
 
 async def _ask_about_mark(chat: Chat, deduction: tuple[str, str], values: AskArgs) -> StreamedReply:

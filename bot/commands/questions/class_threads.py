@@ -20,6 +20,7 @@ from bot.client import (
     ThreadPost,
 )
 from bot.commands.questions import router
+from bot.commands.questions.answers import source
 from bot.commands.questions.ask import asking
 from bot.commands.questions.attachments import (
     FILES,
@@ -140,9 +141,26 @@ async def _receipt(chat: Chat, receipt: Receipt[str], text: str, *, endorses: bo
 
 class PostArgs(Posting):
     about: str | None
+    conversation: str | None
+
+
+async def _with_conversation(chat: Chat, values: PostArgs) -> PostArgs:
+    """The text of a post that a button has begun: the student's messages, and what the tutor has shown."""
+    if not values["conversation"]:
+        return values
+    thread = await chat.lms.tutor_turn(values["conversation"])
+    if not thread.own or thread.tutor.is_about_feedback:
+        raise BadValue(_("This conversation cannot be posted to the class."))
+    asked = dict.fromkeys([*(turn.text for turn in thread.tutor.earlier), thread.question.text])
+    read = dict.fromkeys(source(each) for turn in thread.tutor.earlier for each in turn.answer.citations)
+    parts = [values["text"] or "", "\n".join(asked)]
+    if read:
+        parts.append(_("The tutor has shown me: {sources}", sources="; ".join(read)))
+    return {**values, "text": "\n\n".join(filter(None, parts))[:POST_CHARACTERS_MAX]}
 
 
 async def preview_post(chat: Chat, values: PostArgs) -> Card:
+    values = await _with_conversation(chat, values)
     found = await suggestions(chat, values["text"]) if chat.role is Role.STUDENT else []
     return await _post_card(chat, _("Post this to the class?"), values, None, *found)
 
@@ -153,11 +171,13 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     "/post Why does a candidate vote for itself?",
     STUDENTS | STAFF,
     Option("about", N_("Which assignment or material is it about?"), arguments.item_id("A", "M")),
+    ButtonOption("conversation", arguments.item_id("Q")),
     TextArg(
         "text",
         N_("What do you want to post to the class?"),
         parse=arguments.bounded(POST_CHARACTERS_MAX),
         choices=without_text,
+        replaced_by=("conversation",),
     ),
     FILES,
     confirm=Confirmation(preview_post, label=N_("Send")),
@@ -165,6 +185,7 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     recipient=lambda words, item: _("Post to the class"),
 )
 async def post(chat: Chat, values: PostArgs) -> Reply:
+    values = await _with_conversation(chat, values)
     receipt = await asking(chat).post(
         chat.request_id,
         NewThread(

@@ -19,7 +19,7 @@ from bot.core.memory.shown_answers import explanation_key
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.richtext import Text, italic, lines, plain
 from bot.replies import button, card, in_rows
-from bot.replies.model_server import allowance, destination
+from bot.replies.model_server import BY_DEFAULT, allowance, destination
 from protos import lms_pb2 as lms
 
 REPLY_SECONDS = 4.0
@@ -40,10 +40,14 @@ def explain_buttons(thread: Thread) -> list[Button]:
     return [button(_("Explain"), "ask", "tutor", f"explain={thread.id}")] if thread.tutor.explainable else []
 
 
-async def explain(chat: Chat, query_id: str, server_id: str) -> Reply | StreamedReply:
+async def explain(chat: Chat, query_id: str, seen: str) -> Reply | StreamedReply:
+    server_id = seen.removesuffix(BY_DEFAULT)
     chat_id, key = chat.incoming.chat, explanation_key(query_id)
     try:
-        await chat.lms.post(chat.request_id, NewExplanation(query_id=query_id, server_id=server_id))
+        await chat.lms.post(
+            chat.request_id,
+            NewExplanation(query_id=query_id, server_id=server_id, by_default=server_id != seen),
+        )
     except LmsError as error:
         if error.reason == "MODEL_NOTICE_NEEDED" and (
             server := (await chat.lms.get_only(Tutoring)).model_server
@@ -100,6 +104,12 @@ def explanation_lines(thread: Thread) -> list[Text]:
     return [plain(why), plain(_("This does not count towards your daily limit."))]
 
 
+def announced_explanation(thread: Thread) -> list[Text]:
+    """The line below a new answer whose explanation comes by default, as a notification."""
+    explanation = thread.tutor.explanation
+    return [_still_writing()] if explanation and explanation.state is ExplanationState.PENDING else []
+
+
 def _still_writing() -> Text:
     return plain(_("The explanation will follow in the chat. You can go on meanwhile."))
 
@@ -120,18 +130,25 @@ def _buttons(thread: Thread) -> tuple[tuple[Button, ...], ...]:
 
 def _first_use_card(query_id: str, server: ModelServer) -> Reply:
     has_failed = server.check is not None and not server.check.passed
+    seen = server.id + BY_DEFAULT * server.by_default
     return card(
         _("Send your question to a language model?"),
         destination(server),
         _(
-            "It gets your messages in this conversation as you typed them, and passages of the course. "
+            "It gets this message and up to four earlier ones to the tutor, as you typed them, with the "
+            "tutor's replies. It also gets passages of the course and the tasks of assignments. "
             "It does not get your account, your submissions or your grades. Its explanation may be wrong. "
             "Instructors do not see it."
+        ),
+        *(
+            [_("From now on, this happens for each of your questions to the tutor.")]
+            if server.by_default
+            else []
         ),
         *([_("This model has failed a check on true and false statements.")] if has_failed else []),
         allowance(server),
         buttons=[
-            button(_("Send and explain"), "ask", "tutor", f"explain={query_id}/{server.id}").primary,
+            button(_("Send and explain"), "ask", "tutor", f"explain={query_id}/{seen}").primary,
             button(_("Back to the quotes"), "questions", query_id),
         ],
     )

@@ -114,7 +114,7 @@ def answered(event: Event, thread: Thread, calendar: Calendar) -> Notice:
         excerpt = lines(excerpt_of(thread.preview_of(answer) if answer else ""), *files)
         return _in_thread(headline, excerpt, thread)
     if answer.details.abstained and answer.citations:
-        headline = _("The tutor is not sure about {query}", query=thread.label)
+        headline = _("The tutor has found passages for {query}", query=thread.label)
     elif answer.details.abstained:
         headline = _("The tutor has no answer to {query}", query=thread.label)
     details = lines(answer_text(answer.details, calendar), *instructors_offer(thread))

@@ -4,20 +4,23 @@ from __future__ import annotations
 
 from itertools import groupby
 
-from bot.client import Answer, Study, Thread
+from bot.client import Answer, Citation, Study, Thread
 from bot.commands.quizzes.practice import PRACTICE
 from bot.commands.routing import menu_button
 from bot.core import phrases
+from bot.core.blocks import Listing, Row
 from bot.core.i18n import N_, _
 from bot.core.messages import Button
 from bot.core.richtext import Text, bold, italic, quote
 from bot.replies import button
+from bot.replies.passage_places import place_words
 
+NOTHING_MORE = N_("The course has nothing more on this.")
 _ABOVE_QUOTES = {
     Study.OUTLINE: N_("An outline in key sentences:"),
     Study.TASK: N_("I do not solve tasks. These parts of the course are closest to this one:"),
     Study.BELIEF: N_("I cannot tell for sure whether that is right. Compare it with this:"),
-    Study.OWN_RESULT: N_("I cannot check your own result. Compare your steps with this:"),
+    Study.OWN_RESULT: N_("I cannot check your own result. The course describes the method here:"),
     Study.EXAM: N_("I cannot know what an exam will ask. The course says this:"),
     Study.EXAMPLE: N_("An example may help:"),
     Study.OTHER_WORDS: N_("The same material explains more:"),
@@ -34,7 +37,7 @@ _WITHOUT_QUOTES = {
     Study.EXAM: N_("I cannot know what an exam will ask, and found nothing about that in the materials."),
     Study.UNCLEAR: N_("What is unclear? Name the term or the topic."),
     Study.PRACTICE: N_("I have no other passage on this. Try a question, or tell me which word is unclear."),
-    Study.PERSON: N_("I have nothing more on this. A person can explain it in another way."),
+    Study.PERSON: NOTHING_MORE,
 }
 _LABELS = {
     Study.UNCLEAR: N_("I don't understand"),
@@ -47,12 +50,40 @@ _LABELS = {
 
 def study_line(answer: Answer) -> str:
     """Says what kind of reply it is. Empty for a plain answer."""
+    if is_linked_outline(answer):
+        return _("An outline of the sections:")
     lines = _ABOVE_QUOTES if answer.citations else _WITHOUT_QUOTES
     return str(lines.get(answer.study, "")) if answer.study else ""
 
 
-def outline_lines(answer: Answer) -> list[Text]:
+def own_heading(citation: Citation) -> str:
+    """Slides often repeat the title of their lecture."""
+    return citation.heading.removeprefix(f"{citation.material_title}: ")
+
+
+def is_linked_outline(answer: Answer) -> bool:
+    """Whether it names sections instead of quoting them."""
+    cited = answer.citations
+    return answer.study is Study.OUTLINE and bool(cited) and not any(each.quote for each in cited)
+
+
+def outline_lines(answer: Answer, query_id: str) -> list[Text]:
     shown: list[Text] = []
+    if is_linked_outline(answer):
+        places = dict.fromkeys(
+            (each.material_title, own_heading(each), each.place) for each in answer.citations
+        )
+        for title, numbered in groupby(enumerate(places, 1), lambda each: each[1][0]):
+            rows = [
+                Row(
+                    heading or title,
+                    [place_words(place)],
+                    button=button(heading or title, "source", query_id, str(number)) if query_id else None,
+                )
+                for number, (_title, heading, place) in numbered
+            ]
+            shown.append(Text((Listing(rows, title),)))
+        return shown
     for title, cited in groupby(answer.citations, lambda each: each.material_title):
         shown += [Text(), bold(title)]
         for heading, section in groupby(cited, lambda each: each.heading):

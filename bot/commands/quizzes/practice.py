@@ -19,6 +19,7 @@ from bot.content.practice.hints import hints_for
 from bot.content.practice.rounds import Scope, next_round
 from bot.content.quiz_formats import display
 from bot.content.quiz_formats.pictures import picture_files
+from bot.content.study.requests import split_exclusion
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Practice
@@ -63,6 +64,8 @@ class Round:
 async def begin_practice(chat: Chat, topic: str, *, repeats: bool = False) -> Reply:
     """`topic`: words, a week, or the id of a material or of a question to the tutor. Raises BadValue."""
     await require_practice(chat)
+    if topic and topic == _for_button(chat.state.practice.topic):
+        topic = chat.state.practice.topic  # a button has no room for all that is left out
     sources = await Sources.of(chat)
     scope = await sources.scope(topic)
     ranked = await sources.exercises_on(scope)
@@ -73,9 +76,12 @@ async def begin_practice(chat: Chat, topic: str, *, repeats: bool = False) -> Re
         return _nothing_on(scope)
     forgotten = {each.fact for each in ranked if repeats}
     asked = tuple(key for key in chat.state.practice.asked if fact_of(key) not in forgotten)
-    topic = EVERYTHING if scope.is_whole_course else _for_button(scope.words or topic)
+    if not split_exclusion(topic)[1]:
+        topic = EVERYTHING if scope.is_whole_course else _for_button(scope.words or topic)
     if not (chosen := next_round(ranked, asked, chat.state.missed_practice)):
-        again = button(_("Repeat them"), "quiz", PRACTICE, f"step={REVIEW}", *filter(None, [topic]))
+        again = button(
+            _("Repeat them"), "quiz", PRACTICE, f"step={REVIEW}", *filter(None, [_for_button(topic)])
+        )
         buttons = [again] if scope.is_whole_course else [again, _other_topics()]
         return _ending([_("You have had all my questions on this.")], buttons)
     chat.state = replace(
@@ -229,7 +235,9 @@ def _for_button(topic: str) -> str:
 
 
 def _more(chat: Chat) -> Button:
-    return button(_("Practise more"), "quiz", PRACTICE, *filter(None, [chat.state.practice.topic]))
+    return button(
+        _("Practise more"), "quiz", PRACTICE, *filter(None, [_for_button(chat.state.practice.topic)])
+    )
 
 
 def _other_topics() -> Button:

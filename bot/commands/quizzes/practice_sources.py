@@ -19,7 +19,7 @@ from bot.content.practice.generated import exercises_of
 from bot.content.practice.rounds import Scope, on_topic
 from bot.content.practice.statements import CHARACTERS_READ_MAX
 from bot.content.study.items import is_about_course, materials_named, taught
-from bot.content.study.requests import subject_words
+from bot.content.study.requests import split_exclusion, subject_words
 from bot.core.errors import LmsError
 from bot.core.messages import Role
 
@@ -56,7 +56,17 @@ class Sources:
         )
 
     async def scope(self, topic: str) -> Scope:
-        """Its best materials come first."""
+        """Its best materials come first. The topic can end with what to leave out."""
+        wanted, left_out = split_exclusion(topic)
+        scope = await self._scope_of(wanted or ("everything" if left_out else ""))
+        named = materials_named(left_out, self.listed, self.chat.calendar.now()) if left_out else None
+        if named is None:
+            return replace(scope, left_out=left_out)
+        ids = {each.id for each in named}
+        kept = [each for each in scope.materials if each.id not in ids]
+        return replace(scope, materials=kept, is_whole_course=False)
+
+    async def _scope_of(self, topic: str) -> Scope:
         chat = self.chat
         now, item_id = chat.calendar.now(), arguments.plain_id(topic)
         if arguments.is_item_id(item_id, "M"):

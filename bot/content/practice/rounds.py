@@ -28,6 +28,8 @@ class Scope:
     words: str = ""
     quoted: Sequence[Citation] = ()
     is_whole_course: bool = False
+    left_out: str = ""
+    """The words of the topics that the student does not want."""
 
     def fit(self, exercise: Exercise) -> int:
         """Returns 0 for a question on something else, and more the closer it is to the topic."""
@@ -51,6 +53,11 @@ class Scope:
         has_title &= exercise.quality is Quality.DEFINITION
         return is_named + 3 * self._is_in(statement.text) + 2 * self._is_in(statement.heading) + has_title
 
+    def leaves_out(self, exercise: Exercise) -> bool:
+        heading = exercise.statement.heading if exercise.statement else ""
+        words = stems(f"{exercise.source_title} {heading} {exercise.question.text} {exercise.answer}")
+        return any(len(each & words) >= TOPIC_SHARE_MIN * len(each) for each in _topics_in([self.left_out]))
+
     def _gives_away(self, exercise: Exercise) -> bool:
         """Whether the topic names more of the right choice than of any other."""
         named, question = stems(self.words), exercise.question
@@ -70,13 +77,18 @@ class Scope:
         else:
             names = [term.name for each in self.materials for term in terms_of(each) if term.is_introduced]
             names += [each.title for each in self.materials]
-        parts = (part for name in names for part in re.split(r"\b(?:and|or|vs|versus|und|oder)\b|[,:]", name))
-        return list(filter(None, map(stems, parts)))
+        return _topics_in(names)
+
+
+def _topics_in(names: Iterable[str]) -> list[set[str]]:
+    parts = (part for name in names for part in re.split(r"\b(?:and|or|vs|versus|und|oder)\b|[,:]", name))
+    return list(filter(None, map(stems, parts)))
 
 
 def on_topic(exercises: Iterable[Exercise], scope: Scope, random: Random) -> list[Exercise]:
     """Returns the best first."""
-    rated = [(fit + each.quality + random.random(), each) for each in exercises if (fit := scope.fit(each))]
+    wanted = (each for each in exercises if not scope.leaves_out(each))
+    rated = [(fit + each.quality + random.random(), each) for each in wanted if (fit := scope.fit(each))]
     return [each for _rating, each in sorted(rated, key=lambda pair: -pair[0])]
 
 

@@ -18,6 +18,11 @@ NOT_UNDERSTOOD = "I don't understand"
 NAME_WORDS_MAX = 4
 
 _QUESTION_WORD = re.compile(r"(?:wh(?:at|y|en|ere|ich)|how|wa(?:s|rum)|wie)s?\b", re.IGNORECASE)
+_EXCLUSION = re.compile(
+    r"(?:\b(?:but|and|aber|just) )?\b(?:not|except|excluding|without|skip(?:ping)?|leave out|other than"
+    r"|nothing|nicht|außer|ohne)\b(?: (?:on|about|for|from|zu|über)\b)?|(?:\bbut|,) no\b",
+    re.IGNORECASE,
+)
 _CHAT = words_of(
     """
     actually again ah bit cant dont hmm honestly huh im just kinda like little lol mean means nope oh ok okay
@@ -50,6 +55,14 @@ class StudyQuestion:
 def subject_words(text: str) -> list[str]:
     words = re.findall(r"\w+", re.sub("['’]", "", text.lower()))
     return [word for word in words if word not in STOP_WORDS and word not in _CHAT]
+
+
+def split_exclusion(topic: str) -> tuple[str, str]:
+    """Returns the words before and after "but not", "except" and the like."""
+    wanted, *left_out = _EXCLUSION.split(topic, maxsplit=1)
+    return (
+        (wanted.strip(" ,"), left_out[0].strip(" .!?")) if subject_words("".join(left_out)) else (topic, "")
+    )
 
 
 def request_for(message: str, reading: StudyReading) -> Request | None:

@@ -36,6 +36,14 @@ def draw_page(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     return page_picture(content, number, quotes)
 
 
+def draw_excerpt(content: Content, number: int, excerpt: str, quotes: Sequence[str]) -> bytes:
+    """As `draw_page`. Empty if the excerpt needs no picture."""
+    from documents.formats.pdf.page_picture import as_jpeg, drawn_excerpt
+
+    picture = drawn_excerpt(content, number, excerpt, quotes)
+    return as_jpeg(picture) if picture else b""
+
+
 def _first_pages(content: bytes, pages: int) -> list[Section]:
     """Keeps the running headers, which can call the file a solution. Raises ExtractionError."""
     from documents.formats.pdf.reader import opened_pdf

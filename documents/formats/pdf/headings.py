@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter, defaultdict
 from dataclasses import dataclass
+from itertools import zip_longest
 from typing import NamedTuple
 
 from documents.formats.pdf.layout import RELATIONS, SECTION_NUMBER, Style, Table, is_same_size
@@ -31,6 +32,7 @@ VALUE_WORDS_MAX = 8
 
 _WORD = re.compile(r"[^\W\d_]{2}")
 _NOT_LETTERS = re.compile(r"[\W\d_]+")
+_SPACING = re.compile(r"[\s|]+")
 _ADDRESS = re.compile(r"://|www\.|@")
 
 
@@ -124,13 +126,14 @@ def sections_of(sheets: list[PageText], body: Style, outline: list[tuple[int, st
     ]
     _without_labels(sheets, ranks, body)
     writer = _Writer(Counter(rank for page in ranks for rank in page if rank))
+    titles = Counter(title.text for sheet in sheets if sheet.is_slide and (title := _title_of(sheet, body)))
     place = ""
-    for sheet, page in zip(sheets, ranks, strict=True):
+    for sheet, following, page in zip_longest(sheets, sheets[1:], ranks):
         place = f"page {sheet.page.number}"
-        if sheet.is_slide:
-            _write_slide(writer, place, sheet, body)
-        else:
+        if not sheet.is_slide:
             _write_page(writer, place, sheet, page)
+        elif not (following and _builds_up_to(sheet, following)):
+            _write_slide(writer, place, sheet, body, titles)
     writer.close(place)
     return [draft.section() for draft in writer.sections]
 
@@ -153,17 +156,45 @@ def _letters(text: str) -> str:
     return _NOT_LETTERS.sub("", text).casefold()
 
 
-def _write_slide(writer: _Writer, place: str, sheet: PageText, body: Style) -> None:
-    paragraphs = [
-        block for block in sheet.blocks if isinstance(block, Paragraph) and _WORD.search(block.text)
-    ]
+def _builds_up_to(slide: PageText, following: PageText) -> bool:
+    """Whether the next slide has all lines of this one, and adds to them. Only the complete slide is kept."""
+    own, later = ([_SPACING.sub("", _text(block)) for block in each.blocks] for each in (slide, following))
+    whole = "".join(later)
+    is_titled_alike = own[:1] == later[:1] and len(own) > 1
+    return following.is_slide and is_titled_alike and all(each in whole for each in own)
+
+
+def _text(block: Block) -> str:
+    return _table_text(block) if isinstance(block, Table) else block.text
+
+
+def _title_of(slide: PageText, body: Style) -> Paragraph | None:
+    paragraphs = [each for each in slide.blocks if isinstance(each, Paragraph) and _WORD.search(each.text)]
     title = max(paragraphs[:4], key=lambda paragraph: paragraph.lines[0].size, default=None)
-    if title and title.lines[0].marker != "-" and len(title.text.split()) <= LARGE_WORDS_MAX:
-        line = title.lines[0]
-        if line.size >= LARGER * body.size or line.baseline < sheet.page.height / 4:
-            writer.heading(place, title.text, _Rank(line.size, False, False, False, True, 0))
-            if not carries_fact(title.text) and sheet.page.number > 1:
-                sheet.blocks = [block for block in sheet.blocks if block is not title]
+    if title is None or title.lines[0].marker == "-" or len(title.text.split()) > LARGE_WORDS_MAX:
+        return None
+    line = title.lines[0]
+    return title if line.size >= LARGER * body.size or line.baseline < slide.page.height / 4 else None
+
+
+def _subtitle_of(slide: PageText, title: Paragraph, body: Style) -> Paragraph | None:
+    """The large line that names the slide's subject, above further text."""
+    first, *rest = [each for each in slide.blocks if each is not title] or [None]
+    if not (rest and isinstance(first, Paragraph) and _is_short_fact(first) and _WORD.search(first.text)):
+        return None
+    return first if first.lines[0].size >= LARGER * body.size and not first.text.endswith(".") else None
+
+
+def _write_slide(writer: _Writer, place: str, sheet: PageText, body: Style, titles: Counter[str]) -> None:
+    """A title that many slides share says little, so the heading has their subtitles too."""
+    if title := _title_of(sheet, body):
+        is_shared = titles[title.text] >= LABEL_REPEATS and sheet.page.number > 1
+        subtitle = _subtitle_of(sheet, title, body) if is_shared else None
+        named = [title, subtitle] if subtitle else [title]
+        rank = _Rank(title.lines[0].size, False, False, False, True, 0)
+        writer.heading(place, heading_path([each.text.rstrip("†‡") for each in named]), rank)
+        moved = {id(each) for each in named if not carries_fact(each.text) and sheet.page.number > 1}
+        sheet.blocks = [block for block in sheet.blocks if id(block) not in moved]
     _write_page(writer, place, sheet, [None] * len(sheet.blocks))
     writer.close(place)
 

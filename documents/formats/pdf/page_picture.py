@@ -15,6 +15,7 @@ from pypdfium2 import PdfPage, raw
 
 from documents.formats.pdf.characters import read_page
 from documents.formats.pdf.layout import Page, Word
+from documents.formats.pdf.paragraphs import SLIDE_WORDS_MAX
 from documents.formats.pdf.reader import PAGES_MAX, opened_pdf
 from documents.formats.pdf.text_layer import PAGE_CHARACTERS_MAX, TextLine, visible_lines
 from documents.large_files import Content
@@ -27,6 +28,8 @@ COMMENTS_MAX = 200
 YELLOW = (255, 240, 120)
 MATCH_LETTERS_MIN = 10
 """A shorter piece of a quote can be anywhere."""
+BAND_LINES = 2.0
+EDGE_PIXELS = 24
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,15 +89,73 @@ def page_picture(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     pages, count = drawn_pages(content, max(1, number), quotes, SIDE_PIXELS)
     if not 1 <= number <= count:
         raise ValueError("there is no such page")
-    pictures = [page.picture for page in pages]
-    whole = Image.new(
-        "RGB", (max(each.width for each in pictures), sum(each.height for each in pictures)), "white"
+    return as_jpeg(_stacked([page.picture for page in pages]))
+
+
+def drawn_excerpt(content: Content, number: int, excerpt: str, quotes: Sequence[str]) -> Image.Image | None:
+    """The slide with the excerpt, or its lines on a page if they have a formula. None for other text, which
+    is easier to read as text, and if the page does not have the excerpt. Raises ExtractionError."""
+    document = opened_pdf(content)
+    document.init_forms()
+    if not 1 <= number <= len(document) or (first := read_page(document, number - 1)) is None:
+        return None
+    pages = [first]
+    is_slide = first.width > first.height and len(_words(first)) < SLIDE_WORDS_MAX
+    if not is_slide and number < len(document) and (following := read_page(document, number)):
+        pages.append(following)
+    words = [(page, word) for page in pages for word in _words(page)]
+    texts = [_letters(word.text) for _page, word in words]
+    found = [words[at] for at in _places(excerpt, texts)]
+    quoted = [words[at] for quote in quotes for at in _places(quote, texts)]
+    bands = [(page, _band(own)) for page in pages if (own := [word for at, word in found if at is page])]
+    has_formula = any(
+        word.is_formula and top <= word.baseline <= bottom
+        for page, (top, bottom) in bands
+        for word in _words(page)
     )
-    for place, picture in enumerate(pictures):
-        whole.paste(picture, (0, place * pictures[0].height))
+    if not (bands and (is_slide or has_formula)):
+        return None
+    parts = []
+    for page, (top, bottom) in bands:
+        source = document[page.number - 1]
+        source.set_rotation(90 * page.turns)
+        scale = SIDE_PIXELS / max(source.get_size())
+        picture = _highlighted(
+            rendered(source, SIDE_PIXELS), scale, [word for at, word in quoted if at is page]
+        )
+        box = 0, max(0, top) * scale, picture.width, min(bottom, page.height) * scale
+        parts.append(picture if is_slide else picture.crop(box))
+    return parts[0] if is_slide else _without_side_margins(_stacked(parts))
+
+
+def as_jpeg(picture: Image.Image) -> bytes:
     output = io.BytesIO()
-    whole.save(output, "JPEG", quality=85)
+    picture.save(output, "JPEG", quality=85)
     return output.getvalue()
+
+
+def _band(words: Sequence[Word]) -> tuple[float, float]:
+    """The top and the bottom of their lines. A fraction or a sum reaches beyond its line."""
+    return (
+        min(word.baseline - BAND_LINES * word.style.points for word in words),
+        max(word.baseline + BAND_LINES * word.style.points for word in words),
+    )
+
+
+def _stacked(pictures: Sequence[Image.Image]) -> Image.Image:
+    size = max(each.width for each in pictures), sum(each.height for each in pictures)
+    whole, top = Image.new("RGB", size, "white"), 0
+    for picture in pictures:
+        whole.paste(picture, (0, top))
+        top += picture.height
+    return whole
+
+
+def _without_side_margins(picture: Image.Image) -> Image.Image:
+    left, _, right, _ = ImageChops.invert(picture).getbbox() or (0, 0, picture.width, 0)
+    return picture.crop(
+        (max(0, left - EDGE_PIXELS), 0, min(picture.width, right + EDGE_PIXELS), picture.height)
+    )
 
 
 def _words(page: Page) -> list[Word]:
@@ -125,9 +186,7 @@ def rendered(page: PdfPage, pixels: int) -> Image.Image:
     return picture.convert("RGB")
 
 
-def _drawn(source: PdfPage, number: int, quoted: Sequence[Word], pixels: int, with_lines: bool) -> DrawnPage:
-    scale = pixels / max(source.get_size())
-    picture = rendered(source, pixels)
+def _highlighted(picture: Image.Image, scale: float, quoted: Sequence[Word]) -> Image.Image:
     marker = Image.new("RGB", picture.size, "white")
     for word in quoted:
         size = word.style.points
@@ -138,11 +197,17 @@ def _drawn(source: PdfPage, number: int, quoted: Sequence[Word], pixels: int, wi
             word.baseline + 0.3 * size,
         )
         ImageDraw.Draw(marker).rectangle([side * scale for side in box], fill=YELLOW)
+    return ImageChops.multiply(picture, marker) if quoted else picture
+
+
+def _drawn(source: PdfPage, number: int, quoted: Sequence[Word], pixels: int, with_lines: bool) -> DrawnPage:
+    scale = pixels / max(source.get_size())
+    picture = rendered(source, pixels)
     tops = [(word.baseline - word.style.points) * scale / picture.height for word in quoted]
     text = source.get_textpage().get_text_bounded()[:PAGE_CHARACTERS_MAX].replace("\x02", "-\n")
     return DrawnPage(
         number,
-        ImageChops.multiply(picture, marker) if quoted else picture,
+        _highlighted(picture, scale, quoted),
         min(tops, default=None),
         without_control_characters(text.replace("\r", "")).strip(),
         list(islice(_comments(source), COMMENTS_MAX)),

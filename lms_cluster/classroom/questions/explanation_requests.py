@@ -3,7 +3,9 @@ so the daily allowance counts rows, and no repetition counts twice."""
 
 from __future__ import annotations
 
-from peewee import ModelSelect
+from enum import IntEnum
+
+from peewee import ModelSelect, fn
 
 from documents.model import DOUBTFUL
 from lms_cluster.classroom import ids
@@ -17,7 +19,7 @@ from lms_cluster.classroom.questions.turns import study_request_of, turn_of, tut
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, tutor_policy
 from lms_cluster.classroom.questions.visibility import is_about_feedback, readable_question
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
-from lms_cluster.classroom.rules_versions import MODEL_SERVER_VERSION
+from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION, MODEL_SERVER_VERSION, RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS, timestamp
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
@@ -32,6 +34,17 @@ from storage.state.sets import values
 PENDING, WRITTEN = lms.EXPLANATION_STATE_PENDING, lms.EXPLANATION_STATE_WRITTEN
 FAILED, NOT_COVERED = lms.EXPLANATION_STATE_FAILED, lms.EXPLANATION_STATE_NOT_COVERED
 CHARACTERS_MAX = 2_000
+ON_OWN_WORK = (lms.STUDY_TASK, lms.STUDY_OWN_RESULT, lms.STUDY_UNCLEAR)
+"""A model can help with these even if the tutor has found nothing to quote."""
+
+
+class Notice(IntEnum):
+    """What a student has been told is sent. Each includes the one before."""
+
+    CONVERSATION = 0
+    LATEST_TURNS = 1
+    EVERY_QUESTION = 2
+
 
 _of_thread = CompiledSelect(Explanation.select().where(Explanation.thread == PARAMETER))
 _oldest_pending = CompiledSelect(
@@ -53,10 +66,11 @@ declare_event(lms.EVENT_KIND_EXPLANATION_ENDED, of=lms.KIND_QUERY, mail=None)
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
     since=MODEL_SERVER_VERSION,
+    new_fields={"NewExplanation.by_default": MODEL_CONTEXT_VERSION},
 )
 def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)
-    server = _server_for(thread, context.now_ms)
+    server = _server_for(thread, context.now_ms, context.version)
     earlier = _explanation_of(thread.number)
     if earlier is not None and earlier.state != FAILED:
         return context.accepted()
@@ -64,18 +78,41 @@ def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.
     if len(counted) >= (most := server.explanations_per_day):
         wait_ms = counted[-most] + DAY_MS - context.now_ms
         raise lms_error("NO_EXPLANATIONS_LEFT", max=most, hours=(wait_ms + HOUR_MS - 1) // HOUR_MS)
-    if data.server_id != server.id and not _has_used(thread.asker_id, server):
+    notice = _notice_seen(thread.asker_id, server)
+    if context.version < MODEL_CONTEXT_VERSION:
+        needed = told = Notice.CONVERSATION
+    else:
+        needed = Notice.EVERY_QUESTION if server.by_default else Notice.LATEST_TURNS
+        told = Notice.EVERY_QUESTION if data.by_default else Notice.LATEST_TURNS
+    if data.server_id == server.id:
+        notice = max(notice or 0, told)
+    if notice is None or notice < needed:
         raise lms_error("MODEL_NOTICE_NEEDED")
     Explanation.delete().where(Explanation.thread == thread).execute()
+    _add_request(thread, server, notice, earlier.attempt + 1 if earlier else 1, context.now_ms)
+    return context.accepted()
+
+
+def explain_by_default(thread: Thread, now_ms: int) -> None:
+    """Requests the explanation of a new answer, if the course wants that and its asker has agreed."""
+    server = model_server()
+    if server is None or not server.by_default or not _usable_server_id(thread, now_ms):
+        return
+    has_allowance = len(_counted_times(thread.asker_id, now_ms)) < server.explanations_per_day
+    if has_allowance and _notice_seen(thread.asker_id, server) == Notice.EVERY_QUESTION:
+        _add_request(thread, server, Notice.EVERY_QUESTION, 1, now_ms)
+
+
+def _add_request(thread: Thread, server: ModelServer, notice: int, attempt: int, now_ms: int) -> None:
     Explanation.create(
         thread=thread,
         state=PENDING,
-        attempt=earlier.attempt + 1 if earlier else 1,
+        attempt=attempt,
         server_id=server.id,
         model=server.model,
-        requested_ms=context.now_ms,
+        requested_ms=now_ms,
+        notice=notice,
     )
-    return context.accepted()
 
 
 @command(
@@ -137,29 +174,31 @@ def _usable_server_id(thread: Thread, now_ms: int) -> str:
         return ""
 
 
-def _server_for(thread: Thread, now_ms: int) -> ModelServer:
+def _server_for(thread: Thread, now_ms: int, version: int = RULES_VERSION) -> ModelServer:
     """Raises LmsError EXPLANATIONS_OFF, TUTOR_PAUSED, NOTHING_TO_EXPLAIN."""
     server = model_server()
     if server is None or not server.is_on or tutor_policy() != lms.TUTOR_POLICY_QUOTE:
         raise lms_error("EXPLANATIONS_OFF")
     if quiz := quiz_without_help(thread.asker_id, now_ms):
         raise lms_error("TUTOR_PAUSED", assignment=quiz)
-    if thread.past_term or thread.asker.role not in STUDENT or not _has_explainable_answer(thread):
+    if thread.past_term or thread.asker.role not in STUDENT or not _has_explainable_answer(thread, version):
         raise lms_error("NOTHING_TO_EXPLAIN")
     return server
 
 
-def _has_explainable_answer(thread: Thread) -> bool:
-    """Outlines, tasks, feedback and doubtful formulas are only quoted. So is the FAQ, because it has the
+def _has_explainable_answer(thread: Thread, version: int = RULES_VERSION) -> bool:
+    """Outlines, feedback and doubtful formulas are only quoted. So is the FAQ, because it has the
     words of classmates."""
     answer = tutor_answer(thread)
     if answer is None or answer.generated or answer.hint or answer.model == LOGISTICS_MODEL:
         return False
-    if answer.post.outdated or is_about_feedback(thread) or study_request_of(thread).study in ABOUT_ITEMS:
+    study = study_request_of(thread).study
+    is_own_work = version >= MODEL_CONTEXT_VERSION and study in ON_OWN_WORK
+    if answer.post.outdated or is_about_feedback(thread) or (study in ABOUT_ITEMS and not is_own_work):
         return False
     cited = list(AnswerCitation.select().where(AnswerCitation.thread == thread))
     if not cited:
-        return bool(turn_of(thread).conversation)
+        return is_own_work or bool(turn_of(thread).conversation)
     quotes = "".join(each.quote for each in cited if ids.QUERY.number(each.material_id) is None)
     return bool(quotes) and DOUBTFUL not in quotes
 
@@ -168,8 +207,11 @@ def _request_times(student: str) -> ModelSelect[Explanation]:
     return Explanation.select(Explanation.requested_ms).join(Thread).where(Thread.asker == student)
 
 
-def _has_used(student: str, server: ModelServer) -> bool:
-    return bool(_request_times(student).where(Explanation.server_id == server.id).exists())
+def _notice_seen(student: str, server: ModelServer) -> int | None:
+    """None before their first request to this server."""
+    requests = _request_times(student).where(Explanation.server_id == server.id)
+    notice: int | None = requests.select(fn.MAX(Explanation.notice)).scalar()
+    return notice
 
 
 def _counted_times(student: str, now_ms: int) -> list[int]:

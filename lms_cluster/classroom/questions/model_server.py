@@ -10,7 +10,7 @@ from __future__ import annotations
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, INSTRUCTOR, Principal
-from lms_cluster.classroom.rules_versions import MODEL_SERVER_VERSION
+from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION, MODEL_SERVER_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -78,6 +78,7 @@ def record_model_check(data: lms.RecordModelCheckRequest, context: ApplyContext)
     correctable=True,
     has_effects=False,
     since=MODEL_SERVER_VERSION,
+    new_fields={"NewModelConsent.by_default": MODEL_CONTEXT_VERSION},
 )
 def set_explanations(data: lms.NewModelConsent, context: ApplyContext) -> lms.PostResponse:
     context.detail = "off"
@@ -89,8 +90,8 @@ def set_explanations(data: lms.NewModelConsent, context: ApplyContext) -> lms.Po
             raise lms_error("MODEL_NOT_CHECKED")
         if not (row.passed or data.despite_failure):
             raise lms_error("MODEL_SERVER_CHANGED")
-        context.detail = f"on {row.model} {row.host}"
-    ModelServer.update(is_on=bool(data.server_id)).execute()
+        context.detail = f"{'default' if data.by_default else 'on'} {row.model} {row.host}"
+    ModelServer.update(is_on=bool(data.server_id), by_default=data.by_default).execute()
     return context.accepted()
 
 
@@ -103,6 +104,7 @@ def model_server_for(reader: Principal) -> lms.ModelServer | None:
     server = lms.ModelServer(
         id=row.id, host=row.host, model=row.model, explanations_per_day=row.explanations_per_day, on=row.is_on
     )
+    server.by_default = row.is_on and row.by_default
     if row.checked_ms:
         server.check.CopyFrom(lms.ModelCheck(**{name: getattr(row, name) for name in _CHECK_FIELDS}))
         server.checked_at.CopyFrom(timestamp(row.checked_ms))

@@ -60,9 +60,12 @@ def _as_asker_reads_it(thread: Thread, now_ms: int) -> lms.Item | None:
     kind = next((kind for id_kind, kind in _KINDS if id_kind.number(opened_id)), None)
     if kind is None or thread.asker.role not in STUDENT:
         return None
-    request = lms.GetRequest(kind=kind, id=opened_id)
+    return get_as_asker(thread, lms.GetRequest(kind=kind, id=opened_id), now_ms)
+
+
+def get_as_asker(thread: Thread, request: lms.GetRequest, now_ms: int) -> lms.Item | None:
     try:
-        return get(request, current_rights(thread.asker), now_ms).items[0]
+        return next(iter(get(request, current_rights(thread.asker), now_ms).items), None)
     except LmsError:
         return None
 

@@ -9,6 +9,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.questions.answers import mark_answered, notify_asker
 from lms_cluster.classroom.questions.conversations import continue_conversation
+from lms_cluster.classroom.questions.explanation_requests import explain_by_default
 from lms_cluster.classroom.questions.faq_copies import (
     require_current_wording,
 )
@@ -114,6 +115,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             change_turn(thread, opened_id="")
         show_to_staff(thread)
     thread.save()
+    explain_by_default(thread, context.now_ms)
     if _is_handed_over(thread):
         notify_asker(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
     else:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from peewee import BooleanField, ForeignKeyField, IntegerField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.threads import Thread
 from storage.state.personal import Fate, Owned, impersonal, written
@@ -18,6 +18,7 @@ class ModelServer(BaseModel):
     model = impersonal(TextField())
     explanations_per_day = IntegerField()
     is_on = BooleanField(default=False)
+    by_default = since(14, BooleanField(default=False))
     checked_ms = PastTimeField(default=0)
     """0 before the first check. The following columns are the fields of lms.v1.ModelCheck."""
     false_beliefs = IntegerField(default=0)
@@ -45,6 +46,8 @@ class Explanation(BaseModel):
     requested_ms = PastTimeField()
     ended_ms = PastTimeField(default=0)
     text = written(TextField(default=""))
+    notice = since(14, IntegerField(default=0))
+    """What the asker had agreed to for this server. See `Notice` in `questions/explanation_requests.py`."""
 
     class Meta:
         since = 13

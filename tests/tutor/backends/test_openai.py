@@ -613,3 +613,13 @@ async def test_sigterm_ends_the_wait_for_the_model_server(chat: ChatServer, tmp_
         if tutor.returncode is None:
             tutor.kill()
             await tutor.wait()
+
+
+async def test_a_reasoning_model_is_asked_without_the_parameters_that_it_refuses() -> None:
+    async with ChatServer() as chat:
+        chat.reply, chat.reasons = "A counter.", True
+        backend = OpenAIBackend(chat.url, "large")
+        for requests in (3, 4):
+            assert await asyncio.to_thread(backend.explain, QUERY, [CLOCKS.text], Stop()) == chat.reply
+            assert len(chat.asked) == requests
+        assert chat.asked[-1]["max_completion_tokens"] == chat.asked[0]["max_tokens"]

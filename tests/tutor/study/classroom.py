@@ -6,6 +6,7 @@ import asyncio
 import re
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
+from dataclasses import replace
 from datetime import timedelta
 from pathlib import Path
 from unittest.mock import patch
@@ -14,6 +15,7 @@ from bot.client import AssignmentRules, LmsClient, NewMaterial
 from lms_cluster.api.limits import Deadline
 from lms_cluster.tutor_client.client import TutorClient
 from tests.bot.everybody import NOW, Conversations, bot_of
+from tests.bot.place import Place
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.tutor import QUEUE_LIMIT
 from tutor.pipeline import Pipeline
@@ -29,6 +31,8 @@ async def course_in_chat(folder: Path, pipeline: Pipeline) -> AsyncIterator[Conv
     async with AsyncExitStack() as stack:
         stack.enter_context(patch("bot.commands.questions.ask.ANSWER_SECONDS", SECONDS))
         stack.enter_context(patch("bot.arguments.spelling.SECONDS_MAX", SECONDS))
+        # A chat that cannot edit gets only those short answers that have a word of their own.
+        stack.enter_context(patch.object(Place, "capabilities", replace(Place.capabilities, edits=True)))
         after = Deadline.after
         stack.enter_context(patch.object(Deadline, "after", lambda seconds: after(max(seconds, SECONDS))))
         server = await listen("127.0.0.1", 0, QUEUE_LIMIT)

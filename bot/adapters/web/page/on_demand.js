@@ -23,6 +23,7 @@ Object.assign(MODULES, {
   Names: () => import("./figures.js"),
   RatingGrid: () => import("./ratings.js"),
   Sheet: () => import("./sheet.js"),
+  SourcePicture: () => import("./source_picture.js"),
   QuizPage: () => import("./quiz.js"),
   Table: () => import("./listing_table.js"),
   TableListing: () => import("./listing_table.js"),

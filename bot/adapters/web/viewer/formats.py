@@ -12,7 +12,13 @@ from typing import Any
 from bot.adapters.web.viewer.elements import trim
 from bot.adapters.web.viewer.highlighting import code_element, first_lines
 from bot.adapters.web.viewer.jobs import INSTRUCTIONS, TYPED, Job, Place, Shown
-from bot.adapters.web.viewer.pictures import loses_frames, matches_element, page_element, picture_data
+from bot.adapters.web.viewer.pictures import (
+    excerpt_element,
+    loses_frames,
+    matches_element,
+    page_element,
+    picture_data,
+)
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark, quoted_page
 from bot.adapters.web.viewer.recordings import transcript_element
@@ -262,6 +268,8 @@ class _View:
         try:
             if place.find:
                 return matches_element(pdf, place)
+            if place.excerpt:
+                return excerpt_element(pdf, place)
             page = page_element(pdf, place)
         except ExtractionError:
             raise CannotShow(

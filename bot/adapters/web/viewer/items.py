@@ -107,6 +107,8 @@ async def tests_view(chat: Chat, item_id: str, view: str) -> bytes:
 async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> bytes:
     """A file of the item, or its own text. Staff also get the students' copy, as on the pages in the chat:
     their screen may be on the projector."""
+    if place.excerpt and isinstance(material := await _item(chat, item_id), Material) and material.file:
+        sha256 = material.file.sha256  # a quote knows only its material
     if sha256:
         file = await chat.lms.streamed_file(StoredFile(item_id, sha256, as_student=True))
         notes = []

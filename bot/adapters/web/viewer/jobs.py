@@ -33,6 +33,8 @@ class Place:
     """A page has its visible words with their positions, instead of its whole text."""
     find: str = ""
     """Asks for the pages from `page` on that show these words, instead of a picture."""
+    excerpt: str = ""
+    """Asks only for the picture of this text on `page`, if it is on a slide or has a formula."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from PIL import Image
 
 from bot.adapters.web.viewer.jobs import Place
 from documents.formats.pdf.finding import pages_with
-from documents.formats.pdf.page_picture import drawn_pages, page_shapes
+from documents.formats.pdf.page_picture import drawn_excerpt, drawn_pages, page_shapes
 from documents.large_files import Content
 from documents.model import Element, element
 from documents.pictures import is_turned, opened_picture, readable_side, upright
@@ -79,6 +79,13 @@ def page_element(content: Content, place: Place) -> Element:
         **({"lines": page.lines} if place.layer else {}),
         **({} if page.quote_top is None else {"quoteTop": page.quote_top}),
     )
+
+
+def excerpt_element(content: Content, place: Place) -> Element:
+    """Raises ExtractionError."""
+    if (picture := drawn_excerpt(content, place.page, place.excerpt, place.quotes)) is None:
+        return element("excerpt")
+    return element("excerpt", width=picture.width, height=picture.height, data=_as_jpeg(picture))
 
 
 def matches_element(content: Content, place: Place) -> Element:

@@ -41,6 +41,7 @@ from bot.core.turn.conversation import ChatConversation
 from bot.replies import PAGES_MAX
 from documents.errors import ExtractionError
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
+from protos.tutor_index import INDEXED_CHARS_MAX
 
 TURNS = WORKERS + 1
 """So many views are made at once: one file is downloaded while the workers are busy."""
@@ -198,6 +199,7 @@ def _place(body: dict[str, Any]) -> Place:
         pixels=min(_number(body, "pixels"), PIXELS_MAX),
         layer=field_of(body, "layer", False),
         find=field_of(body, "find", "")[:QUOTE_CHARACTERS_MAX],
+        excerpt=field_of(body, "excerpt", "")[:INDEXED_CHARS_MAX].encode(errors="replace").decode(),
     )
 
 

@@ -206,10 +206,18 @@ CODE = Citation(
 
 def test_consecutive_quotes_under_one_heading_are_one_passage_with_their_lines() -> None:
     assert shown(replace(QUOTED, abstained=True, citations=(HEADER, ROW, FIRST, SECOND, CODE))) == [
-        "I am not sure. This may help:",
+        "Closest in the course:",
         *("Syllabus, “Grading”, page 2", "Part | Weight", "…", "Exam | 40 %"),
         *("", "Clocks, “On clocks”, page 1", "Clocks drift.", "They are set anew."),
         *("", "FAQ, “Is it up?”", "Run:", "    docker ps"),
+    ]
+
+
+def test_quotes_of_two_pages_with_one_heading_have_their_own_numbers() -> None:
+    citations = (FIRST, replace(FIRST, place="page 7", quote="They are set anew."))
+    assert shown(replace(QUOTED, abstained=True, citations=citations))[-2:] == [
+        "Clocks, “On clocks”, page 7",
+        "They are set anew.",
     ]
 
 
@@ -220,10 +228,10 @@ def test_each_question_of_a_message_has_its_own_block() -> None:
         AnswerPart(question="Why so late?", abstained=True, citation_count=1),
     )
     assert shown(replace(QUOTED, citations=(HEADER, ROW, FIRST), parts=parts)) == [
-        *("", "1. What does the exam count?", "In short: 40 %.", "Syllabus, “Grading”, page 2"),
+        *("1. What does the exam count?", "In short: 40 %.", "Syllabus, “Grading”, page 2"),
         *("Part | Weight", "…", "Exam | 40 %"),
         *("", "2. Is there lunch?", "I found nothing about this in the materials."),
-        *("", "3. Why so late?", "I am not sure. This may help:"),
+        *("", "3. Why so late?", "Closest in the course:"),
         *("Clocks, “On clocks”, page 1", "Clocks drift."),
     ]
 
@@ -257,7 +265,7 @@ def test_where_it_stands_is_said_in_the_language_spoken(place: str, said: str) -
     [
         (
             replace(QUOTED, abstained=True, citations=(replace(FIRST, quote=""),)),
-            "Ich bin nicht sicher. Das hilft vielleicht: Clocks, „On clocks“, Seite 1",
+            "Am nächsten kommt im Kurs: Clocks, „On clocks“, Seite 1",
         ),
         (
             replace(QUOTED, abstained=True, citations=()),

@@ -61,10 +61,10 @@ async def test_each_sentence_of_the_tutor_stands_with_its_source(
 @pytest.mark.parametrize(
     ("line", "shown"),
     [
-        ("Yes, they drift.", "In short: Yes, they drift.\nFrom the tutor, a program that quotes"),
+        ("Yes, they drift.", "In short: Yes, they drift.\nClocks, page 1"),
         (
             "The course says otherwise:",
-            "course materials:\nThe course says otherwise:\nClocks, page 1\nClocks drift.",
+            "The course says otherwise:\nClocks, page 1\nClocks drift.",
         ),
     ],
 )

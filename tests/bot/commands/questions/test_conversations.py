@@ -54,7 +54,7 @@ async def test_a_conversation_goes_on_with_another_bot_and_reaches_the_instructo
 ) -> None:
     async with conversations(tmp_path, real_tutor) as first:
         await ask_about_sourdough(first)
-        assert "Instructors can read your questions" in last_reply(first, "ada")
+        assert "Instructors can read the first question" in last_reply(first, "ada")
         async with bot_of(first.classroom, tmp_path / "other.db") as everybody:
             await everybody.sign_in("ada", "grace")
             await everybody.say("ada", "/ask tutor example pls")
@@ -121,13 +121,11 @@ async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_q
         await ask_about_sourdough(everybody)
         assert last_marked(everybody, "ada") == "Sourdough is a dough that wild yeast and bacteria raise."
         await everybody.say("ada", "/ask tutor what is sourdough")
-        marked = last_marked(everybody, "ada")
-        assert marked.startswith("Sourdough is a dough")
-        assert marked.endswith("lactic acid.")
-        assert "not sure" not in last_reply(everybody, "ada")
+        again = last_reply(everybody, "ada")
+        assert ("Sourdough is a dough" in again, "lactic acid" in again, "Closest" in again) == (1, 0, 0)
         for _ in range(3):
             await everybody.say("ada", "/ask tutor more")
-        assert "I found nothing more about this" in last_reply(everybody, "ada")
+        assert "The course has nothing more on this" in last_reply(everybody, "ada")
 
 
 async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_students_version(
@@ -144,7 +142,7 @@ async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_student
         await alan.post("oven-page", NewMaterial(title="Ovens", file=file))
         await everybody.sign_in("ada")
         await everybody.say("ada", "/ask tutor is a clay kiln heated with coal or with peat")
-        assert f"This may help:\nOvens\n{paragraph}" in last_reply(everybody, "ada")
+        assert f"Closest in the course:\nOvens\n{paragraph}" in last_reply(everybody, "ada")
         assert "YOUR ANSWER HERE" not in last_reply(everybody, "ada")
         assert last_marked(everybody, "ada") == "A kiln is made of clay."
         await everybody.press("ada", "Open “Ovens”")

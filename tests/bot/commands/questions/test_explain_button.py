@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import pytest
@@ -51,3 +52,23 @@ async def test_a_busy_or_slow_server_costs_only_the_explanation(
             await everybody.say(reader, "/questions Q1")
             assert "wild yeast" in (shown := last_reply(everybody, reader))
             assert (OWN_WORDS in shown) == (reader == "ada")
+
+
+async def test_by_default_each_answer_is_explained_once_the_student_has_agreed(tmp_path: Path) -> None:
+    async with with_model(tmp_path) as course, bot_of(course.classroom, tmp_path / "bot.db") as everybody:
+        await course.prepare()
+        await everybody.sign_in("ada", "grace")
+        await everybody.say("grace", "/tutor")
+        await everybody.press("grace", "Explain every answer")
+        due = datetime.now(UTC) + timedelta(days=7)
+        await course.client_of("alan").add_assignment("set-loaves", "Loaves", "Weigh a loaf of rye.", 10, due)
+        await everybody.say("ada", "/ask tutor what is sourdough")
+        await everybody.press("ada", "Explain")
+        assert "each of your questions" in last_reply(everybody, "ada")
+        assert not course.model.asked
+        await everybody.press("ada", "Send and explain")
+        await everybody.hears("ada", "Explanations left: 1")
+        await everybody.say("ada", "/ask tutor what is the crust of a loaf")
+        await everybody.hears("ada", "Explanations left: 0")
+        for words in ("Student: what is sourdough", "Answer any other question", "Loaves: (1) Weigh a loaf"):
+            assert words in course.model.prompts[-1]

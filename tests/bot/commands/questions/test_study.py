@@ -59,10 +59,39 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     room: Conversations,
 ) -> None:
     await reply(room, QUESTION)
-    for words in ("Ann mixes", "A wetter dough", "Gluten is a", "Kneading is", "Try a question", "A person"):
+    for words in ("Ann mixes", "A wetter dough", "Gluten is a", "nothing more", "nothing more"):
         text = await reply(room, "I don't understand")
         assert (words in text, "Hydration is the" in text) == (True, False)
     assert [each.id for each in await Released(await instructor(room)).queries()] == ["Q1"]
+    card = await reply(room, "[Ask the class]")
+    assert all(each in card for each in ("Post this to the class?", "what is hydration", "“Worked example”"))
+    assert "what is hydration\nI don't understand" in await reply(room, "[Send]")
+    assert "Kneading is" in await reply(room, "[The section before]")
+
+
+async def test_the_first_reply_begins_with_its_source_and_only_it_says_who_reads(room: Conversations) -> None:
+    first, second = await reply(room, QUESTION), await reply(room, "/ask tutor what is a deck oven")
+    assert first.startswith("Dough, “Hydration”\nHydration is the")
+    assert ("Instructors can read" in first, "tutor" in second) == (True, False)
+
+
+async def test_a_selected_sentence_is_not_its_own_answer(room: Conversations) -> None:
+    selected = "“Hydration is the weight of the water divided by the weight of the flour.”"
+    await reply(room, "/materials M1")
+    assert "Ann mixes" in await reply(room, f"/ask tutor What does this mean?\n{selected}")
+    assert "Hydration is the" not in await reply(room, f"/ask tutor Why is the water divided?\n{selected}")
+
+
+@pytest.mark.parametrize("message", ["quiz me on week 3 but not gluten", "test me, except on gluten"])
+async def test_practice_keeps_away_from_what_the_student_leaves_out(
+    room: Conversations, message: str
+) -> None:
+    text = await reply(room, message)
+    assert ("Question 1 of" in text, "did not act" in text) == (True, False)
+    while "Question" in text:
+        text = await reply(room, "[Show the answer]")
+        assert "net of proteins" not in text
+    assert "net of proteins" not in await reply(room, "[Practise more]")
 
 
 async def test_a_button_continues_its_own_answer_even_after_another_question(room: Conversations) -> None:

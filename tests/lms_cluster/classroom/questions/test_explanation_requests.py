@@ -97,9 +97,9 @@ def test_a_restriction_also_stops_an_explanation_on_its_way(course: Course, chan
     assert not course.one("ann", lms.KIND_QUERY, "Q2").query.explainable
 
 
-def test_tasks_feedback_the_faq_and_doubtful_formulas_are_only_quoted(course: Course) -> None:
+def test_outlines_feedback_the_faq_and_doubtful_formulas_are_only_quoted(course: Course) -> None:
     quoted = [
-        answered(course, {"study": lms.STUDY_TASK}),
+        answered(course, {"study": lms.STUDY_OUTLINE}),
         answered(course, {"opened_id": "S1", "quotes_grade": True}),
         answered(course, cited={"material_id": "Q1"}),
         answered(course, cited={"quote": "x = 2 [⚠]"}),
@@ -111,7 +111,48 @@ def test_tasks_feedback_the_faq_and_doubtful_formulas_are_only_quoted(course: Co
 def test_the_model_gets_the_conversation_its_passages_and_the_rule_for_open_work(course: Course) -> None:
     request(course, answered(course, {"text": "And then?"}, continues=True))
     (sent,) = prompts(course)
-    assert [each.message for each in (*sent.explaining.earlier, sent.explaining)] == ["Why so?", "And then?"]
+    assert [each.message for each in (*sent.explaining.earlier, sent.explaining)] == 3 * ["Why so?"] + [
+        "And then?"
+    ]
+    assert {each.quoted for each in sent.explaining.earlier} == {QUOTE}
     assert ([each.text for each in sent.context.passages], sent.explaining.hints_only) == ([QUOTE], False)
     course.assignment()
     assert prompts(course)[0].explaining.hints_only
+
+
+def test_the_model_gets_the_last_three_turns_of_any_subject_but_no_feedback(course: Course) -> None:
+    answered(course, {"text": "And Paxos?", "new_subject": True})
+    answered(course, {"text": "Why gummy?", "opened_id": "S1", "quotes_grade": True})
+    request(course, answered(course, {"new_subject": True}))
+    assert [each.message for each in prompts(course)[0].explaining.earlier] == ["Why so?", "And Paxos?"]
+
+
+def test_the_model_gets_the_whole_section_of_the_best_quote(course: Course) -> None:
+    text = "\n\n".join(f"Step {number} " + "goes on. " * 50 + "End." for number in range(7))
+    course.material("Paxos", text)
+    request(course, answered(course, cited={"material_id": "M2", "quote": "Step 0", "end": 6}))
+    assert prompts(course)[0].context.passages[0].text == text
+
+
+def test_the_model_gets_the_task_in_question_and_the_names_of_the_open_ones(course: Course) -> None:
+    soon, due = ({"seconds": course.now_ms // 1000 + each} for each in (60, 600))
+    tasks = {"instructions": "1. Count the votes of five.\n2. Explain a split vote.", "points": 5, "due": due}
+    course.accepted("grace", create_assignment={"title": "Votes", **tasks})
+    course.accepted("grace", create_assignment={"title": "SECRET", "opens": soon, **tasks})
+    task = answered(course, {"text": "Votes, task 2", "study": lms.STUDY_TASK, "study_ids": ["A1"]})
+    assert [request(course, each) for each in (task, answered(course, {"text": "I got 3"}))] == ["", ""]
+    for sent in prompts(course):
+        assert sent.explaining.task == "Votes\n2. Explain a split vote."
+        assert sent.explaining.open_work == ["Votes: (1) Count the votes of five. (2) Explain a split vote."]
+
+
+def test_explanations_by_default_need_the_students_agreement_and_allowance(course: Course) -> None:
+    def is_explained() -> bool:
+        return course.one("ann", lms.KIND_QUERY, answered(course)).query.HasField("explanation")
+
+    course.accepted("", record_model_server={"id": "llm", "explanations_per_day": 3})
+    assert request(course) == ""
+    course.accepted("grace", set_explanations={"server_id": "llm", "by_default": True})
+    assert (is_explained(), request(course, "Q2")) == (False, "MODEL_NOTICE_NEEDED")
+    course.accepted("ann", request_explanation={"query_id": "Q2", "server_id": "llm", "by_default": True})
+    assert [is_explained(), is_explained()] == [True, False]

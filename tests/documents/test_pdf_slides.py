@@ -1,0 +1,60 @@
+"""Slides in a PDF: their sections, and the pictures of their quotes."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from PIL import ImageChops
+
+from documents.formats.pdf.page_picture import SIDE_PIXELS, drawn_excerpt
+from documents.formats.pdf.reader import read_pdf
+from tests.lms_cluster.drawn_pdf import document, text
+
+pytestmark = pytest.mark.slow
+
+FOG = "One problem of counting herons is the morning fog."
+POSTS = "Observers often mistake a post for a standing bird."
+MOVING = "Another problem of counting herons is that they move."
+
+
+def deck() -> bytes:
+    """All slides have the same title. The third builds up to the fourth."""
+    slides = [
+        ("Ponds", "Volunteers visit each pond on two days of the survey."),
+        ("Boots", "The path is muddy after rain, so they walk slowly."),
+        ("The challenges", FOG),
+        ("The challenges", FOG, POSTS),
+        ("The ideal count", MOVING),
+    ]
+    pages = (
+        text(30, 60, "Herons", size=30)
+        + text(30, 120, subject, size=24)
+        + "".join(text(30, 180 + 45 * at, line, size=16) for at, line in enumerate(lines))
+        for subject, *lines in slides
+    )
+    return document(*pages, box="0 392 612 792")
+
+
+def test_a_slide_that_builds_up_counts_once_and_a_shared_title_gets_its_subtitle() -> None:
+    assert [(each.place, each.heading, each.text) for each in read_pdf(deck())[2:]] == [
+        ("page 4", "Herons: The challenges", f"{FOG}\n\n{POSTS}"),
+        ("page 5", "Herons: The ideal count", MOVING),
+    ]
+
+
+def test_a_slide_is_drawn_with_its_highlight_only_if_it_has_the_quote() -> None:
+    picture = drawn_excerpt(deck(), 4, f"{FOG}\n\n{POSTS}", [POSTS])
+    assert picture
+    red, _green, blue = picture.split()
+    _, top, _, bottom = ImageChops.subtract(red, blue, offset=-60).getbbox()
+    assert 200 < top * 612 / SIDE_PIXELS < 225 < bottom * 612 / SIDE_PIXELS < 240
+    assert [drawn_excerpt(deck(), page, POSTS, []) for page in (0, 2, 6)] == [None] * 3
+
+
+def test_of_other_pages_only_the_lines_with_a_formula_are_drawn() -> None:
+    assert drawn_excerpt(document(text(72, 100, FOG)), 1, FOG, [FOG]) is None
+    content = (Path(__file__).parent / "formulas" / "named.pdf").read_bytes()
+    picture = drawn_excerpt(content, 1, read_pdf(content)[0].text[:60], [])
+    assert picture
+    assert picture.height < SIDE_PIXELS / 4

@@ -1,0 +1,55 @@
+"""What the tutor quotes from slides."""
+
+import pytest
+
+from tests.solo.real_tutor import pipeline_of_words
+from tests.tutor.conftest import marks
+from tutor.cancellation import Stop
+from tutor.forms import introduces
+from tutor.question_type import term_asked
+from tutor.types import Answer, Passage, Question, Step, Study
+
+
+def answer(message: str, *slides: tuple[str, str], step: Step | None = None) -> Answer:
+    passages = tuple(
+        Passage("M1", "Herons", f"page {at + 1}", heading, text, 1.0, 1_000 * at)
+        for at, (heading, text) in enumerate(slides)
+    )
+    return pipeline_of_words().answer(Question(message, passages, step=step), Stop())
+
+
+@pytest.mark.parametrize(
+    "pointer", [("", "Next time: Solving observer bias."), ("Plan", "Last time\nSolving observer bias")]
+)
+def test_a_pointer_to_another_lecture_answers_only_a_question_about_the_plan(
+    pointer: tuple[str, str],
+) -> None:
+    assert not answer("how do we solve observer bias", pointer).quotes
+    assert answer("when do we solve observer bias", pointer).quotes
+
+
+@pytest.mark.parametrize("message", ["what is a CMR", "what does CMR stand for?", "what is cmr short for"])
+def test_an_abbreviation_is_looked_up_where_it_is_spelled_out(message: str) -> None:
+    used = "Costs", "A CMR study costs more, and each CMR visit needs two people."
+    defined = "Counting", "Many birds on a large lake are counted by capture, mark and recapture (CMR)."
+    assert "recapture" in marks(answer(message, used, defined))[0]
+
+
+def test_other_brackets_spell_out_nothing() -> None:
+    term = term_asked("what is CMR")
+    assert introduces("CMR (capture, mark, recapture) takes two visits.", term)
+    assert not introduces("Two visits are enough (CMR).", term)
+
+
+def test_captions_and_keywords_give_an_outline_of_sections() -> None:
+    slides = [("Fog", "- posts in the mist\n- two observers"), ("Three ponds", "Three ponds")]
+    slides += [("Banks", "- north bank first"), ("Banks", "- then the south bank")]
+    outline = answer("Herons", *slides, step=Step(Study.OUTLINE))
+    assert [(each.passage, each.text) for each in outline.quotes] == [(0, ""), (2, "")]
+
+
+def test_a_result_of_the_student_gets_the_method_without_the_number_of_an_example() -> None:
+    method = "The density of herons is their count divided by the area. It needs a calm day."
+    slide = "Density", f"{method} For the mill pond, the density is 38 herons."
+    shown = answer("I got a density of 190 herons", slide, step=Step(Study.OWN_RESULT)).text
+    assert ("divided by the area" in shown, "38" in shown) == (True, False)

@@ -1,0 +1,41 @@
+"""Finds the units that have the words of a question and do not answer it. They are never quoted."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from tutor.exercises import exercise_starts
+from tutor.types import Passage
+from tutor.units import Unit, units
+from tutor.wording import Query
+
+_POINTER = re.compile(
+    r"(?:(?:next|last) (?:time|lecture)|up next|coming up|upcoming|today|nächstes mal|letztes mal)(?::|$)",
+    re.IGNORECASE,
+)
+_CONTENTS = re.compile(r"(?:table of )?contents|agenda|inhaltsverzeichnis", re.IGNORECASE)
+_ASKS_FOR_PLAN = re.compile(
+    r"\b(?:next|last|upcoming|today|when|due|week|lecture|readings?|topics?|cover\w*|agenda|contents"
+    r"|nächste\w*|letzte\w*|wann)\b",
+    re.IGNORECASE,
+)
+
+
+def non_answer_starts(query: Query, passage: Passage) -> set[int]:
+    """The offsets of exercises, and of pointers to another lecture."""
+    pointers = () if _ASKS_FOR_PLAN.search(query.core) else _pointers(passage)
+    return exercise_starts(query, passage) | {each.start for each in pointers}
+
+
+def _pointers(passage: Passage) -> Iterator[Unit]:
+    """Lines such as "Next time: …" on a page or slide, with what they list. An announcement can be news."""
+    if not passage.place.startswith(("page", "slide")):
+        return
+    is_listed = _CONTENTS.fullmatch(passage.heading) or _POINTER.fullmatch(passage.heading)
+    end = None
+    for unit in units(passage.text):
+        follows = end is not None and passage.text.count("\n", end, unit.start) <= 1
+        end = unit.end if is_listed or follows or _POINTER.match(unit.text.partition("\n")[0]) else None
+        if end is not None:
+            yield unit
