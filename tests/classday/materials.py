@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from bot.core.messages import Reply
@@ -137,9 +138,8 @@ class Syllabus:
 async def ask_tutor(student: Person, question: str) -> Reply:
     """Raises Unexpected if the answer is not in the reply."""
     reply = await student.do(f"/ask tutor {question}")
-    if not any(each.data.startswith(("rate:", "source:")) for row in reply.buttons for each in row) and (
-        "found nothing" not in reply.text.plain and "nothing more" not in reply.text.plain
-    ):
+    is_rated = any(each.data.startswith("rate:") for row in reply.buttons for each in row)
+    if not (is_rated or re.search("found nothing|nothing more", reply.text.plain)):
         raise Unexpected(f"{student.username} got no answer to {question!r}: {reply.text.plain}")
     return reply
 

@@ -168,8 +168,10 @@ def test_columns_are_read_one_after_the_other(is_written_in_rows: bool) -> None:
 
 
 def test_each_slide_has_its_title_as_heading() -> None:
-    body = text(60, 120, "Roots take up water and hold the plant in the soil.", size=18)
-    slides = [text(60, 40, title, size=28) + body for title in ("Plants", "Roots", "Roots", "Roots")]
+    slides = [
+        text(60, 40, title, size=28) + text(60, 120, f"Roots take up water and hold the {plant}.", size=18)
+        for title, plant in (("Plants", "oak"), ("Roots", "elm"), ("Roots", "ash"), ("Roots", "fir"))
+    ]
     assert [(each.place, each.heading) for each in read(*slides, box="0 387 720 792")] == [
         ("page 1", "Plants"),
         *((f"page {number}", "Roots") for number in (2, 3, 4)),

@@ -291,7 +291,7 @@ def test_drafts_have_only_tokens_of_permitted_words(engines: tuple[Writer, Write
         assert writer._tokenizer.token_to_id("Ġclock") in banned
         assert writer._tokenizer.token_to_id("Ġserver") not in banned
         drafts = writer.draft("Who votes?", "A server.", Stop())
-        assert len(drafts) > 1
+        assert len(drafts) == 1
         assert all(log_prob < 0 and not set("0123456789?«»") & set(text) for text, log_prob in drafts.items())
 
 

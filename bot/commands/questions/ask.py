@@ -78,8 +78,7 @@ log = Logger(__name__)
 ANONYMOUS = N_("Nobody sees who asked. You will be notified when it is answered.")
 PRIVATE = N_("This question is private: classmates never see it, not even anonymously.")
 READERS = N_(
-    "From the tutor, a program. Instructors can read the first question of a conversation, without your "
-    "name, and add it to the FAQ."
+    "Instructors can read the first question of a conversation, without your name, and add it to the FAQ."
 )
 SEND_CODE = N_(
     "Please send your code with its line breaks, or as a file, and the error message if there is one."
@@ -125,7 +124,7 @@ def _tutor_reply(
     chat_id, query_id = chat.incoming.chat, receipt.item.id
     in_group = chat.role is Role.GROUP
     above = [*remarks]
-    readers = [PRIVATE] if receipt.item.is_private else [READERS] if is_first else []
+    readers = [str(PRIVATE)] if receipt.item.is_private else [str(READERS)] if is_first else []
     asked = lines(italic(_("Asking the tutor…")), *above)
     chat.services.shown_answers.begin(chat_id, query_id, ANSWER_SECONDS + READ_SECONDS_MAX)
 
@@ -168,9 +167,10 @@ def _tutor_reply(
         buttons = (*answer_buttons(thread), *((each,) for each in further), *await _class_offer(chat, thread))
         if may_ask_back and (choice := await both_ways(chat, thread)):
             outcome, buttons = choice.text, choice.buttons
-        text = lines(
-            *above, *([""] if above else []), outcome, *announced_explanation(thread), *map(italic, readers)
-        )
+        if not thread.answers:
+            above.extend(readers)
+        below = [italic(_("From the tutor, a program.") + f" {each}") for each in readers if thread.answers]
+        text = lines(*above, *([""] if above else []), outcome, *announced_explanation(thread), *below)
         files = await picture_files(chat, text)
         reply.final = as_saved(shown_reply(text, buttons, files), receipt)
 

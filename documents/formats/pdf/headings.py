@@ -126,7 +126,7 @@ def sections_of(sheets: list[PageText], body: Style, outline: list[tuple[int, st
     ]
     _without_labels(sheets, ranks, body)
     writer = _Writer(Counter(rank for page in ranks for rank in page if rank))
-    titles = Counter(title.text for sheet in sheets if sheet.is_slide and (title := _title_of(sheet, body)))
+    titles = Counter(each.text for sheet in sheets if sheet.is_slide and (each := _title_of(sheet, body)))
     place = ""
     for sheet, following, page in zip_longest(sheets, sheets[1:], ranks):
         place = f"page {sheet.page.number}"
@@ -179,8 +179,9 @@ def _title_of(slide: PageText, body: Style) -> Paragraph | None:
 
 def _subtitle_of(slide: PageText, title: Paragraph, body: Style) -> Paragraph | None:
     """The large line that names the slide's subject, above further text."""
-    first, *rest = [each for each in slide.blocks if each is not title] or [None]
-    if not (rest and isinstance(first, Paragraph) and _is_short_fact(first) and _WORD.search(first.text)):
+    others = [each for each in slide.blocks if each is not title]
+    first = others[0] if len(others) > 1 else None
+    if not (isinstance(first, Paragraph) and _is_short_fact(first) and _WORD.search(first.text)):
         return None
     return first if first.lines[0].size >= LARGER * body.size and not first.text.endswith(".") else None
 

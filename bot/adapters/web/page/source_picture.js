@@ -17,7 +17,9 @@ export function SourcePicture({ block: { item, page, excerpt, highlights, source
   const [isSeen, setSeen] = useState(false);
   const [hasText, setText] = useState(false);
   useEffect(() => {
-    const observer = new IntersectionObserver((all) => all.some((each) => each.isIntersecting) && setSeen(true));
+    const observer = new IntersectionObserver(
+      (all) => all.some((each) => each.isIntersecting) && setSeen(true),
+    );
     observer.observe(/** @type {HTMLElement} */ (frame.current));
     return () => observer.disconnect();
   }, []);
