@@ -87,7 +87,8 @@ def _named(units: dict[str, str], name: str) -> str:
 
 def _systemctl(*words: str) -> bool:
     command = ["systemctl", "--quiet", *words]
-    return subprocess.run(command, check=False, timeout=SYSTEMCTL_SECONDS).returncode == 0  # noqa: S603
+    errors = subprocess.DEVNULL if words[0].startswith("is-") else None  # a unit that does not exist is off
+    return subprocess.run(command, stderr=errors, check=False, timeout=SYSTEMCTL_SECONDS).returncode == 0  # noqa: S603
 
 
 def _is_added(unit: str) -> bool:
