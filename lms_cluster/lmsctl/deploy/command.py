@@ -114,7 +114,8 @@ def _install(remotes: Sequence[Remote], facts: Facts) -> None:
         for remote in remotes:
             is_empty = remote.machine.host in empty
             doing = "installing Homeroom" if is_empty else "copying the settings; the installed version stays"
-            remote.announce(doing)
+            is_first = not is_empty and "deployed" not in facts[remote.machine.host]
+            remote.announce("setting up the services" if is_first else doing)
             remote.run("install", packages=packages if is_empty else ())
 
 

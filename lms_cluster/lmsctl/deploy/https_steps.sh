@@ -14,10 +14,11 @@ get_certificate() {
   mkdir -p "$CHALLENGES"
   echo "server { $(grep -E 'listen (\S*:)?80;' "files$NGINX_FILE") server_name $SERVER_NAME; root $CHALLENGES; }" >"$temporary"
   nginx -qt && systemctl reload-or-restart nginx &&
-    certbot certonly --quiet --non-interactive --server "$ACME" \
+    certbot certonly --non-interactive --server "$ACME" \
       --cert-name "$COURSE" --domain "$PUBLIC_NAME" --webroot --webroot-path "$CHALLENGES" \
-      --deploy-hook 'systemctl reload nginx' || status=$?
+      --deploy-hook 'systemctl reload nginx' &>certbot.txt || status=$?
   rm "$temporary"
+  ((status == 0)) || grep -sv -e '^Hint:' -e '^$' certbot.txt || true
   ((status == 0)) || echo "There is no certificate yet. All DNS records of $PUBLIC_NAME must lead to this server, and its firewall must open the ports 80 and 443."
   return "$status"
 }
