@@ -30,7 +30,7 @@ async def reviews(chat: Chat, request: PlaceRequest) -> PlaceView:
         found.buttons,
         found.parent,
         facts=[f"{fact.label}: {fact.value.plain}" for fact in figures],
-        empty=Empty(_("No reviews yet"), " ".join(lines(*sentences).plain.splitlines())),
+        empty=Empty(_("No reviews yet"), lines(*sentences).plain),
         search=_("Search by name") if chat.role is not Role.STUDENT and len(found.rows) > PAGE_ITEMS else "",
         groups=listings(rows[part.skip : part.skip + part.size], found.columns),
         has_more=has_more(part, len(rows)),

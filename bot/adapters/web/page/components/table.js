@@ -9,6 +9,7 @@ await loadStyles(new URL("table.css", import.meta.url));
 
 const TITLE_REM = 14;
 const COLUMN_REM = 7;
+const PHONE_REM = 25;
 
 /** @import { Column } from "../protocol.js" */
 
@@ -48,7 +49,10 @@ const COLUMN_REM = 7;
  */
 export function DataTable({ columns, rows = [], groups = [{ rows }], label, hasFigures }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
-  const isNarrow = useNarrow(frame, hasFigures ? 0 : TITLE_REM + COLUMN_REM * (columns.length - 1));
+  const neededRem = Math.max(PHONE_REM, TITLE_REM + COLUMN_REM * (columns.length - 1));
+  const isNarrow = useNarrow(frame, hasFigures ? 0 : neededRem);
+  /** @param {number} at */
+  const isEmpty = (at) => at > 0 && !groups.some((group) => group.rows.some((row) => row.cells[at - 1]));
   const hasEnd = groups.some((group) => [group, ...group.rows].some((row) => row.actions || row.menu));
   const span = (isNarrow ? 2 : columns.length) + Number(hasEnd);
   return html`
@@ -58,7 +62,10 @@ export function DataTable({ columns, rows = [], groups = [{ rows }], label, hasF
         ${
           !isNarrow &&
           html`<thead><tr>
-            ${columns.map((each) => html`<th scope="col" class=${each.isNumber ? "number" : ""}>${each.label}</th>`)}
+            ${columns.map(
+              (each, at) => html`<th scope="col" class=${each.isNumber ? "number" : ""}>
+                <span class=${isEmpty(at) ? "visually-hidden" : ""}>${each.label}</span></th>`,
+            )}
             ${hasEnd && html`<td />`}
           </tr></thead>`
         }

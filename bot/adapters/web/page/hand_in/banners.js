@@ -11,16 +11,16 @@ import { hasFailedUpload, isBegun } from "./works.js";
 export function WorkBanners() {
   const { items, receipts } = useStore(works);
   const shown = sheetAt(useStore(navigation).address);
-  /** @type {(assignment: string, text: string) => unknown} */
-  const banner = (assignment, text) =>
+  /** @type {(assignment: string, text: string, isDone?: boolean) => unknown} */
+  const banner = (assignment, text, isDone) =>
     assignment !== shown &&
-    html`<p class="banner" key=${text}>${text}<button type="button" onClick=${() => go(`submit/${assignment}`)}>${_("Open")}</button></p>`;
+    html`<p class="banner ${isDone ? "done" : ""}" key=${text}>${text}<button type="button" onClick=${() => go(`submit/${assignment}`)}>${_("Open")}</button></p>`;
   return [
     ...receipts.map(({ assignment, title, isHeld }) => {
       const text = isHeld
         ? _("{title} is stored, but counts only if an instructor accepts it.", { title })
         : _("{title} is handed in.", { title });
-      return banner(assignment, text);
+      return banner(assignment, text, !isHeld);
     }),
     ...items.filter(isBegun).map((work) => {
       const { assignment, sheet, press } = work;
