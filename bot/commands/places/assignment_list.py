@@ -144,8 +144,10 @@ async def _ungraded(chat: Chat, assignments: Sequence[Assignment]) -> dict[str, 
 
 
 def _progress(assignment: Assignment, students: int) -> Cell:
-    """Work on paper, or shown in class, counts once it is graded."""
-    done = max(assignment.submissions, assignment.graded)
+    """Work on paper, or shown in class, has only grades."""
+    done = assignment.submissions
+    if not done and (assignment.graded or assignment.rules.on_paper):
+        return Cell(_("{count} graded", count=assignment.graded) if assignment.graded else "")
     if not (done or (assignment.has_opened and students)):
         return Cell()
     if not students:

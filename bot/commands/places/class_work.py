@@ -35,7 +35,7 @@ from protos.shared.name_search import fit
 
 @dataclass(frozen=True, slots=True)
 class _Author:
-    """A student, or a team."""
+    """A student, or the members of a team who have the same work."""
 
     members: Sequence[GridStudent]
     states: frozenset[CellState]
@@ -124,19 +124,18 @@ async def _authors(chat: Chat, assignment: Assignment, stats: Statistics) -> lis
     students, *found = await asyncio.gather(having(), *map(having, states))
     holders = {state: {each.username for each in some} for state, some in zip(states, found, strict=True)}
     teams = await chat.lms.get_all(Team, assignment_id=assignment.id)
-    team_of = {member.username: team for team in teams for member in team.joined}
-    together: dict[str, list[GridStudent]] = {}
+    keys = {each.username: (team.id, each.separate_submission_id) for team in teams for each in team.joined}
+    together: dict[tuple[str, str], list[GridStudent]] = {}
     for each in students:
-        team = team_of.get(each.username)
-        together.setdefault(team.id if team else each.username, []).append(each)
+        together.setdefault(keys.get(each.username, ("", each.username)), []).append(each)
     names = {team.id: team.name for team in teams}
     return [
         _Author(
             members,
             frozenset(state for state in states if any(each.username in holders[state] for each in members)),
-            names.get(key, ""),
+            names.get(team_id, ""),
         )
-        for key, members in together.items()
+        for (team_id, _work), members in together.items()
     ]
 
 

@@ -207,3 +207,24 @@ async def test_missing_work_is_offered_while_other_work_waits_for_its_grade(room
     view = await place(grace, "assignments", item="A1")
     assert table(view)["Edsger"] == ["Missing"]
     assert "missing:A1" in [each["data"] for each in view["buttons"]]
+
+
+async def test_teammates_who_have_handed_in_separately_have_a_row_each(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    for username in ("ada", "linus"):
+        await hand_in(await room.open(username))
+    await confirmed(grace, "/setteams A1 ada linus")
+    rows = (await place(grace, "assignments", item="A1", chip="ungraded"))["groups"][0]["rows"]
+    assert [row["button"]["data"] for row in rows] == ["submissions:S1", "submissions:S2"]
+
+
+async def test_a_grade_without_work_does_not_count_as_handed_in(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await confirmed(grace, "/grade A1 edsger 0")
+    assert table(await place(grace, "assignments"))["Essay"][1] == "1 graded"
+    await confirmed(grace, "/grade A1 linus 0")
+    await hand_in(await room.open("ada"))
+    assert table(await place(grace, "assignments"))["Essay"][1] == "1 / 3"
+    assert figures(await statistics(grace))["Handed in"] == ["1 of 3"]
