@@ -284,6 +284,15 @@ async def test_editing_an_answer_begins_with_its_text(room) -> None:
     assert column(await grace.say("/rephrase Q1"), "value")["text"] == "Why is it so?"
 
 
+async def test_a_reworded_question_gets_into_the_faq_only_after_its_card(room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await ada.say("/ask instructor Why is it so?")
+    await grace.say("/answer Q1 It just is.")
+    form = await grace.say("/rephrase Q1", blocks=True)
+    shown = await send_from_page(grace, form, question="Q1", text="Why is that?")
+    assert "Everyone in the course will see this" in text_of(shown)
+
+
 async def test_a_kind_of_work_is_the_title_only_with_a_capital(room) -> None:
     grace = await room.open("grace")
     for words, title in (
