@@ -45,6 +45,7 @@ const PARENTS = {
   changequiz: ["assignments"],
   newquiz: ["assignments"],
   progress: ["students", "grades"],
+  ratings: ["assignments"],
   review: ["assignments"],
   reviews: ["assignments"],
   scans: ["assignments"],
