@@ -19,6 +19,7 @@ import { forgetOtherFiles, keepFile } from "./kept_files.js";
  * @property {import("./quiz_editor/drafts.js").Draft[]} [quizzes]
  * @property {import("./hand_in/works.js").Work[]} [works]
  * @property {import("./filled.js").Ticked | null} [folder]
+ * @property {import("./filled.js").Rated | null} [ratings]
  *
  * @typedef {object} Copy
  * @property {string} name in localStorage
@@ -84,7 +85,7 @@ export async function forgetFailedFiles() {
  * Keeps the text of an ended session apart from what this tab's next user writes. Resolves as `saveCopy`.
  * @param {Unsent["draft"]} draft
  * @param {Keys} keys
- * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk" | "quizzes" | "works">} [fields]
+ * @param {Pick<Unsent, "drafts" | "forms" | "saves" | "actions" | "atDesk" | "quizzes" | "works" | "ratings">} [fields]
  */
 export async function setAside(draft, keys, fields) {
   try {

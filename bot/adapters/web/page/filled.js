@@ -29,6 +29,15 @@ export const filled = new Store({ forms: /** @type {Filled[]} */ ([]) });
 
 export const ticked = new Store({ folder: /** @type {Ticked | null} */ (null) });
 
+/**
+ * The grid for rating a team.
+ * @typedef {object} Rated
+ * @property {string} assignment
+ * @property {Record<string, string>} values by the names of the fields
+ */
+
+export const rated = new Store({ ratings: /** @type {Rated | null} */ (null) });
+
 /** @param {Filled[]} added */
 export function keepFilled(added) {
   const others = filled.state.forms.filter(({ tag }) => !added.some((each) => each.tag === tag));

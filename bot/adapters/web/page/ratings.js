@@ -1,9 +1,10 @@
 // The grid in which a student rates their team (bot/commands/ratings/rate_team.py).
 
+import { rated } from "./filled.js";
 import { commandLine, outbox } from "./outbox.js";
 import { useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useState } from "./ui.js";
+import { html, useRef, useState } from "./ui.js";
 import { loadStyles } from "./viewer/styles.js";
 
 /**
@@ -23,7 +24,17 @@ export function RatingGrid({ block, controls }) {
   const { criteria, members } = block;
   const [problem, setProblem] = useState("");
   const isSending = useStore(outbox).items.some((item) => item.line && item.pressedOn === controls.id);
+  const { ratings } = useStore(rated);
+  // The values stay in sight while they are on their way, and after a refusal.
+  const entered = useRef(/** @type {Record<string, string> | null} */ (null));
+  if (ratings?.assignment === block.assignment) entered.current = ratings.values;
   const scale = Array.from({ length: block.scoreMax + 1 }, (_unused, score) => score);
+
+  /** @param {{currentTarget: HTMLFormElement}} event */
+  function onInput({ currentTarget }) {
+    const values = /** @type {Record<string, string>} */ (Object.fromEntries(new FormData(currentTarget)));
+    rated.set({ ratings: { assignment: block.assignment, values } });
+  }
 
   /** @param {Event & {currentTarget: HTMLFormElement}} event */
   function onSubmit(event) {
@@ -34,8 +45,9 @@ export function RatingGrid({ block, controls }) {
     const { comment, ...scores } = Object.fromEntries(new FormData(event.currentTarget));
     const given = Object.entries(scores).map(([question, score]) => `${question}:${score}`);
     const text = String(comment).trim() ? [["text", String(comment)]] : [];
-    if (!isSending)
-      controls.send(commandLine(["rateteam", [block.assignment], ["scores", given.join(",")], ...text]));
+    if (isSending) return;
+    controls.send(commandLine(["rateteam", [block.assignment], ["scores", given.join(",")], ...text]));
+    if (ratings?.assignment === block.assignment) rated.set({ ratings: null });
   }
 
   /** @type {(member: Block["members"][0], criterion: number) => unknown} */
@@ -44,13 +56,14 @@ export function RatingGrid({ block, controls }) {
       <bdi>${name}</bdi>
       ${scale.map(
         (score) => html`<label>
-          <input type="radio" required name="${username}.${criterion}" value=${score} defaultChecked=${scores[criterion] === score} />${score}
+          <input type="radio" required name="${username}.${criterion}" value=${score}
+            checked=${String(entered.current?.[`${username}.${criterion}`] ?? scores[criterion]) === String(score)} />${score}
         </label>`,
       )}
     </div>`;
 
   return html`
-    <form class="fields ratings" novalidate onSubmit=${onSubmit}>
+    <form class="fields ratings" novalidate onInput=${onInput} onSubmit=${onSubmit}>
       ${criteria.map(
         (criterion, at) => html`<fieldset class="field">
           <legend dir="auto">${criterion}</legend>
@@ -59,7 +72,7 @@ export function RatingGrid({ block, controls }) {
       )}
       <div class="field">
         <label class="field-label" for="ratings-${controls.id}">${_("Comment for the staff (optional)")}</label>
-        <textarea id="ratings-${controls.id}" class="input" name="comment" dir="auto" maxlength=${block.commentMax} defaultValue=${block.comment} />
+        <textarea id="ratings-${controls.id}" class="input" name="comment" dir="auto" maxlength=${block.commentMax} value=${entered.current?.comment ?? block.comment} />
       </div>
       <div class="sheet-footer">
         <button class="button primary" aria-disabled=${isSending}>${_("Send ratings")}</button>

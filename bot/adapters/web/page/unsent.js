@@ -16,7 +16,7 @@ import {
 import { keepTyped, typed, typedAt } from "./desk/typed.js";
 import { discardDraft, draft, EMPTY, isEmpty, park, parked } from "./draft.js";
 import { decryptJson } from "./encryption.js";
-import { asMessage, discardFilled, filled, formsIn, keepFilled, ticked } from "./filled.js";
+import { asMessage, discardFilled, filled, formsIn, keepFilled, rated, ticked } from "./filled.js";
 import { works } from "./hand_in/begun.js";
 import { editedCards, isSignOut, mayHoldCredentials, outbox, unsentChecks } from "./outbox.js";
 import { quizDrafts, resumeDrafts } from "./quiz_editor/drafts.js";
@@ -75,6 +75,7 @@ function hasUnsentWork() {
     !contents.every(isEmpty) ||
     typed.state.entries.length > 0 ||
     quizDrafts.state.drafts.length > 0 ||
+    rated.state.ratings !== null ||
     works.state.items.length > 0 ||
     saves.state.items.some(isUnderWay) ||
     lastingActions().length > 0 ||
@@ -101,20 +102,20 @@ export function keepUnsent() {
       const { forms } = filled.state;
       const atDesk = typed.state.entries;
       const quizzes = quizDrafts.state.drafts;
+      const { ratings } = rated.state;
       quizDrafts.set({ drafts: [] });
+      rated.set({ ratings: null });
       ticked.set({ folder: null });
       typed.set({ entries: [] });
       discardFilled(() => true);
       if (user === before.user || !wasSignedOut(before)) {
         keepInterrupted(before, left);
-        if (
-          [drafts, forms, unsaved, lasting, atDesk, quizzes, onSheets].some((each) => each.length > 0) &&
-          before.storageKey
-        )
+        const lists = [drafts, forms, unsaved, lasting, atDesk, quizzes, onSheets];
+        if ((ratings || lists.some((each) => each.length > 0)) && before.storageKey)
           void setAside(
             EMPTY,
             { storageKey: before.storageKey },
-            { drafts, forms, saves: unsaved, actions: lasting, atDesk, quizzes, works: onSheets },
+            { drafts, forms, saves: unsaved, actions: lasting, atDesk, quizzes, works: onSheets, ratings },
           );
       } else if (before.user) deleteCopies((copy) => copy.owner === before.owner);
       void settleCopies();
@@ -146,6 +147,7 @@ export function keepUnsent() {
   typed.subscribe(save);
   quizDrafts.subscribe(save);
   works.subscribe(save);
+  rated.subscribe(save);
   ticked.subscribe(save);
   chat.subscribe((before) => ticked.state.folder && chat.state.messages !== before.messages && save());
   uploads.subscribe(save);
@@ -171,6 +173,7 @@ export function keepUnsent() {
       works.state.items.some(({ press }) => press || !isSaved) ||
       (!isSaved &&
         (!isEmpty(draft.state) ||
+          rated.state.ratings ||
           parked.state.drafts.length +
             filled.state.forms.length +
             typed.state.entries.length +
@@ -351,10 +354,12 @@ function save() {
   const quizzes = quizDrafts.state.drafts;
   const onSheets = works.state.items;
   const folder = offersTree() ? ticked.state.folder : null;
+  const { ratings } = rated.state;
   const hasUnsent =
     user &&
     (text ||
       folder ||
+      ratings ||
       [files, drafts, items, forms, unsaved, lasting, atDesk, quizzes, onSheets].some(
         (each) => each.length > 0,
       ));
@@ -371,6 +376,7 @@ function save() {
         quizzes,
         works: onSheets,
         folder,
+        ratings,
       }
     : null;
   isSaved = false;
@@ -422,6 +428,7 @@ async function settleCopies() {
     if (!isSameSession) for (const work of unsent.works ?? []) work.stamped = undefined; // its key is gone
     if (unsent.works?.length) works.replace([...works.state.items, ...unsent.works.map(withUploads)]);
     if (unsent.folder && !ticked.state.folder) ticked.set({ folder: unsent.folder });
+    if (unsent.ratings && !rated.state.ratings) rated.set({ ratings: unsent.ratings });
     for (const each of unsent.drafts ?? []) park(withUploads(each));
     unsent.saves = unpacked(unsent.saves ?? []);
     resumeSaves(isSameSession ? unsent.saves : unsent.saves.filter(isUnderWay));

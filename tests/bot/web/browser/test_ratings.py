@@ -13,7 +13,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 COMMENT = 'Linus said "x=1".\nThen he left.'
 
 
-async def test_all_ratings_and_the_comment_are_sent_with_one_press(site) -> None:
+async def test_all_ratings_and_the_comment_outlast_a_reload_and_are_sent_with_one_press(site) -> None:
     grace = await site.other("grace")
     rules = 'ratings=2037-11-13 ratingcriteria="Effort, Communication"'
     for line in (f"/newassignment Bridge 20 2037-11-03 {rules} Build it.", "/setteams A1 ada edsger linus"):
@@ -27,8 +27,11 @@ async def test_all_ratings_and_the_comment_are_sent_with_one_press(site) -> None
         await rows.nth(score).get_by_label(str(score)).check()
     await ada.press("Send ratings", "Choose a rating in every row.")
     await ada.check_screen("ratings-phone")
-    await ada.page.get_by_role("radiogroup", name="Communication: You").get_by_label("5").check()
     await ada.page.get_by_label("Comment for the staff").fill(COMMENT)
+    await ada.page.wait_for_function("() => dispatchEvent(new Event('beforeunload', {cancelable: true}))")
+    await ada.page.reload()
+    await expect(rows.nth(4).get_by_label("4")).to_be_checked()
+    await ada.page.get_by_role("radiogroup", name="Communication: You").get_by_label("5").check()
     await ada.press("Send ratings", "You have rated your team")
 
     (ratings,) = await site.client.as_user(site.classroom.open_session("ada")).get_all(TeamRatings)
