@@ -593,6 +593,8 @@ class Reply:
     """No history may store it, or the message that it answers."""
     is_dangerous: bool = False
     """Of a card whose command deletes something only with these values. See Confirmation.is_dangerous."""
+    has_other_ways_to_confirm: bool = False
+    """Of a card whose own buttons confirm it too. They stand after the usual one."""
     is_step: bool = field(default=False, compare=False)
     """A question or the card of a dialog. An adapter may show the reply to its buttons in its place."""
 

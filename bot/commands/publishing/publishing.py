@@ -172,7 +172,7 @@ async def preview_publishing(chat: Chat, values: PublishArgs) -> Card | Reply | 
     if not result.changes:
         raise BadValue(_nothing_to_publish(target))
     silently = with_digest(button(_("Publish silently"), "publish", target.id, "notify=no"), preview.digest)
-    return card(
+    shown = card(
         _("Restore and publish {item}?", item=target.label)
         if _was_withdrawn(result)
         else _("Publish {item} now?", item=target.label),
@@ -180,6 +180,7 @@ async def preview_publishing(chat: Chat, values: PublishArgs) -> Card | Reply | 
         _("The students are notified.") if result.notified else _("Nobody is notified."),
         buttons=[silently] if result.notified else [],
     )
+    return replace(shown, has_other_ways_to_confirm=True)
 
 
 @router.command(
@@ -205,9 +206,7 @@ async def preview_publishing(chat: Chat, values: PublishArgs) -> Card | Reply | 
     INTO_FAQ,
     ButtonOption("notify", arguments.yes_or_no),
     confirm=Confirmation(
-        preview_publishing,
-        when=N_("Asks for confirmation, unless it removes a question from the FAQ."),
-        comes_first=True,
+        preview_publishing, when=N_("Asks for confirmation, unless it removes a question from the FAQ.")
     ),
     lists=("questions", "materials", "assignments"),
     title=N_("Publish"),

@@ -69,8 +69,6 @@ class Confirmation:
     """The label of the button that confirms. Default: "Confirm"."""
     is_dangerous: bool = False
     """The command deletes or withdraws something, so that button looks like a warning."""
-    comes_first: bool = False
-    """That button stands before the card's own, which are then other ways to confirm."""
 
 
 @dataclass(frozen=True, kw_only=True)

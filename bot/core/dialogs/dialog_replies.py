@@ -96,7 +96,7 @@ class DialogReplies:
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
         amends_by_buttons = isinstance(command.confirm, AmendableConfirmation) and command.confirm.by_buttons
-        comes_first = amends_by_buttons or (command.confirm and command.confirm.comes_first)
+        comes_first = amends_by_buttons or card.has_other_ways_to_confirm
         rows = (answers, *card.buttons) if comes_first else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
