@@ -154,7 +154,7 @@ async def test_the_next_person_does_not_get_in_after_the_browser_was_closed(camp
         await campus.sign_out_there(tab)
         await tab.page.goto(f"{url}#grades")
         await campus.at_provider(tab, SIGN_IN, "edsger")
-        await expect(tab.view).to_contain_text("You have no grades yet.")
+        await expect(tab.view).to_contain_text("No grades yet")
         await tab.place("Chat").click()
         await tab.shows("Signed in as edsger")
 
