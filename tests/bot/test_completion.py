@@ -151,7 +151,7 @@ async def completed(line: str, *labels: str) -> list[str]:
 
 async def test_a_directive_is_completed() -> None:
     assert await completed(":fi") == [":file"]
-    assert await completed(":") == [":as", ":file", ":press", ":reply", ":help", ":quit"]
+    assert await completed(":") == [":as", ":file", ":more", ":press", ":reply", ":help", ":quit"]
 
 
 async def test_a_button_is_completed_by_its_label() -> None:

@@ -185,7 +185,7 @@ async def test_typed_points_are_not_saved_out_of_another_maximum():
 async def test_save_names_the_member_whom_a_colleague_has_graded():
     async with mid_term() as course:
         await course.play(f"{TEAM_WORK}\ngrace: /gradenext A3 others=yes\nalan: /grade S6 5 replaces=v0.-")
-        assert course.button("alan", "Release it").label == "Release to Linus"
+        assert course.button("alan", "Release to").label == "Release to Linus"
         (card,) = await course.play("grace: [Save]")
         assert "Already graded: Linus." in card.text.plain.splitlines()[0]
 
