@@ -22,13 +22,16 @@ async def test_a_student_signs_in_asks_hands_in_and_reads(engine, width, tmp_pat
         window(engine, tmp_path / "home") as page,
     ):
         await page.open(served.url, width, 900)
-        await page.type("textarea#input", f"/login bilal{ENTER}")
-        await page.type("#input[type=password]", ACCOUNTS["bilal"].password + ENTER)
+        await page.type("[autocomplete=username]", "bilal")
+        await page.type("[autocomplete=current-password]", ACCOUNTS["bilal"].password + ENTER)
         await page.find("#overview", "Replication quiz")
 
         await page.press(".bar a", "Grades")
         await page.find("#place", "Retry lab")
         await page.run("location.hash = 'assignments'")
+        await page.press("#place .menu > button")
+        await page.find(".menu-items button")
+        await page.press("#place .menu > button")
         await page.press("#place button", "Five logs")
         await page.press("#place button.primary", "Hand in")
         await page.choose_file("Add files", work)
@@ -36,9 +39,7 @@ async def test_a_student_signs_in_asks_hands_in_and_reads(engine, width, tmp_pat
         await page.press(".work-decision button", "Hand in")
         await page.find(".work-receipt", "Receipt")
 
-        await page.type("textarea#input", f"what is my best grade so far?{ENTER}")
-        await page.find(".message.own", "my best grade")
-        await page.run("location.hash = 'materials'")
+        await page.type("textarea#input", f"show me the materials{ENTER}")
         await page.press("#place button", "Time and clocks")
         await page.find(".panel .prose", "Lamport")
         assert await page.problems() == []
