@@ -93,8 +93,8 @@ def _add_for_staff(data: lms.TeamRatings, assignment: Assignment, search: Search
         data.without_team = len(others - exempt_from(assignment))
     team_names = _team_names(assignment)
     for team, shown in zip(teams, _add_teams(data, assignment, teams), strict=True):
-        first, *others = {team_names.get(member, "") for member in team.members}
-        shown.name = "" if others else first
+        first, *further = {team_names.get(member, "") for member in team.members}
+        shown.name = "" if further else first
         for member in shown.members:
             name = member.username
             member.has_rated, member.has_comment = team.has_rated(name), name in comments
