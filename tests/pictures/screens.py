@@ -35,10 +35,11 @@ CAPTION_PIXELS = 28
 SETTLE_SECONDS = 0.7
 STEP_SECONDS = 30
 FONTS = ("Inter", "Roboto")
-_FONT_CONFIG = """<fontconfig><include>/etc/fonts/fonts.conf</include><match>
-<test name="family"><string>sans-serif</string></test>
-<edit name="family" mode="prepend_first" binding="strong"><string>{font}</string></edit>
-</match></fontconfig>"""
+_FONT_CONFIG = """<fontconfig>
+<alias binding="strong"><family>sans</family><prefer><family>{font}</family></prefer></alias>
+<alias binding="strong"><family>system-ui</family><prefer><family>{font}</family></prefer></alias>
+<include>/etc/fonts/fonts.conf</include>
+</fontconfig>"""
 
 
 def use_interface_font(folder: Path) -> None:
