@@ -189,5 +189,5 @@ async def test_every_kind_of_screen_is_accessible_and_fits(site, device) -> None
     await expect(page.locator(".banner")).to_be_visible()
     await expect(tab.own("And this.").locator(".state")).to_be_in_viewport()
     await tab.check_screen(f"offline-{width}")
-    await tab.from_account("Switch account")
+    await tab.from_account("Konto wechseln" if "locale" in device else "Switch account")
     await tab.check_screen(f"accounts-{width}")

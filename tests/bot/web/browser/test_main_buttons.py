@@ -100,7 +100,7 @@ async def test_a_form_takes_the_names_that_are_typed_and_not_chosen(site: Site) 
     for at, name in enumerate(("lin", "Ada")):
         await tab.button("Add a team").click()
         await members.nth(at).fill(name)
-        await expect(tab.page.get_by_role("option").first).to_be_visible()
+        await expect(tab.page.get_by_role("listbox").get_by_role("option").first).to_be_visible()
         await members.nth(at).press("Escape")
     await tab.button("Save").click()
     await expect(tab.button("Confirm")).to_be_visible()
