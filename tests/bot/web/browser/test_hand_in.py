@@ -6,6 +6,7 @@ import pytest
 from playwright.async_api import expect
 
 from bot.client import Submission
+from bot.replies import code_check
 from tests.bot.files.photos import pages_of
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE
@@ -59,7 +60,10 @@ async def test_the_press_comes_before_the_upload_and_outlives_a_reload(site: Sit
     assert [(each.criterion, each.place.page) for each in work.answer_places] == [("lemma", 2)]
 
 
-async def test_a_second_attempt_shows_its_warning_and_can_start_from_the_first(site: Site) -> None:
+async def test_a_second_attempt_shows_its_warning_and_can_start_from_the_first(
+    site: Site, monkeypatch
+) -> None:
+    monkeypatch.setattr(code_check, "SECONDS_MAX", 300)  # a busy machine is slow to start the worker
     await set_assignment(await site.other("grace"))
     tab = await site.open("ada", fragment="#submit/A1", **NARROW)
     await tab.add_file("notes.txt", b"Mine.")
