@@ -112,7 +112,9 @@ async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
     page.on("request", lambda sent: sent.url.endswith("api/messages") and posted.append(sent.post_data_json))
 
     await ada.place("Materials").press("Enter")
-    await expect(ada.view.locator(".listing", has_text="Week 5")).to_contain_text("Leader election")
+    await expect(ada.view.get_by_role("rowgroup").filter(has_text="Week 5")).to_contain_text(
+        "Leader election"
+    )
     await page.keyboard.press("Tab")
     await expect(ada.view.get_by_role("searchbox")).to_be_focused()
     await page.go_back()
