@@ -64,7 +64,8 @@ async def _teaching(chat: Chat) -> Screen:
         outstanding = {each.id: await _outstanding(chat, each) for each in _nearest(chat, incomplete)}
     overdue = (outstanding.get(each.id) for each in assignments if each.past_due)
     has_published = any(each.is_published for each in assignments)
-    first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps(students)]
+    weeks = await chat.lms.get_all(Week)
+    first_steps = [] if has_published or Role.ASSISTANT in chat.roles else [_first_steps(students, weeks)]
     caught_up = [] if tasks or first_steps else [_("You're all caught up.")]
     reply = overview_reply(
         *describe_sections(sections),
@@ -72,7 +73,7 @@ async def _teaching(chat: Chat) -> Screen:
         task_list(tasks, _("Waiting for you")),
         *first_steps,
         Listing(list(filter(None, overdue)), _("Not handed in")),
-        Listing(await _coming(chat, assignments, outstanding), _("Coming up")),
+        Listing(await _coming(chat, assignments, weeks, outstanding), _("Coming up")),
         buttons=_shortcuts(),
     )
     to_grade = sum(each.count for each in tasks if each.button.data == "pending")
@@ -91,7 +92,10 @@ async def _teaching(chat: Chat) -> Screen:
 
 
 async def _coming(
-    chat: Chat, assignments: Sequence[Assignment], outstanding: Mapping[str, Row | None]
+    chat: Chat,
+    assignments: Sequence[Assignment],
+    weeks: Sequence[Week],
+    outstanding: Mapping[str, Row | None],
 ) -> list[Row]:
     """The next deadlines and publications. An assignment that is due soon names who has not handed in."""
     calendar, dated = chat.calendar, list[tuple[datetime, Row]]()
@@ -108,7 +112,7 @@ async def _coming(
         elif each.state is PublicationState.PUBLISHED and not each.past_due:
             row = Row(each.label, when=calendar.when_due(each.due, _("due")), button=opener)
             dated.append((each.due, outstanding.get(each.id) or row))
-    for week in await chat.lms.get_all(Week):
+    for week in weeks:
         if not week.stopped:
             add_publication(week.publish_at, button(week_name(week.number, week.title), "materials"))
     for item in await chat.lms.get_all(Scheduled):
@@ -167,10 +171,11 @@ def _shortcuts() -> list[Button]:
     ]
 
 
-def _first_steps(students: int) -> Listing:
+def _first_steps(students: int, weeks: Sequence[Week]) -> Listing:
+    has_week = any(week.published for week in weeks)
     steps = (
         (menu_button("invite"), _("One link for all students"), "people", students > 0),
-        (button(_("Publish a week"), "week"), _("Files, assignments and quizzes"), "book", False),
+        (button(_("Publish a week"), "week"), _("Files, assignments and quizzes"), "book", has_week),
     )
     done = Badge(_("Done"), Tone.GOOD)
     rows = [

@@ -195,6 +195,16 @@ async def test_the_first_steps_stay_while_the_work_is_unpublished(room) -> None:
     assert "First steps" in text_of(await overview(grace))
 
 
+async def test_a_published_week_is_a_first_step_that_is_done(room) -> None:
+    grace = await room.open("grace")
+    await grace.say("/week 1", files=[await grace.upload("owls.txt", b"Birds")])
+    screen = await overview(grace)
+    assert "Done" not in text_of(screen).partition("Publish a week")[2]
+    await grace.press("Publish now")
+    await grace.press("Publish")
+    assert "Done" in text_of(await overview(grace)).partition("Publish a week")[2]
+
+
 async def test_no_address_ends_an_open_dialog(room) -> None:
     """Anybody can write a link."""
     listed = (Path(drawing.__file__).parent / "page/addresses.js").read_text().partition("const IN_CHAT")[2]

@@ -1,7 +1,7 @@
 // The page's layout, and its start.
 
 import { CHAT, isThreads, OVERVIEW, PROJECTOR, sheetAt, withoutSpot } from "./addresses.js";
-import { BottomBar, GroupTabs, Header } from "./bar.js";
+import { BottomBar, FoldedPlaces, GroupTabs, Header } from "./bar.js";
 import { chat, follow, reconnect } from "./chat.js";
 import { Composer, DropZone } from "./composer.js";
 import { AccountsCard, followDemo, OwnExamples } from "./demo.js";
@@ -63,7 +63,7 @@ function App() {
           ${user && html`<${GroupTabs} />`}
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
-            ${layout && !place && html`<${Overview}><${OwnExamples} /><//>`}
+            ${layout && !place && html`<${Overview} places=${html`<${FoldedPlaces} />`}><${OwnExamples} /><//>`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${isThreads(place) ? "questions" : withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
             ${user && html`<${LoadedTask} id=${task} isLikely=${address !== OVERVIEW} />`}
             ${layout === "beside" && html`<${ChatHeader} />`}

@@ -144,6 +144,19 @@ function folded(places) {
   });
 }
 
+/** On a phone, the overview's way to each place that the bar has folded. */
+export function FoldedPlaces() {
+  const { hasSidebar } = useStore(layout);
+  const places = useStore(overview).screen?.places.filter(({ group }) => group) ?? [];
+  return (
+    !hasSidebar &&
+    places.map(
+      ({ data, label }) =>
+        html`<button key=${data} type="button" class="button" onClick=${() => choose(data)}>${icon(ICONS[data] ?? "file")}${label}</button>`,
+    )
+  );
+}
+
 /** On a phone, the places of the open group. */
 export function GroupTabs() {
   const { address } = useStore(navigation);

@@ -168,8 +168,8 @@ function shortcut({ label, data, weight }) {
     </button>`;
 }
 
-/** @param {{children?: unknown}} props */
-export function Overview({ children }) {
+/** @param {{children?: unknown, places: unknown}} props */
+export function Overview({ children, places }) {
   const { screen, failure } = useStore(overview);
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => frame.current?.scrollTo(0, scrollTop), []);
@@ -192,6 +192,7 @@ export function Overview({ children }) {
         others.length > 0 &&
         html`<div class="shortcuts">
           <h3>${_("Shortcuts")}</h3>
+          ${places}
           ${others.map(shortcut)}
         </div>`
       }

@@ -163,6 +163,16 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     assert "due soon" not in text_of(await linus.say("/questions"))
 
 
+async def test_a_phone_hides_no_frequent_place_or_action(site) -> None:
+    await (staff := await site.other("grace")).say("/newassignment Essay 20 +5d Write.")
+    await staff.press("Confirm")
+    for user, action in (("grace", "Grant an extension"), ("ada", "Ask for more time")):
+        tab = await site.open(user, **PHONE | {"viewport": SCREEN})
+        await tab.overview.get_by_role("button", name="Assignments", exact=True).tap()
+        await tab.view_button("Essay").tap()
+        await expect(tab.view.locator(".page-actions").get_by_role("button", name=action)).to_be_in_viewport()
+
+
 async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(site) -> None:
     grace, elsewhere = await site.other("grace"), await site.other("ada")
     await grace.say("/newassignment Essay 20 +5d Write.", files=[await grace.upload("task.txt", b"Why?")])

@@ -131,7 +131,8 @@ async def test_scores_are_typed_pasted_and_undone_with_the_keyboard(site) -> Non
     await grace.check_screen("grid-hide-grades")
     await grace.press("Hide", "Hid 2 grades")
     await shows(grace, "2*", "7.5*", "")
-    await expect(await grace.action("Import")).to_be_visible()
+    await expect(grace.view_button("Import")).to_be_visible()
+    await expect(await grace.action("Keyboard shortcuts")).to_be_visible()
     await expect(grace.view_button("Hide grades")).to_have_count(0)
     await grace.page.keyboard.press("Escape")
 

@@ -13,7 +13,7 @@ import { Menu } from "./menu.js";
  * @property {{words: string, tone?: string} | null} [state]
  * @property {unknown[]} [facts] empty ones are left out
  * @property {unknown} [primary] one button
- * @property {unknown} [secondary] at most two buttons
+ * @property {unknown} [secondary] the few frequent buttons
  * @property {unknown[]} [menu] all other buttons
  * @property {unknown} [children] they stand below, as tabs do
  */

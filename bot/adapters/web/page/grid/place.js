@@ -60,7 +60,10 @@ export function Place({ address, isShown }) {
       () => commit() && setDialog(html`<${Choice} menu=${name} title=${title} onClose=${onClose} />`),
       look,
     );
-  const exporting = choice("export", _("Totals and export"));
+  const exchange = [
+    choice("export", _("Totals and export")),
+    !view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades")),
+  ];
   const secondary = [
     button(
       _("Undo"),
@@ -68,11 +71,10 @@ export function Place({ address, isShown }) {
       "",
       undo.length === 0,
     ),
-    isWide && exporting,
+    ...(isWide ? exchange : []),
   ];
   const menu = [
-    !isWide && exporting,
-    !view?.pastTerm && button(_("Import"), () => commit() && choose("importgrades")),
+    ...(isWide ? [] : exchange),
     view?.mayHide && choice("hide", _("Hide grades")),
     button(_("Keyboard shortcuts"), () => setDialog(html`<${Keys} onClose=${onClose} />`)),
   ];

@@ -26,7 +26,7 @@ import { visitOf } from "./visits.js";
 
 /** @import { PlaceView } from "../action_types.js" */
 
-const PHONE = matchMedia("(width < 30rem)");
+const PLAIN_IN_SIGHT = 2;
 /** As in `bot/commands/places/views.py`. */
 const DOCUMENT_TAB = "document";
 
@@ -141,8 +141,6 @@ function Summary({ visit, view }) {
     view.triesScores && tried.button,
     view.subscribes && subscription.button,
   ].filter(Boolean);
-  // A phone has room for two buttons and the menu.
-  const inSight = PHONE.matches ? 2 - primary.length : 2;
   /** @param {string} value */
   function chooseTab(value) {
     const link = tabs.find((each) => each.value === value)?.link;
@@ -153,7 +151,7 @@ function Summary({ visit, view }) {
     <div class="summary">
       <${PageHeader} title=${title} state=${badge} facts=${facts}
         parent=${parent && { label: parent.label, onClick: () => go(linkOf(parent.data)?.address ?? "") }}
-        primary=${primary} secondary=${others.slice(0, inSight)} menu=${[...others.slice(inSight), ...rare]} />
+        primary=${primary} secondary=${others.slice(0, PLAIN_IN_SIGHT)} menu=${[...others.slice(PLAIN_IN_SIGHT), ...rare]} />
       <${Tabs} label=${title} options=${tabs} chosen=${tabs.find(({ isChosen }) => isChosen)?.value ?? ""} onChoose=${chooseTab} />
       ${subscription.links}
       ${report && html`<${Filters} visit=${visit} view=${view} />`}
