@@ -106,7 +106,8 @@ class Outline:
 
 def _with_cells(group: OutlineGroup) -> OutlineGroup:
     """If all rows have the state of their week, only its heading shows it."""
-    states = {each.badge and each.badge.words for each in (group, *(item.row for item in group.items))}
+    badges = [group.badge, *(item.row.badge for item in group.items)]
+    states = {badge and badge.words for badge in badges}
     rows = [replace(item.row, badge=None) if len(states) == 1 else item.row for item in group.items]
     items = [
         replace(item, row=with_cells(row, (item.kind, row.picture)))

@@ -73,7 +73,7 @@ def _of_course(chat: Chat, assignments: Sequence[Assignment]) -> ReviewList:
     return ReviewList(
         _("Peer reviews"),
         [] if assignments else [_("No assignment has peer review.")],
-        [("", replace(row, cells=[Cell(when=row.when), Cell(*row.details)])) for row in rows],
+        [("", replace(row, cells=[Cell(when=row.when), Cell(" · ".join(row.details))])) for row in rows],
         []
         if chat.role is Role.STUDENT
         else [button(_("Set up peer review"), "changeassignment", "field=reviews")],
