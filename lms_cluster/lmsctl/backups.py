@@ -81,6 +81,7 @@ def _backup(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed, ConfigError, OperationRefused, OSError, StorageFailed."""
     config, target = load_config(arguments.config), _target(arguments)
     client = operator_client(config)
+    become_owner(target.parent, config.secret_file)
     with workspace(target.parent) as work:
         node = _Node(client, config.node(arguments.node or _source(client)).id)
         write = _write_incremental if arguments.incremental else _write_file
@@ -102,6 +103,16 @@ def _backup(arguments: argparse.Namespace) -> None:
             for old in older_ones(target, {f"{BACKUPS}.db", BACKUPS + target.suffix}, keep=arguments.keep):
                 old.rename(work / old.name)
             sync(target.parent)
+
+
+def become_owner(folder: Path, secret_file: Path) -> None:
+    """In a folder of the course's user, root goes on as that user. The daily backup could neither read nor
+    delete a backup of root's, and would fail from then on. Raises OSError."""
+    owner = folder.stat()
+    if os.geteuid() == 0 and owner.st_uid and owner.st_uid == secret_file.stat().st_uid:
+        os.setgroups([])
+        os.setgid(owner.st_gid)
+        os.setuid(owner.st_uid)
 
 
 def _target(arguments: argparse.Namespace) -> Path:

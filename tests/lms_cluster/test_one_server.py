@@ -4,18 +4,20 @@ the programs that would change the machine."""
 from __future__ import annotations
 
 import io
+import os
 import shutil
 import subprocess
 import sys
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from lms_cluster.lmsctl import commands
+from lms_cluster.lmsctl import backups, commands
 from lms_cluster.lmsctl.deploy import https, remote
 from lms_cluster.lmsctl.deploy.command import inspect
 from lms_cluster.lmsctl.deploy.installation import Installation
@@ -99,6 +101,30 @@ def test_status_names_the_next_step_for_each_service(folder, tmp_path, monkeypat
     assert (tmp_path / "calls").read_text().endswith("--lines=100 --unit=homeroom-node@n1\n")
     with pytest.raises(SystemExit, match=r"no service n9\. Services: n1, tutor, web"):
         server(monkeypatch, "logs n9")
+
+
+def test_up_leaves_the_port_to_the_page_for_a_new_course(folder, tmp_path) -> None:
+    (tmp_path / "on").write_text("homeroom-setup\n")
+    (machine,) = plan(folder)
+    machine.services = dict.fromkeys(machine.services, "")  # no port is awaited
+    remote.Remote(machine).run("up")
+    calls = (tmp_path / "calls").read_text()
+    assert "restart homeroom-tutor" in calls and "restart homeroom-web" not in calls
+
+
+@pytest.mark.parametrize(
+    ("user", "owner", "becomes"), [(0, 900, [[], 90, 900]), (0, 1000, []), (0, 0, []), (900, 900, [])]
+)
+def test_root_writes_among_the_daily_backups_as_their_user(monkeypatch, user, owner, becomes) -> None:
+    def of(uid: int) -> SimpleNamespace:
+        return SimpleNamespace(stat=lambda: SimpleNamespace(st_uid=uid, st_gid=uid // 10))
+
+    changes = []
+    monkeypatch.setattr(os, "geteuid", lambda: user)
+    for name in ("setgroups", "setgid", "setuid"):
+        monkeypatch.setattr(os, name, changes.append)
+    backups.become_owner(of(owner), of(900))
+    assert changes == becomes
 
 
 def test_a_token_stays_only_if_the_bot_starts_with_it(folder, tmp_path, monkeypatch, capsys) -> None:

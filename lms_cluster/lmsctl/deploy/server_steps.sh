@@ -5,6 +5,8 @@ RUNNER_NAME=this-server
 
 step_up() {
   for i in "${!SERVICES[@]}"; do
+    # The page for a new course has the web chat's port, and starts it afterwards.
+    if [ "${SERVICES[i]}" = "$COURSE-web" ] && is_running "$COURSE-setup"; then continue; fi
     is_running "${SERVICES[i]}" || restart "${SERVICES[i]}"
   done
   for i in "${!SERVICES[@]}"; do
