@@ -41,8 +41,8 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
     if any(is_loopback(urlsplit(each).hostname or "") for each in addresses):
         lines.append(
             _(
-                "The browser link works only on this computer. For other devices, ask your IT "
-                "support for a public address."
+                "The browser link works only on this computer. For other devices, "
+                "set a public address in HOMEROOM_WEB_URL, or ask your IT support."
             )
         )
     if len(addresses) > 1:

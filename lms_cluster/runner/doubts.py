@@ -178,7 +178,8 @@ def require_modules(errors: str, space: Workspace) -> None:
     if names := missing & (needed | LIBRARIES):
         raise BrokenTests(
             f"The tests import {min(names)}, which the environment does not have. "
-            "Ask the operator for it. If students write it, add its file to hand_in.",
+            "Give the runner one that has it with --environment, or ask your IT support. "
+            "If students write it, add its file to hand_in.",
             FailureReason.MISSING_LIBRARY,
         )
 

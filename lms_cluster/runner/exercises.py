@@ -70,7 +70,7 @@ def report_of(
     """The `jars` are those of the environment. Raises ArchiveError, BrokenTests, SandboxError."""
     exercise = settings.exercise
     if exercise.kind not in _KINDS:
-        raise BrokenTests("The runner does not know this kind of tests. Ask the operator to upgrade it.")
+        raise BrokenTests("The runner does not know this kind of tests. Upgrade it, or ask your IT support.")
     sent = ", ".join(sorted([*work.origins.values(), *work.others])) or "-"
     missing = [finding(lms.RUN_FINDING_KIND_MISSING_FILE, path, sent) for path in work.missing]
     if exercise.kind in proposal.NOTEBOOKS:

@@ -43,7 +43,7 @@ ERRORS = {
     ),
     "BACKUP_TOO_SLOW": (
         Code.FAILED_PRECONDITION,
-        "The backup took too long and was not saved. An operator can make one with lmsctl backup.",
+        "The backup took too long and was not saved. On the server, run ./cluster.sh lmsctl backup FILE.",
     ),
     "NO_ROOM": (
         Code.FAILED_PRECONDITION,

@@ -5,7 +5,7 @@ from google.rpc.code_pb2 import Code
 ERRORS = {
     "MAIL_OFF": (
         Code.FAILED_PRECONDITION,
-        "E-mail is not set up for this course. Your IT support can turn it on.",
+        "E-mail is not set up for this course. Whoever runs the server can add [mail] to cluster.toml.",
     ),
     "MAIL_SIGN_IN_OFF": (
         Code.FAILED_PRECONDITION,

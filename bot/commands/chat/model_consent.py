@@ -48,8 +48,8 @@ async def consent_card(chat: Chat) -> Reply:
     if (server := (await chat.lms.get_only(Tutoring)).model_server) is None:
         raise BadValue(
             _(
-                "This course has no model server. Ask the operator to add one to cluster.toml. "
-                "The page “Model servers” of the manual explains how."
+                "This course has no model server. Add [model_server] to cluster.toml, or ask your IT "
+                "support. The page “Model servers” of the manual explains how."
             )
         )
     facts = server_lines(server, chat.calendar)
@@ -60,7 +60,10 @@ async def consent_card(chat: Chat) -> Reply:
         caution = _("The check is short, and about other courses. The model can still be wrong.")
         agree = button(_("Turn on"), "tutor", f"consent={server.id}").primary
     else:
-        caution = _("This model is likely to mislead students. Ask the operator for a better one.")
+        caution = _(
+            "This model is likely to mislead students. "
+            "Name a better one under [model_server] in cluster.toml, or ask your IT support."
+        )
         agree = button(_("Turn on anyway"), "tutor", f"consent={server.id}{_DESPITE_FAILURE}").dangerous
     sent = _(
         "Students get the quotes first. If they press “Explain”, the server gets their latest messages to "

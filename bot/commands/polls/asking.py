@@ -185,7 +185,12 @@ async def polls(chat: Chat, values: PollsArgs) -> Reply:
         )
     if step == "projector":
         if not page_address(chat):
-            raise BadValue(_("The projector view needs the web chat. Ask your IT support for its address."))
+            raise BadValue(
+                _(
+                    "The projector view needs the web chat. "
+                    "Set its address as web_url in cluster.toml, or ask your IT support."
+                )
+            )
         address = "/".join(filter(None, (f"{page_address(chat)}#projector", poll_id)))
         return card(_("Projector view"), address)
     if not poll_id:

@@ -147,7 +147,8 @@ def _results(space: Workspace, tool: str, script: str, files: Files) -> lms.Test
     outcome = space.shell(f"set -e; type {tool} &>/dev/null || exit 127{script}", {**space.work, **files})
     if outcome.exit_status == _NOT_INSTALLED:
         raise BrokenTests(
-            f"The environment lacks {tool}. Choose another with environment=, or ask the operator.",
+            f"The environment lacks {tool}. Choose another with environment=. "
+            "If none has it, give the runner one with --environment, or ask your IT support.",
             FailureReason.MISSING_LIBRARY,
         )
     if outcome.exit_status:
