@@ -55,7 +55,7 @@ async def test_a_hit_shows_its_passage_and_opens_at_its_page_or_post(site) -> No
         ("sheet.pdf", ada.reader.get_by_role("img", name="Page 4 of 5").first),
         ("Notes", ada.reader.locator("mark", has_text="heron eats fish")),
         ("Which birds", ada.page.locator(".post.is-found", has_text="One heron.")),
-        ("Announcement", ada.page.locator(".message:visible", has_text="Bring boots.").last),
+        ("Announcement", ada.view.locator(".summary:has(.page-header)", has_text="Bring boots.")),
     ):
         await rows.filter(has_text=words).click()
         await expect(target).to_be_in_viewport()
