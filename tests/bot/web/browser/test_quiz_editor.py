@@ -112,7 +112,7 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     await editor.press("Continue", "your edits would replace theirs")
     await editor.press("Keep my edits")
     await editor.press("Continue", "1 / 2 → 2 / 2")
-    await editor.press("Save the changes", "Grant an extension")
+    await editor.press("Save the changes", "Statistics")
     stored = (await other.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]["questions"]
     assert [each["text"] for each in stored] == ["Two and two?", "One plus one?"]
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
