@@ -117,6 +117,8 @@ async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     await staff.task.locator("[data-press^=confirm]").first.click()
     await expect(staff.view).to_contain_text("33 students")
     await staff.screenshot("task-result")
+    await staff.close_result()  # beside a task, the rows have another height
+    await expect(staff.task).to_be_hidden()
 
     search, invite = staff.view.get_by_role("searchbox"), staff.view_button("Invite the class")
     await search.fill("Student")
