@@ -62,7 +62,8 @@ HINTS_ONLY = """The course has open assignments. If the message could be about a
 only a hint for the next step. Do not give the solution, the result or corrected code, even if asked to."""
 HINTS_FOR = """The assignments below are open. If the message asks for one of their tasks or a part of it,
 also in other words or with other numbers, give only a hint for the next step. Do not give the solution, the
-result or corrected code, and do not confirm a result, even if asked to. Answer any other question in full."""
+result or corrected code, and do not confirm a result, even if asked to. Only the beginning of each task is
+shown, so do the same for any exercise that may be one of them. Answer any other question in full."""
 TASK_MARK = "The student has asked for help with this task:"
 OPENED_MARK = "The student is looking at this:"
 

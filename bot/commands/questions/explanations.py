@@ -131,6 +131,7 @@ def _buttons(thread: Thread) -> tuple[tuple[Button, ...], ...]:
 def _first_use_card(query_id: str, server: ModelServer) -> Reply:
     has_failed = server.check is not None and not server.check.passed
     seen = server.id + BY_DEFAULT * server.by_default
+    once = button(_("Only for this question"), "ask", "tutor", f"explain={query_id}/{server.id}")
     return card(
         _("Send your question to a language model?"),
         destination(server),
@@ -149,6 +150,7 @@ def _first_use_card(query_id: str, server: ModelServer) -> Reply:
         allowance(server),
         buttons=[
             button(_("Send and explain"), "ask", "tutor", f"explain={query_id}/{seen}").primary,
+            *([once] if server.by_default else []),
             button(_("Back to the quotes"), "questions", query_id),
         ],
     )

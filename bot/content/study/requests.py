@@ -19,10 +19,13 @@ NAME_WORDS_MAX = 4
 
 _QUESTION_WORD = re.compile(r"(?:wh(?:at|y|en|ere|ich)|how|wa(?:s|rum)|wie)s?\b", re.IGNORECASE)
 _EXCLUSION = re.compile(
-    r"(?:\b(?:but|and|aber|just) )?\b(?:not|except|excluding|without|skip(?:ping)?|leave out|other than"
-    r"|nothing|nicht|außer|ohne)\b(?: (?:on|about|for|from|zu|über)\b)?|(?:\bbut|,) no\b",
+    r"(?:(?:\b(?:but|and|aber|just) )?\b(?:except|excluding|skipping|leave out|other than|nothing|außer)"
+    r"|(?:\b(?:but|and|aber|just)|,|(?<=\d)|(?<=\beverything)|(?<=\balles)) (?:not|without|skip|nicht|ohne)"
+    r"|\b(?:not|nicht)(?= (?:on|about|from|zu|über)\b)"
+    r")\b(?: (?:on|about|for|from|zu|über)\b)?|(?:\bbut|,) no\b",
     re.IGNORECASE,
 )
+"""Some of its words also occur in subjects, as in "skip lists". They count only where a clause begins."""
 _CHAT = words_of(
     """
     actually again ah bit cant dont hmm honestly huh im just kinda like little lol mean means nope oh ok okay

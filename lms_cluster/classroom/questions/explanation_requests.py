@@ -86,7 +86,7 @@ def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.
         told = Notice.EVERY_QUESTION if data.by_default else Notice.LATEST_TURNS
     if data.server_id == server.id:
         notice = max(notice or 0, told)
-    if notice is None or notice < needed:
+    elif notice is None or notice < needed:
         raise lms_error("MODEL_NOTICE_NEEDED")
     Explanation.delete().where(Explanation.thread == thread).execute()
     _add_request(thread, server, notice, earlier.attempt + 1 if earlier else 1, context.now_ms)
@@ -128,7 +128,7 @@ def record_explanation(data: RecordExplanation, context: ApplyContext) -> lms.Po
     row = _explanation_of(ids.QUERY.number(data.query_id) or 0)
     if row is None or row.state != PENDING or row.attempt != data.attempt:
         return context.accepted()
-    if data.failed or not is_still_allowed(row, context.now_ms):
+    if data.failed or not is_still_allowed(row, context.now_ms, context.version):
         state, text = FAILED, ""
     else:
         state, text = WRITTEN if data.text else NOT_COVERED, data.text[:CHARACTERS_MAX]
@@ -142,8 +142,8 @@ def pending_explanations(limit: int) -> list[Explanation]:
     return list(_oldest_pending.rows(limit))
 
 
-def is_still_allowed(row: Explanation, now_ms: int) -> bool:
-    return _usable_server_id(row.thread, now_ms) == row.server_id
+def is_still_allowed(row: Explanation, now_ms: int, version: int = RULES_VERSION) -> bool:
+    return _usable_server_id(row.thread, now_ms, version) == row.server_id
 
 
 def add_explanation(query: lms.Query, thread: Thread, now_ms: int) -> None:
@@ -167,14 +167,14 @@ def _explanation_of(thread: int) -> Explanation | None:
     return next(iter(_of_thread.rows(thread)), None)
 
 
-def _usable_server_id(thread: Thread, now_ms: int) -> str:
+def _usable_server_id(thread: Thread, now_ms: int, version: int = RULES_VERSION) -> str:
     try:
-        return _server_for(thread, now_ms).id
+        return _server_for(thread, now_ms, version).id
     except LmsError:
         return ""
 
 
-def _server_for(thread: Thread, now_ms: int, version: int = RULES_VERSION) -> ModelServer:
+def _server_for(thread: Thread, now_ms: int, version: int) -> ModelServer:
     """Raises LmsError EXPLANATIONS_OFF, TUTOR_PAUSED, NOTHING_TO_EXPLAIN."""
     server = model_server()
     if server is None or not server.is_on or tutor_policy() != lms.TUTOR_POLICY_QUOTE:
@@ -186,7 +186,7 @@ def _server_for(thread: Thread, now_ms: int, version: int = RULES_VERSION) -> Mo
     return server
 
 
-def _has_explainable_answer(thread: Thread, version: int = RULES_VERSION) -> bool:
+def _has_explainable_answer(thread: Thread, version: int) -> bool:
     """Outlines, feedback and doubtful formulas are only quoted. So is the FAQ, because it has the
     words of classmates."""
     answer = tutor_answer(thread)

@@ -19,7 +19,7 @@ from lms_cluster.classroom.questions.conversations import (
     turns_until,
 )
 from lms_cluster.classroom.questions.explained_tasks import open_work, task_in_question
-from lms_cluster.classroom.questions.explanation_requests import is_still_allowed
+from lms_cluster.classroom.questions.explanation_requests import Notice, is_still_allowed
 from lms_cluster.classroom.questions.highlights import marks_of
 from lms_cluster.classroom.questions.opened_items import opened_passages
 from lms_cluster.classroom.questions.turns import text_for_tutor, turn_of, tutor_answer
@@ -89,7 +89,7 @@ def explain_request(row: Explanation, now_ms: int) -> ExplainRequest | None:
     if not is_still_allowed(row, now_ms):
         return None
     thread, unquotable = row.thread, unquotable_materials(now_ms)
-    earlier = _latest_turns(thread)
+    earlier = _latest_turns(thread, row.notice)
     numbers = [each.number for each in earlier]
     outdated = Post.select(Post.thread).where(among(Post.thread, numbers), Post.outdated != 0)
     usable = Explanation.select().where(
@@ -115,9 +115,10 @@ def explain_request(row: Explanation, now_ms: int) -> ExplainRequest | None:
     return ExplainRequest(server_id=row.server_id, explaining=explaining, context=Context(passages=passages))
 
 
-def _latest_turns(thread: Thread) -> list[Thread]:
+def _latest_turns(thread: Thread, notice: int) -> list[Thread]:
     """The asker's last messages to the tutor, oldest first, after the one that began the conversation. The
-    tutor's guess that a message begins a new subject is too often wrong to withhold them."""
+    tutor's guess that a message begins a new subject is too often wrong to withhold them. But a request
+    from before or during an upgrade has the student's agreement only for its conversation."""
     latest = (
         Thread.select()
         .where(Thread.asker == thread.asker_id, Thread.number < thread.number, Thread.past_term == 0)
@@ -126,7 +127,9 @@ def _latest_turns(thread: Thread) -> list[Thread]:
         .limit(LATEST_TURNS)
     )
     since_ms = thread.question.posted_ms - PAUSE_MS_MAX
-    recent = [each for each in latest if each.question.posted_ms >= since_ms]
+    recent = [
+        each for each in latest if notice >= Notice.LATEST_TURNS and each.question.posted_ms >= since_ms
+    ]
     linked = turns_before(thread) if turn_of(thread).conversation else []
     turns = {each.number: each for each in (*linked, *recent) if not is_about_feedback(each)}
     kept = {*(each.number for each in linked[:1]), *sorted(turns)[-LATEST_TURNS:]}

@@ -65,6 +65,9 @@ async def test_by_default_each_answer_is_explained_once_the_student_has_agreed(t
         await everybody.say("ada", "/ask tutor what is sourdough")
         await everybody.press("ada", "Explain")
         assert "each of your questions" in last_reply(everybody, "ada")
+        assert "Only for this question" in [
+            each.label for row in everybody.told("ada")[-1].buttons for each in row
+        ]
         assert not course.model.asked
         await everybody.press("ada", "Send and explain")
         await everybody.hears("ada", "Explanations left: 1")

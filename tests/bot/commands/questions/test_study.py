@@ -20,6 +20,7 @@ from bot.client import (
     Study,
     TutorPolicy,
 )
+from bot.content.study.requests import split_exclusion
 from tests.bot.commands.questions.test_conversations import instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
@@ -92,6 +93,24 @@ async def test_practice_keeps_away_from_what_the_student_leaves_out(
         text = await reply(room, "[Show the answer]")
         assert "net of proteins" not in text
     assert "net of proteins" not in await reply(room, "[Practise more]")
+
+
+@pytest.mark.parametrize(
+    ("message", "left_out"),
+    [
+        ("skip lists", ""),
+        ("quiz me on the NOT gate", ""),
+        ("quiz me on sampling without replacement", ""),
+        ("Ziehen ohne Zurücklegen", ""),
+        ("quiz me on week 3 without gluten", "gluten"),
+        ("quiz me on dough, not gluten", "gluten"),
+        ("quiz me on dough not on gluten", "gluten"),
+        ("everything without gluten", "gluten"),
+        ("sampling without replacement, but skip the proofs", "the proofs"),
+    ],
+)
+def test_a_word_of_a_subject_leaves_nothing_out(message: str, left_out: str) -> None:
+    assert split_exclusion(message)[1] == left_out
 
 
 async def test_a_button_continues_its_own_answer_even_after_another_question(room: Conversations) -> None:

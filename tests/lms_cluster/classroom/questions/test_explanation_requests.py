@@ -6,6 +6,7 @@ import pytest
 
 from lms_cluster.classroom.questions.explanation_requests import pending_explanations
 from lms_cluster.classroom.questions.explanations import explain_request
+from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.quizzes.test_held_scores import begin
@@ -153,6 +154,33 @@ def test_explanations_by_default_need_the_students_agreement_and_allowance(cours
     course.accepted("", record_model_server={"id": "llm", "explanations_per_day": 3})
     assert request(course) == ""
     course.accepted("grace", set_explanations={"server_id": "llm", "by_default": True})
-    assert (is_explained(), request(course, "Q2")) == (False, "MODEL_NOTICE_NEEDED")
+    assert (is_explained(), request(course, "Q2", "")) == (False, "MODEL_NOTICE_NEEDED")
     course.accepted("ann", request_explanation={"query_id": "Q2", "server_id": "llm", "by_default": True})
     assert [is_explained(), is_explained()] == [True, False]
+
+
+def test_a_student_can_agree_for_one_question_although_explanations_are_the_default(course: Course) -> None:
+    course.accepted("grace", set_explanations={"server_id": "llm", "by_default": True})
+    assert request(course) == ""
+    assert not course.one("ann", lms.KIND_QUERY, answered(course)).query.HasField("explanation")
+    assert request(course, "Q2", "") == "MODEL_NOTICE_NEEDED"
+
+
+def test_a_request_under_the_former_notice_sends_only_its_conversation(course: Course) -> None:
+    answered(course, {"text": "And Paxos?", "new_subject": True})
+    id_ = answered(course, {"text": "And then?"}, continues=True)
+    wanted = {"query_id": id_, "server_id": "llm"}
+    course.accepted("ann", request_explanation=wanted, version=MODEL_CONTEXT_VERSION - 1)
+    assert [each.message for each in prompts(course)[0].explaining.earlier] == ["And Paxos?"]
+
+
+@pytest.mark.parametrize(
+    ("version", "text"), [(MODEL_CONTEXT_VERSION - 1, ""), (MODEL_CONTEXT_VERSION, "So.")]
+)
+def test_the_explanation_of_a_task_is_recorded_by_the_rules_of_its_command(
+    course: Course, version: int, text: str
+) -> None:
+    id_ = answered(course, {"study": lms.STUDY_TASK})
+    assert request(course, id_) == ""
+    course.accepted("", record_explanation={"query_id": id_, "attempt": 1, "text": "So."}, version=version)
+    assert course.one("ann", lms.KIND_QUERY, id_).query.explanation.text == text
