@@ -20,6 +20,7 @@ from tests.lms_cluster.test_new_cluster import NODES, output_of, prepare
 
 pytestmark = pytest.mark.slow
 
+PROGRAMS = ("homeroom-node", "homeroom-tutor", "homeroom-bot", "homeroom-runner", "homeroom", "lmsctl")
 TABLES = """
 [sign_in]
 name = "Example"
@@ -207,17 +208,39 @@ def test_no_node_restarts_after_that_warning(
 
 
 def test_an_upgrade_deletes_only_its_own_unused_releases(server: remote.Remote, tmp_path: Path) -> None:
-    programs = ("homeroom-node", "homeroom-tutor", "homeroom-bot", "homeroom-runner", "homeroom", "lmsctl")
     server.machine.programs = str(tmp_path / "bin")
     (tmp_path / "bin").mkdir()
     (tmp_path / "releases/other-software").mkdir(parents=True)
     for release in ("1", "2", "3"):
         (folder := tmp_path / "releases" / release / "bin").mkdir(parents=True)
-        for name in programs:
+        for name in PROGRAMS:
             (folder / name).touch()
         server.run("finish", release)
     assert {each.name for each in (tmp_path / "releases").iterdir()} == {"2", "3", "other-software"}
     assert (tmp_path / "previous/bin/lmsctl").resolve() == tmp_path / "releases/2/bin/lmsctl"
+
+
+def test_the_first_release_stays_while_it_is_the_way_back(
+    server: remote.Remote, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    steps = [tmp_path / each.name for each in remote.FURTHER_STEPS]
+    for copy, original in zip(steps, remote.FURTHER_STEPS, strict=True):
+        copy.write_text(original.read_text().replace("/opt/", f"{tmp_path}/opt/"))
+    monkeypatch.setattr(remote, "FURTHER_STEPS", steps)
+    first = tmp_path / "opt/homeroom"
+    server.machine.programs = str(first / "bin")
+    for folder in (first, first / "releases/1", first / "releases/2"):
+        for part in ("bin", "lib"):
+            (folder / part).mkdir(parents=True)
+        for name in PROGRAMS:
+            (folder / "bin" / name).touch()
+    (first / "releases/2").rename(tmp_path / "later")
+    for _attempt in range(2):
+        server.run("finish", "1")
+        assert (first / "lib").exists()
+    (tmp_path / "later").rename(first / "releases/2")
+    server.run("finish", "2")
+    assert not (first / "lib").exists() and (first / "releases/1/lib").exists()
 
 
 @pytest.mark.skipif(not shutil.which("shellcheck"), reason="needs shellcheck")

@@ -97,6 +97,7 @@ def test_status_names_the_next_step_for_each_service(folder, tmp_path, monkeypat
     said = capsys.readouterr().out
     assert "web: running" in said and "runner: off; add it with sudo ./cluster.sh runner" in said
     assert "tutor: stopped; read sudo ./cluster.sh logs tutor" in said
+    assert f"after an edit, run sudo ./cluster.sh install {HOST}\n" in said
     server(monkeypatch, "logs n1")
     assert (tmp_path / "calls").read_text().endswith("--lines=100 --unit=homeroom-node@n1\n")
     with pytest.raises(SystemExit, match=r"no service n9\. Services: n1, tutor, web"):
@@ -125,6 +126,30 @@ def test_root_writes_among_the_daily_backups_as_their_user(monkeypatch, user, ow
         monkeypatch.setattr(os, name, changes.append)
     backups.become_owner(of(owner), of(900))
     assert changes == becomes
+
+
+def test_a_runner_starts_only_with_a_sandbox_and_without_the_courses_files(folder, tmp_path) -> None:
+    (machine,) = plan(folder)
+    unit, token = tmp_path / "systemd/system/homeroom-runner.service", tmp_path / "homeroom-runner/token"
+    machine.files[str(unit)] = machine.files["/etc/systemd/system/homeroom-runner.service"]
+    machine.programs = str(tmp_path / "bin")
+    without_owner = f'exec {shutil.which("install")} $(sed -E "s/-o \\S+//" <<<"$*")'
+    stand_ins = {"dpkg-query": "echo installed", "id": "", "runuser": "exit 2", "install": without_owner}
+    for name, text in (stand_ins | {"lmsctl": 'echo hush >"${@: -1}"'}).items():
+        script(tmp_path / "bin" / name, text)
+    (tmp_path / "journal").write_text('{"event": "started"}')
+    with pytest.raises(CommandFailed):
+        remote.Remote(machine).run("add_runner")
+    assert not token.exists() and not (tmp_path / "calls").exists()
+
+    script(tmp_path / "bin/runuser", "")
+    remote.Remote(machine).run("add_runner")
+    assert (token.read_text(), token.stat().st_mode & 0o777) == ("hush\n", 0o600)
+    assert (tmp_path / "calls").read_text().endswith("enable --quiet homeroom-runner\n")
+    assert "\nUser=homeroom-runner\n" in unit.read_text()
+    hidden = Path(f"{unit}.d/shared-machine.conf").read_text().partition("InaccessiblePaths=")[2].split()
+    places = "/etc/homeroom", "/etc/homeroom-deploy", "/var/lib/homeroom", "/var/lib/homeroom-bot"
+    assert {f"-{place}" for place in (*places, "/var/lib/homeroom-backups")} <= set(hidden)
 
 
 def test_a_token_stays_only_if_the_bot_starts_with_it(folder, tmp_path, monkeypatch, capsys) -> None:

@@ -13,6 +13,7 @@ import subprocess
 import sys
 from pathlib import Path
 from typing import Final
+from urllib.parse import urlsplit
 
 from lms_cluster.config import CLUSTER_FILE, ClusterConfig, load_config, tutor_names
 from lms_cluster.lmsctl.cluster import status_table
@@ -111,7 +112,10 @@ def _status(_arguments: argparse.Namespace) -> None:
             state = f"stopped; read {_COMMAND} logs {name}, and start it with {_COMMAND} up"
         if state:
             print(f"{name}: {state}")
-    print(f"address: {config.web_url}\nsettings: {OWN_SERVER_FOLDER}")
+    print(f"address: {config.web_url}")
+    # A restart would not copy an edit to the services.
+    host = urlsplit(config.web_url).hostname
+    print(f"settings: {OWN_SERVER_FOLDER}; after an edit, run {_COMMAND} install {host}")
 
 
 def _logs(arguments: argparse.Namespace) -> None:
