@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="bb062fcf9e4fcb2fb619fd7c6b214a805f18731c01992d301a5f82a216a853eb",
+    digest="ab8408ef51200cb5b7fe3f443c5c8cbb1fa08d5b7df087dcfe5a25ae90581364",
 )

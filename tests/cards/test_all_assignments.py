@@ -87,7 +87,10 @@ async def test_held_scores_stay_held(course):
 async def test_no_zero_is_saved_if_somebody_hands_in_after_the_card(course):
     before = await drafts(course)
     await course.play(f"{AFTER_DUE}\ngrace: /missing *\nada: /submit A7 Late. | [Hand in]")
-    assert "Nothing was saved.\nGive 28 zeros" in await said(course, "grace: [Give 0 points]")
+    reply = await said(course, "grace: [Give 0 points]")
+    assert (
+        "Nothing was saved: one of these students has just handed in" in reply and "\nGive 28 zeros" in reply
+    )
     assert await drafts(course) == before
 
 

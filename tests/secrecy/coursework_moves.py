@@ -123,7 +123,8 @@ def answer_quiz(story: Story) -> None:
 @move()
 def set_teams(story: Story) -> None:
     task, members = _open_task(story), story.random.sample(story.students, 2)
-    teams = [{"members": [each.username for each in members]}]
+    name = story.mark(is_staff, lambda reader: reader in members)
+    teams = [{"members": [each.username for each in members], "name": name}]
     story.send("set_teams", assignment_id=task.id, teams=teams)
     task.partners.update(members)
 
