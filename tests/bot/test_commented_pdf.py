@@ -94,6 +94,21 @@ def test_a_script_is_drawn_with_a_font_of_the_machine(font_folder: Path) -> None
 
 
 @pytest.mark.skipif(not features.check("raqm"), reason="needs libfribidi0")
+def test_a_repeated_emoji_is_drawn_once(font_folder: Path, monkeypatch) -> None:
+    texts, draw = [], fonts.drawn
+    monkeypatch.setattr(
+        fonts, "drawn", lambda text, *rest, **how: texts.append(text) or draw(text, *rest, **how)
+    )
+    assert objects_in("😀😁😂" * 100, raw.FPDF_PAGEOBJ_IMAGE) == 300
+    assert texts == ["😀", "😁", "😂"]
+
+
+def test_an_emoji_keeps_its_colour_and_its_joined_parts() -> None:
+    pieces = ["आधार ", "👍🏽", "👩\u200d💻", "🇩🇪", "🇫🇷", "❤\ufe0f"]
+    assert [*fonts.pieces("".join(pieces))] == pieces
+
+
+@pytest.mark.skipif(not features.check("raqm"), reason="needs libfribidi0")
 def test_a_line_from_right_to_left_keeps_its_numbers_and_latin_words(font_folder: Path) -> None:
     (line,) = lines.lines_of("אב sort it גד 12.5 (הו)", fonts.PLAIN, 12, 500)
     assert [run.text.strip() for run in line.runs if run.text.strip()] == [

@@ -8,6 +8,7 @@ Korean use the standard fonts of PDF, which the viewer supplies.
 from __future__ import annotations
 
 import unicodedata
+from collections.abc import Iterator
 from functools import cache
 from importlib.metadata import distribution
 from pathlib import Path
@@ -38,6 +39,9 @@ for _font in (*_EMBEDDED.values(), *map(UnicodeCIDFont, OF_VIEWER)):
     pdfmetrics.registerFont(_font)
 _LANGUAGES = {"Hira": "ja", "Kana": "ja", "Hang": "ko", "Hani": "zh"}
 _FIRST_EMOJI = "\U0001f300"
+_JOINER = "\u200d"
+_FLAG_LETTERS = frozenset(map(chr, range(0x1F1E6, 0x1F200)))
+"""Two of them are the flag of a country."""
 
 
 def is_right_to_left(character: str) -> bool:
@@ -109,6 +113,18 @@ def width_of(text: str, font: Font, size: float) -> float:
     if isinstance(font, Path):
         return size * _face(font).getlength(text) / _face(font).size
     return float(pdfmetrics.stringWidth(text, font, size))
+
+
+def pieces(text: str) -> Iterator[str]:
+    """Cuts the text before each emoji or other symbol, so that a repeated one can reuse its picture."""
+    piece = ""
+    for character in text:
+        continues = piece.endswith(_JOINER) or (piece in _FLAG_LETTERS and character in _FLAG_LETTERS)
+        if piece and unicodedata.category(character) == "So" and not continues:
+            yield piece
+            piece = ""
+        piece += character
+    yield piece
 
 
 def drawn(text: str, path: Path, colour: str, *, is_reversed: bool) -> Image.Image:

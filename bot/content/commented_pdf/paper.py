@@ -48,6 +48,8 @@ class Paper:
         self.notes: dict[str, None] = {}
         """These are the footnotes of all pages."""
         self.picture_bytes = 0
+        self._drawings: dict[tuple[str, Path, str, bool], tuple[str, float]] = {}
+        """For each drawn piece of text, the name of its form in the PDF, and its width at size 1."""
 
     def finish(self) -> bytes:
         self._end_page()
@@ -187,13 +189,31 @@ class Paper:
                 _("If your viewer lacks Chinese, Japanese or Korean characters, read them in the chat.")
             ] = None
         if isinstance(run.font, Path):
-            picture = ImageReader(fonts.drawn(run.text, run.font, colour, is_reversed=run.is_reversed))
-            bottom, height = baseline - size * fonts.DESCENT, size * (fonts.ASCENT + fonts.DESCENT)
-            self._canvas.drawImage(picture, left, bottom, run.width, height, "auto")
+            for piece in [*fonts.pieces(run.text)][:: -1 if run.is_reversed else 1]:
+                self._canvas.saveState()
+                name, width = self._drawing(piece, run.font, colour, is_reversed=run.is_reversed)
+                bottom, height = baseline - size * fonts.DESCENT, size * (fonts.ASCENT + fonts.DESCENT)
+                self._canvas.transform(size * width, 0, 0, height, left, bottom)
+                self._canvas.doForm(name)
+                self._canvas.restoreState()
+                left += size * width
         else:
             self._canvas.setFillColor(colour)
             self._canvas.setFont(run.font, size)
             self._canvas.drawString(left, baseline, run.text)
+
+    def _drawing(self, text: str, font: Path, colour: str, *, is_reversed: bool) -> tuple[str, float]:
+        """Draws each piece only once, because an emoji takes a millisecond and 4 KB. The page must have
+        content already: otherwise ReportLab moves its annotations into the form."""
+        key = text, font, colour, is_reversed
+        if key not in self._drawings:
+            name = f"drawing{len(self._drawings)}"
+            picture = fonts.drawn(text, font, colour, is_reversed=is_reversed)
+            self._canvas.beginForm(name, 0, 0, 1, 1)
+            self._canvas.drawImage(ImageReader(picture), 0, 0, 1, 1, "auto")
+            self._canvas.endForm()
+            self._drawings[key] = name, fonts.width_of(text, font, 1)
+        return self._drawings[key]
 
     def _make_room(self, height: float) -> None:
         if self._top - height < MARGIN:
