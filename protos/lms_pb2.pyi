@@ -9223,6 +9223,7 @@ class NewAssignment(_message.Message):
     LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    RESIT_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -9277,6 +9278,10 @@ class NewAssignment(_message.Message):
     def quiz(self) -> Global___NewQuiz:
         """Makes it a quiz, which needs a cut-off and has no rubric. Absent in a change of an assignment: the quiz stays as it is."""
 
+    @_builtins.property
+    def resit(self) -> Global___Resit:
+        """Makes it the resit of another assignment. Ignored in a change."""
+
     def __init__(
         self,
         *,
@@ -9305,16 +9310,43 @@ class NewAssignment(_message.Message):
         late_days_max: _builtins.int | None = ...,
         final_grade: _builtins.bool = ...,
         group: _builtins.str = ...,
+        resit: Global___Resit | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz", "ratings_due", b"ratings_due", "reviews_until", b"reviews_until"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz", "ratings_due", b"ratings_due", "resit", b"resit", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title", "unpublished", b"unpublished"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit", b"resit", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title", "unpublished", b"unpublished"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType__late_days_max) -> _WhichOneofReturnType__late_days_max | None: ...
 
 Global___NewAssignment: _TypeAlias = NewAssignment  # noqa: Y015
+
+@_typing.final
+class Resit(_message.Message):
+    """Adds a TotalRule by which the new assignment replaces a lower score or an excuse."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    FIRST_TRY_ID_FIELD_NUMBER: _builtins.int
+    CAP_FIELD_NUMBER: _builtins.int
+    first_try_id: _builtins.str
+    """It must be in a group of the course total."""
+    cap: _builtins.int
+    """In hundredths of a percent, the most that the resit counts as. 0: no limit."""
+    def __init__(
+        self,
+        *,
+        first_try_id: _builtins.str = ...,
+        cap: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cap", b"cap", "first_try_id", b"first_try_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Resit: _TypeAlias = Resit  # noqa: Y015
 
 @_typing.final
 class NewQuiz(_message.Message):

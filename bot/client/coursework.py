@@ -123,9 +123,14 @@ class CourseworkCalls(UploadCalls):
         new = new_assignment(title, instructions, points, due, rules)
         return await self._write(Assignment, request_id, new, "assignment")
 
-    async def add_copy(self, request_id: str, template_id: str, encoded: str) -> Receipt[Assignment]:
-        """`encoded` comes from `encoded_assignment`, and has files of the template."""
+    async def add_copy(
+        self, request_id: str, template_id: str, encoded: str, *, resit_cap: int | None = None
+    ) -> Receipt[Assignment]:
+        """`encoded` comes from `encoded_assignment`, and has files of the template. With `resit_cap`, in
+        hundredths of a percent, the copy is the template's resit."""
         new = lms_pb2.NewAssignment.FromString(base64.b64decode(encoded))
+        if resit_cap is not None:
+            new.resit.first_try_id, new.resit.cap = template_id, resit_cap
         # The files belong to whoever uploaded them, perhaps another instructor.
         for file in new.files:
             await self.upload_again(template_id, file_from(file))

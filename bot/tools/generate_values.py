@@ -66,7 +66,7 @@ _SCALARS = {
     FieldDescriptor.TYPE_STRING: ("str", '""'),
 }
 """The type and the default. All other numbers in the classroom's contract are integers."""
-_CONTENT = frozenset({"title", "instructions", "points", "hundredths", "due", "quiz"})
+_CONTENT = frozenset({"title", "instructions", "points", "hundredths", "due", "quiz", "resit"})
 _RULES = [each for each in _MESSAGES["NewAssignment"].fields if each.name not in _CONTENT]
 """The fields of AssignmentRules."""
 _LEFT_OUT = {"Assignment": {"due", *(each.name for each in _RULES)}, "Thread": {"query"}}

@@ -192,7 +192,8 @@ KEPT_REASONS_VERSION: Final = 14
 """An upgrade takes zeros as ones for missing work only if the former rules stored no reason for them."""
 
 ASSIGNMENT_GROUPS_VERSION: Final = 15
-"""An assignment names its group in the course total. A group can drop more grades than it has so far."""
+"""An assignment names its group in the course total, or the work whose resit it is. A group can drop more
+grades than it has so far."""
 TYPED_CRITERIA_VERSION: Final = 15
 """A typed total corrects the one criterion that can explain it. A piece says how much of its adjustment lies
 within its parts."""

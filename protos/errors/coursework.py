@@ -256,6 +256,7 @@ FIELD_ERRORS = {
     "IN_TWO_GROUPS": "{assignment} is already in a group",
     "TOO_MANY_DROPPED": "{group} can drop at most {max} of its grades, because one has to count",
     "NO_SUCH_GROUP": "must be a group of the course total",
+    "RESIT_NEEDS_GROUP": "only an assignment in a group of the course total can have a resit",
     "GROUP_IS_BONUS": "{group} is a fixed bonus, which has no assignments; choose another group",
     "GROUP_ADMITS_TO_IT": "in {group}, a rule would make it admit to itself; choose another group",
     "WEIGHTS_TOTAL": "the weights must add up to 100 %, you sent {sent} %",

@@ -47,7 +47,7 @@ from bot.commands.assignments.first_state import (
     state_buttons,
 )
 from bot.commands.assignments.rating_links import missing_teams
-from bot.commands.assignments.resits import RESIT, add_resit_rule, resit_line
+from bot.commands.assignments.resits import RESIT, resit_cap, resit_line
 from bot.commands.routing import menu_button
 from bot.content.course_folder.sent_files import doubts_about_copy, doubts_about_new
 from bot.content.files.hidden_parts import removed_from_assignment
@@ -237,7 +237,10 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     # The card of an earlier release has prepared nothing.
     prepared = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
     copy, _break, section_dates = prepared.partition("\n")
-    receipt = await chat.lms.add_copy(chat.request_id, template.id, copy)
+    most = values["resit"]
+    in_total = None if most is None else await resit_line(chat, template, most)
+    cap = None if most is None else resit_cap(template, most)
+    receipt = await chat.lms.add_copy(chat.request_id, template.id, copy, resit_cap=cap)
     if tests is not None:
         await chat.lms.post(
             f"{chat.request_id}-tests", NewAutograder(assignment_id=receipt.item.id, settings=tests)
@@ -247,8 +250,6 @@ async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
         await chat.lms.set_teams(f"{chat.request_id}-teams", change)
         receipt = replace(receipt, item=replace(receipt.item, team_max=template.team_max))
     await copy_section_dates(chat, section_dates, receipt.item)
-    most = values["resit"]
-    in_total = None if most is None else await add_resit_rule(chat, template, receipt.item, most)
     reply = await _published(chat, receipt, in_total)
     return reply if tests is None else reply.with_line(_("It has the same tests."))
 

@@ -1,10 +1,10 @@
-"""A copy of an assignment as its resit: the button, the field, and the rule of the course total."""
+"""A copy of an assignment as its resit: the button, the field, and what the resit counts as."""
 
 from __future__ import annotations
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, GradeWeights, Replaced, RuleKind, RuleWork, TotalRule, weights_change
+from bot.client import Assignment, GradeWeights
 from bot.core import phrases
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.roles import MAY_ASSIGN
@@ -36,24 +36,13 @@ async def resit_button(chat: Chat, assignment: Assignment) -> list[Button]:
     return [button(_("Add a resit"), "copyassignment", assignment.id, most)]
 
 
-async def _checked_weights(chat: Chat, first_try: Assignment, most: int) -> GradeWeights:
-    """Raises BadArgument."""
-    weights = await chat.lms.grade_weights()
-    if weights is None or not _is_in_a_group(first_try, weights):
+async def resit_line(chat: Chat, first_try: Assignment, most: int) -> str:
+    """Raises BadArgument if there can be no such resit."""
+    if not _is_in_a_group(first_try, await chat.lms.grade_weights()):
         raise BadArgument("resit", _("Only an assignment in a group of the course total can have a resit."))
     if not 0 < most <= first_try.maximum:
         points = phrases.format_points(first_try.maximum)
         raise BadArgument("resit", _("Give more than 0 and at most {points} points.", points=points))
-    return weights
-
-
-async def resit_line(chat: Chat, first_try: Assignment, most: int) -> str:
-    """Raises BadArgument if there can be no such resit."""
-    await _checked_weights(chat, first_try, most)
-    return _meaning(first_try, most)
-
-
-def _meaning(first_try: Assignment, most: int) -> str:
     return _(
         "As a resit, it replaces a lower score or an excuse in {assignment}, with at most {points} points.",
         assignment=first_try.label,
@@ -61,17 +50,6 @@ def _meaning(first_try: Assignment, most: int) -> str:
     )
 
 
-async def add_resit_rule(chat: Chat, first_try: Assignment, resit: Assignment, most: int) -> str:
-    """Returns the line that describes the rule. A retry sends the same rules."""
-    weights = await _checked_weights(chat, first_try, most)
-    rule = TotalRule(
-        kind=RuleKind.REPLACE,
-        work=RuleWork(assignment_ids=(first_try.id,)),
-        source=RuleWork(assignment_ids=(resit.id,)),
-        replaces=Replaced.LOWER_OR_EXCUSED,
-        # Rounded up, so that it does not fall short of these points.
-        cap=-(-100 * 100 * most // first_try.maximum),
-    )
-    rules = [*(each for each in weights.rules if each != rule), rule]
-    await chat.lms.set_grade_weights(f"{chat.request_id}-resit", weights_change(weights.groups, rules))
-    return _meaning(first_try, most)
+def resit_cap(first_try: Assignment, most: int) -> int:
+    """In hundredths of a percent. It is rounded up, so that it does not fall short of these points."""
+    return -(-100 * 100 * most // first_try.maximum)

@@ -284,6 +284,7 @@ def _checked(
     after.CopyFrom(data)
     after.awaited_week_id, after.unpublished = before.awaited_week_id, before.unpublished
     after.ClearField("group")
+    after.ClearField("resit")
     after.ClearField("files")
     after.files.extend(files[file.sha256, file.name] for file in data.files)
     return after

@@ -32,9 +32,10 @@ from storage.state.sets import grouped
 CONTENT_FIELDS = tuple(
     name
     for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
-    if name not in {"hundredths", "awaited_week_id", "unpublished", "group"}
+    if name not in {"hundredths", "awaited_week_id", "unpublished", "group", "resit"}
 )
-"""The hundredths count as part of "points", a publication is no change, and the total has the group."""
+"""The hundredths count as part of "points", a publication is no change, and the total has the group and
+the resit."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
 

@@ -23,7 +23,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
 from lms_cluster.classroom.assignments.late_policies import check_policy, with_first_policy
 from lms_cluster.classroom.assignments.rating_settings import check_rating_settings
 from lms_cluster.classroom.assignments.review_settings import check_review_settings, describe_reviewing
-from lms_cluster.classroom.assignments.total_groups import group_names, join_group
+from lms_cluster.classroom.assignments.total_groups import add_resit, group_names, join_group
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -124,6 +124,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.final_grade": 13,
     "LatePolicy.steps": 14,
     "NewAssignment.group": ASSIGNMENT_GROUPS_VERSION,
+    "NewAssignment.resit": ASSIGNMENT_GROUPS_VERSION,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
@@ -237,6 +238,8 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
     assignment = add_assignment(data, files, context)
     if data.group:
         join_group(ids.ASSIGNMENT.id(assignment.number), data.group)
+    if data.HasField("resit"):
+        add_resit(ids.ASSIGNMENT.id(assignment.number), data.resit)
     if data.awaited_week_id:
         put_in_week(data.awaited_week_id, ids.ASSIGNMENT.id(assignment.number))
     notify_class(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, assignment, context)

@@ -1,15 +1,20 @@
-"""An assignment's group in the course total. It is stored only in the definition of the total."""
+"""An assignment's group in the course total, and its rule as a resit. Only the definition of the total
+stores them."""
 
 from __future__ import annotations
 
+from lms_cluster.classroom import ids
 from lms_cluster.classroom.standing.stored_rules import (
     assignments_in,
+    extra_by_rules,
     grade_groups,
     newest_weights,
     stored_weights,
 )
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from protos.limits import TOTAL_RULES_MAX
+from storage.state.models.assignments import Assignment
 
 
 def group_names(past_term: int) -> dict[str, str]:
@@ -36,9 +41,33 @@ def weights_with(assignment_id: str, name: str) -> lms.NewGradeWeights:
 
 
 def join_group(assignment_id: str, name: str) -> None:
-    """Adds a new assignment. That changes no total, so the definition keeps its author and its date. Raises
-    LmsError INVALID_FIELD."""
-    weights = weights_with(assignment_id, name)
+    """Adds a new assignment. Raises LmsError INVALID_FIELD."""
+    _amend(weights_with(assignment_id, name))
+
+
+def add_resit(assignment_id: str, resit: lms.Resit) -> None:
+    """Adds the rule for a new assignment. Raises LmsError INVALID_FIELD."""
+    weights, fields, first_try = stored_weights(0), Fields(), resit.first_try_id
+    is_in_group = first_try != assignment_id and first_try in group_names(0)
+    if not is_in_group or Assignment.get_by_id(ids.ASSIGNMENT.number(first_try)).withdrawn_ms is not None:
+        fields.wrong("resit.first_try_id", "RESIT_NEEDS_GROUP")
+    elif first_try in extra_by_rules(weights.rules.rules):
+        fields.wrong("resit.first_try_id", "RULE_NAMES_BONUS")
+    fields.at_most("resit.cap", resit.cap, 10_000, "TOO_HIGH")
+    fields.at_most("rules", len(weights.rules.rules) + 1, TOTAL_RULES_MAX)
+    fields.done()
+    weights.rules.rules.add(
+        kind=lms.RULE_KIND_REPLACE,
+        work=lms.RuleWork(assignment_ids=[first_try]),
+        source=lms.RuleWork(assignment_ids=[assignment_id]),
+        replaces=lms.REPLACED_LOWER_OR_EXCUSED,
+        cap=resit.cap,
+    )
+    _amend(weights)
+
+
+def _amend(weights: lms.NewGradeWeights) -> None:
+    """New work changes no total, so the definition keeps its author and its date."""
     if row := newest_weights(0):
         row.content = weights.SerializeToString(deterministic=True)
         row.save()

@@ -239,6 +239,20 @@ async def test_copies_resits_and_new_terms_move_all_dates_by_the_clock(chat: Cha
     assert await groups_of(grace) == groups
 
 
+async def test_a_resit_is_not_published_if_its_rule_is_refused(chat: Chats) -> None:
+    grace = await weighted(chat)
+    await create(grace, "Lab 1", group="Labs")
+    await create(grace, "Lab 2", group="Labs")
+    await confirmed(grace, "weights", groups="Labs 40: A1 A2; Exams 60:", rules="extra A2")
+    resit = {"title": "Again", "due": DUE + DAY, "resit": 500}
+    with pytest.raises(LmsError, match="extra credit"):
+        await confirmed(grace, "copyassignment", assignment="A2", **resit)
+    assert await groups_of(grace) == {"Lab 1": "Labs", "Lab 2": "Labs"}
+    await confirmed(grace, "copyassignment", assignment="A1", **resit)
+    _extra, rule = (await grace.lms.grade_weights()).rules
+    assert (*rule.work.assignment_ids, *rule.source.assignment_ids, rule.cap) == ("A1", "A3", 5000)
+
+
 async def test_the_due_dates_of_sections_move_with_a_copy(chat: Chats) -> None:
     grace = await chat("grace")
     await grace.lms.post(request_id(), NewSections(usernames=["ada"], sections=["Tuesday"]))
