@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import UTC, datetime
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from PIL import features
@@ -95,12 +96,9 @@ def test_a_script_is_drawn_with_a_font_of_the_machine(font_folder: Path) -> None
 
 @pytest.mark.skipif(not features.check("raqm"), reason="needs libfribidi0")
 def test_a_repeated_emoji_is_drawn_once(font_folder: Path, monkeypatch) -> None:
-    texts, draw = [], fonts.drawn
-    monkeypatch.setattr(
-        fonts, "drawn", lambda text, *rest, **how: texts.append(text) or draw(text, *rest, **how)
-    )
+    monkeypatch.setattr(fonts, "drawn", drawn := Mock(wraps=fonts.drawn))
     assert objects_in("😀😁😂" * 100, raw.FPDF_PAGEOBJ_IMAGE) == 300
-    assert texts == ["😀", "😁", "😂"]
+    assert [call.args[0] for call in drawn.call_args_list] == ["😀", "😁", "😂"]
 
 
 def test_an_emoji_keeps_its_colour_and_its_joined_parts() -> None:
