@@ -91,7 +91,7 @@ async def test_every_argument_for_a_person_declares_it(course: Course) -> None:
         if not (arg.people or isinstance(arg, FilesArg))
         if arg.parse in {arguments.username, people.person_name}
         or arg.name in {"who", "student", "username"}
-        or re.search(r"(?i)user name|which (student|user)", str(arg.prompt))
+        or re.search(r"(?i)user name|their names|which (student|user)", str(arg.prompt))
     }
     assert undeclared == WITHOUT_LOOKUP.keys()
 

@@ -12,6 +12,7 @@ from typing import Any, TypeVar
 
 import pytest
 
+from lms_cluster.classroom.course.details import add_configuration
 from lms_cluster.classroom.reversal import REVERSES
 from lms_cluster.classroom.write_reports import restored_by
 from protos import lms_pb2 as lms
@@ -114,6 +115,9 @@ class ReplicatedCourse(Course):
         self._run(self._replace_leader())
 
     async def _propose(self, command: Command) -> Outcome:
+        if command.HasField("set_course_details"):  # as a node does. Otherwise its keys would seem edited
+            add_configuration(command.set_course_details, self._cluster.nodes[self._leader].reader.configured)
+
         async def attempt() -> list[Outcome]:
             node = self._cluster.nodes[self._leader]._raft_node
             try:

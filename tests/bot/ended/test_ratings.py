@@ -13,6 +13,12 @@ DOUBT = "Save this as your comment on the team?"
 FINISHED = "You can change this until"
 
 
+@pytest.fixture(params=["console", "telegram"])
+def service(request) -> str:
+    """The page asks no questions. Its grid is tested in tests/bot/web/browser/test_ratings.py."""
+    return request.param
+
+
 @pytest_asyncio.fixture
 async def rater(ada, grace):
     """Ada has got the first question."""
