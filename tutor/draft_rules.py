@@ -18,6 +18,7 @@ from tutor.drafting import (
 )
 from tutor.keywords import terms
 from tutor.question_type import (
+    abbreviation_asked,
     alternatives,
     asks_meaning,
     asks_reason,
@@ -164,6 +165,9 @@ def _answers_whole_question(statement: str, question: str, text: str) -> bool:
     used, parsed = set(terms(statement)), parse_question(question)
     if asks_two_things(question):
         return False
+    if letters := abbreviation_asked(question):
+        initials = (each[0] for each in words(statement) if each != letters)
+        return all(each in initials for each in letters)
     if parsed.type is QuestionType.COMPARISON:
         one, other = (set(terms(subject)) for subject in parsed.subjects)
         return one ^ other <= used

@@ -11,7 +11,7 @@ from tutor.non_answers import non_answer_starts
 from tutor.question_type import definition_overlap, proper_names
 from tutor.types import Passage
 from tutor.units import Unit, Window, next_passage, only_announces, under_heading, windows
-from tutor.wording import Query, error_terms
+from tutor.wording import RULE_TERMS, Query, error_terms
 
 FEATURES = {
     "words": "BM25 of the window with its heading, relative to the best",
@@ -42,15 +42,7 @@ UNKNOWN_SIMILARITY = 0.2
 RULES_SHARE_MIN = 0.25
 """A material with a smaller share of rules counts as lecture notes."""
 RULE_TERMS_MIN = 2
-"""A passage with this many of the terms below is about how the course is run."""
-
-_RULES = frozenset(
-    terms(
-        "absence assignment attendance campus certificate class classroom course credit deadline email exam "
-        "grade homework instructor lab lecture midterm office prerequisite professor quiz quizzes semester "
-        "student submission submit syllabus ta teacher textbook university week"
-    )
-)
+"""A passage with this many of RULE_TERMS is about how the course is run."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -113,7 +105,7 @@ def find_candidates(
     unnamed = float(_has_unknown_name(query.core, index, passages))
     best_score, best_similarity = max(scores, default=0.0), max(similarities.values(), default=0.0)
     best_retrieval = max((passage.score for passage in passages), default=0.0)
-    about_rules = are_about_rules(passages) if _RULES.isdisjoint(core) else [True] * len(passages)
+    about_rules = are_about_rules(passages) if RULE_TERMS.isdisjoint(core) else [True] * len(passages)
     exercises = [non_answer_starts(query, each) for each in passages]
     error = error_terms(query.text)
     candidates: dict[tuple[str, str], Candidate] = {}
@@ -161,7 +153,8 @@ def are_about_rules(passages: Sequence[Passage]) -> list[bool]:
     """Whether each passage is about the course's rules: by its own words, or because most passages of its
     material are, as in a syllabus."""
     own = [
-        len(_RULES.intersection(terms(f"{each.heading} {each.text}"))) >= RULE_TERMS_MIN for each in passages
+        len(RULE_TERMS.intersection(terms(f"{each.heading} {each.text}"))) >= RULE_TERMS_MIN
+        for each in passages
     ]
     votes: Counter[str] = Counter()
     for passage, is_about_rules in zip(passages, own, strict=True):

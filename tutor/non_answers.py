@@ -6,9 +6,10 @@ import re
 from collections.abc import Iterator
 
 from tutor.exercises import exercise_starts
+from tutor.keywords import terms
 from tutor.types import Passage
 from tutor.units import Unit, units
-from tutor.wording import Query
+from tutor.wording import RULE_TERMS, Query
 
 _POINTER = re.compile(
     r"(?:(?:next|last) (?:time|lecture)|up next|coming up|upcoming|today|nächstes mal|letztes mal)(?::|$)",
@@ -16,15 +17,17 @@ _POINTER = re.compile(
 )
 _CONTENTS = re.compile(r"(?:table of )?contents|agenda|inhaltsverzeichnis", re.IGNORECASE)
 _ASKS_FOR_PLAN = re.compile(
-    r"\b(?:next|last|upcoming|today|when|due|week|lecture|readings?|topics?|cover\w*|agenda|contents"
+    r"\b(?:next|last|upcoming|today|when|due|readings?|topics?|cover\w*|agenda|contents"
     r"|nächste\w*|letzte\w*|wann)\b",
     re.IGNORECASE,
 )
 
 
 def non_answer_starts(query: Query, passage: Passage) -> set[int]:
-    """The offsets of exercises, and of pointers to another lecture."""
-    pointers = () if _ASKS_FOR_PLAN.search(query.core) else _pointers(passage)
+    """The offsets of exercises, and of pointers to another lecture. These also announce deadlines and
+    quizzes, so they can answer a question on how the course is run."""
+    is_on_plan = _ASKS_FOR_PLAN.search(query.core) or not RULE_TERMS.isdisjoint(terms(query.core))
+    pointers = () if is_on_plan else _pointers(passage)
     return exercise_starts(query, passage) | {each.start for each in pointers}
 
 

@@ -1,5 +1,6 @@
 """Answers a message: finds its questions, ranks the candidates, selects quotes, and adds the short answer."""
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -71,6 +72,9 @@ STATEMENT_WORDS_MIN = 8
 OPENED_PROBABILITY_MIN = 0.8
 """With such an answer in the opened item, the rest of the course is not searched. An answer elsewhere needs
 as much, if the message refers to that item."""
+
+_FORMULA_SIGN = re.compile(r"[=\u0391-\u03c9\u2200-\u22ff\U0001d400-\U0001d7ff]")
+"""Also Greek letters, and the mathematical operators and letters of Unicode."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,7 +222,7 @@ class Pipeline:
 
     def reply(self, question: Question, results: Sequence[Result]) -> Answer:
         """Renders the results, with slots instead of short answers. Quotes with a doubtful formula get
-        none, and GPT-2 reads only English."""
+        none, nor does a formula from a page. GPT-2 reads only English."""
         if results[0].turn:  # "Warum?" is understood, so it is not in the wrong language
             question = replace(question, query=results[0].query.text)
         answers = []
@@ -230,6 +234,7 @@ class Pipeline:
                 and best
                 and answer.mode is Mode.QUOTED
                 and DOUBTFUL not in best.text + answer.text
+                and not _may_be_torn(best, question.passages[result.selection.spans[0].passage])
                 and all(map(is_english, (result.query.text, best.text, answer.text)))
             ):
                 lead = result.ranking[0].lead
@@ -503,6 +508,12 @@ def _is_about_rules(result: Result) -> bool:
 
 def _strength(selection: Selection) -> tuple[bool, float]:
     return selection.is_sure, selection.confidence
+
+
+def _may_be_torn(evidence: Evidence, passage: Passage) -> bool:
+    """Whether it has a formula from a page or slide. The extraction can put the halves of a fraction on
+    different lines without noticing. The quote has its picture, but a short answer would state one half."""
+    return passage.place.startswith(("page", "slide")) and _FORMULA_SIGN.search(evidence.text) is not None
 
 
 def _evidence(best: Ranked) -> Evidence | None:

@@ -30,6 +30,7 @@ _WHAT_IS_TERM = re.compile(
     r"(?P<term>(?:[\w'’-]+ ){0,4}?[\w'’-]++)(?: (?:stand|short) for)?\W*",
     re.IGNORECASE,
 )
+_ABBREVIATION = re.compile(r"\b([a-z]{2,}) (?:stands?|short) for\W*$", re.IGNORECASE)
 _WHY = re.compile(r"\bwhy\b|\bhow come\b|\breasons?\b|\bpoint of\b|\bwhat for\b", re.IGNORECASE)
 _WHAT_IF = re.compile(r"\bwhat\b.{0,80}\b(?:if|happens?)\b", re.IGNORECASE)
 _HOW = re.compile(rf"\bhow (?:to\b|{_AUXILIARY})", re.IGNORECASE)
@@ -200,6 +201,12 @@ def term_asked(question: str) -> frozenset[str]:
     """Returns the terms whose definition the question asks for, if any."""
     found = _WHAT_IS_TERM.fullmatch(question)
     return frozenset(terms(found["term"]) if found else ())
+
+
+def abbreviation_asked(question: str) -> str:
+    """Returns "ttl" for "What does TTL stand for?", and nothing for other questions."""
+    found = _ABBREVIATION.search(question)
+    return found[1].lower() if found else ""
 
 
 def asks_reason(question: str) -> bool:

@@ -25,6 +25,15 @@ SUBJECT_WORDS_MAX = 4
 ANTECEDENT_TERMS_MIN = 4
 """A pronoun after so many terms refers to one of them."""
 
+RULE_TERMS = frozenset(
+    terms(
+        "absence assignment attendance campus certificate class classroom course credit deadline email exam "
+        "grade homework instructor lab lecture midterm office prerequisite professor quiz quizzes semester "
+        "student submission submit syllabus ta teacher textbook university week"
+    )
+)
+"""The terms of how a course is run."""
+
 _SHORTHAND_WORD = re.compile(
     rf"(?<![\w'’/.-])(?:{'|'.join(map(re.escape, sorted(SHORTHAND, reverse=True)))})(?![\w'’/-]|\.\w)"
 )

@@ -207,3 +207,16 @@ def test_a_rule_keeps_its_conditions_and_its_people(rule: str, whole: str, misle
         True,
         False,
     ]
+
+
+@pytest.mark.parametrize(
+    ("draft", "is_accepted"),
+    [
+        ("Capture, mark and recapture.", True),
+        ("Counts of marked herons.", False),
+        ("CMR marks rings.", False),
+    ],
+)
+def test_an_abbreviation_is_answered_only_by_words_with_its_letters(draft: str, is_accepted: bool) -> None:
+    evidence = Evidence("Capture, mark and recapture", "CMR comes from counts of marked herons with rings.")
+    assert is_acceptable(draft, "what does CMR stand for", evidence) == is_accepted

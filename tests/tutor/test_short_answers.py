@@ -100,6 +100,18 @@ def test_an_unlikely_draft_is_not_shown(check: Check, log_prob: float, found: fl
     assert (answer.mode, answer.short_answer) == (Mode.QUOTED, "")
 
 
+@pytest.mark.parametrize(
+    ("place", "name", "has_line"),
+    [("page 2", "Δt", False), ("page 2", "It", True), ("section 2", "Δt", True)],
+)
+def test_a_formula_from_a_page_gets_no_short_answer(
+    check: Check, place: str, name: str, has_line: bool
+) -> None:
+    text = f"A Lamport clock is {ANSWER}, and {name} needs no physical clock."
+    asked = replace(QUESTION, passages=(Passage("M1", "Clocks", place, "Logical clocks", text, 1.0),))
+    assert bool(quoting(check, LIKELY)[0].answer(asked, Stop()).short_answer) == has_line
+
+
 def short_answer(check: Check, asked: str, text: str, span: Span, draft: str) -> str:
     scripted = Scripted({draft: SURE})
     scripted.find = lambda *_: span  # type: ignore[method-assign]

@@ -28,6 +28,11 @@ def test_a_pointer_to_another_lecture_answers_only_a_question_about_the_plan(
     assert answer("when do we solve observer bias", pointer).quotes
 
 
+def test_a_pointer_answers_a_question_on_how_the_course_is_run() -> None:
+    slide = "Schedule", "Upcoming: The heron survey must be handed in by Friday."
+    assert answer("what is the deadline of the heron survey", slide).quotes
+
+
 @pytest.mark.parametrize("message", ["what is a CMR", "what does CMR stand for?", "what is cmr short for"])
 def test_an_abbreviation_is_looked_up_where_it_is_spelled_out(message: str) -> None:
     used = "Costs", "A CMR study costs more, and each CMR visit needs two people."
@@ -53,3 +58,13 @@ def test_a_result_of_the_student_gets_the_method_without_the_number_of_an_exampl
     slide = "Density", f"{method} For the mill pond, the density is 38 herons."
     shown = answer("I got a density of 190 herons", slide, step=Step(Study.OWN_RESULT)).text
     assert ("divided by the area" in shown, "38" in shown) == (True, False)
+
+
+def test_examples_that_are_closer_to_a_result_do_not_displace_the_method() -> None:
+    examples = [
+        (f"{pond} pond", f"The density of herons on the {pond} pond with reeds is 38.")
+        for pond in ("Mill", "Ash")
+    ]
+    method = "Counting", "The density is the count of herons divided by the area."
+    message = "I got a density of 190 herons on the pond with reeds"
+    assert answer(message, *examples, method, step=Step(Study.OWN_RESULT)).text == method[1]

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from tutor.conversation import Conversation
 from tutor.examples import EXAMPLE_HEADING
@@ -11,7 +12,7 @@ from tutor.exercises import is_exercise_heading
 from tutor.index import Index
 from tutor.keywords import terms
 from tutor.sections import closest_sections
-from tutor.selection import Span, joined, spans_of
+from tutor.selection import Span, spans_of
 from tutor.study.paragraphs import Paragraph, Read, fits, paragraphs_in, reranked
 from tutor.types import Passage
 from tutor.units import units
@@ -44,11 +45,13 @@ def select_method(
     index: Index | None,
     conversation: Conversation | None = None,
     read: Read | None = None,
+    *,
+    among: Sequence[Paragraph] | None = None,
 ) -> tuple[Span, ...]:
     """Returns the best paragraph of the closest sections, and the closest worked example. The numbers in the
     text are the student's own, so they only show that a formula is needed."""
     subject, numbers = _NUMBER.subn("", text)
-    paragraphs = paragraphs_in(passages)
+    paragraphs = paragraphs_in(passages) if among is None else among
     of_section = {each.numbers: score for each, score in closest_sections(subject, passages, index)}
     scored = []
     for each, fit in zip(paragraphs, fits(subject, paragraphs, passages, index), strict=True):
@@ -76,17 +79,19 @@ def select_method(
     return tuple(span for each in shown for span in each.spans(passages))
 
 
-def without_results(passages: Sequence[Passage], spans: Sequence[Span]) -> tuple[Span, ...]:
-    """Keeps only the method. Beside the student's own result, the number of an example reads as the right
-    one. A paragraph that is mostly such numbers is left out as a whole."""
-    kept = []
-    for span in spans:
-        passage = passages[span.passage]
-        parts = [each for each in units(passage.text) if span.start <= each.start < span.end]
-        general = [each for each in parts if not _RESULT.search(each.alone)]
-        if 2 * len(general) > len(parts) and not EXAMPLE_HEADING.search(passage.heading):
-            kept += [Span(span.passage, each.start, each.end) for each in general]
-    return joined(passages, kept)
+def select_without_results(
+    text: str, passages: Sequence[Passage], index: Index | None, conversation: Conversation | None
+) -> tuple[Span, ...]:
+    """Returns only the method. Beside the student's own result, the number of an example reads as the right
+    one. A paragraph that is mostly such numbers does not compete, since it would often win. Nor does a title
+    without a text."""
+    general = []
+    for each in paragraphs_in(passages):
+        kept = tuple((number, unit) for number, unit in each.units if not _RESULT.search(unit.alone))
+        is_method = not EXAMPLE_HEADING.search(each.section.heading) and each.text != each.section.heading
+        if is_method and 2 * len(kept) > len(each.units):
+            general.append(replace(each, units=kept))
+    return select_method(text, passages, index, conversation, among=general)
 
 
 def _beginning(text: str) -> str:

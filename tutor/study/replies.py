@@ -21,7 +21,13 @@ from tutor.selected_text import selected_units
 from tutor.selection import Selection, Span, joined, section_of, spans_of
 from tutor.study.beliefs import belief_reply
 from tutor.study.handing_in import handing_in_reply
-from tutor.study.methods import EXAM, select_about_exam, select_method, select_named_section, without_results
+from tutor.study.methods import (
+    EXAM,
+    select_about_exam,
+    select_method,
+    select_named_section,
+    select_without_results,
+)
 from tutor.study.next_steps import ONLY_OFFERED, READINGS, STEPS, NextSteps
 from tutor.study.outline import are_statements, key_sentences, main_sections
 from tutor.study.paragraphs import is_of_material
@@ -206,8 +212,8 @@ def _for_own_result(pipeline: Pipeline, question: Question) -> Answer:
     named = {each for each in own_terms(question.query) if each.isalpha() and len(each) > SHORT_TERM_LETTERS}
     known = {term for each in question.passages for term in terms(f"{each.heading} {each.text}")}
     near = conversation if conversation and named & known <= conversation.nearby_terms else None
-    spans = select_method(text, question.passages, pipeline.index, near) if named & known or not named else ()
-    spans = without_results(question.passages, spans)
+    is_covered = named & known or not named
+    spans = select_without_results(text, question.passages, pipeline.index, near) if is_covered else ()
     sections = {section_of(question.passages[each.passage]) for each in spans}
     continues = conversation is not None and (
         text != question.query or bool(sections & conversation.sections)

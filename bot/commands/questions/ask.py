@@ -164,7 +164,8 @@ def _tutor_reply(
         is_explained = any(each.generated and not each.abstained for each in thread.answer_details)
         is_working = not (thread.answers or away)
         further = [*(explanation_offers if is_explained or is_working else ()), *offers]
-        buttons = (*answer_buttons(thread), *((each,) for each in further), *await _class_offer(chat, thread))
+        to_class = [] if receipt.item.is_private else await _class_offer(chat, thread)
+        buttons = (*answer_buttons(thread), *((each,) for each in further), *to_class)
         if may_ask_back and (choice := await both_ways(chat, thread)):
             outcome, buttons = choice.text, choice.buttons
         if not thread.answers:

@@ -93,10 +93,10 @@ def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.
     return context.accepted()
 
 
-def explain_by_default(thread: Thread, now_ms: int) -> None:
+def explain_by_default(thread: Thread, context: ApplyContext) -> None:
     """Requests the explanation of a new answer, if the course wants that and its asker has agreed."""
-    server = model_server()
-    if server is None or not server.by_default or not _usable_server_id(thread, now_ms):
+    server, now_ms = model_server(), context.now_ms
+    if server is None or not server.by_default or not _usable_server_id(thread, now_ms, context.version):
         return
     has_allowance = len(_counted_times(thread.asker_id, now_ms)) < server.explanations_per_day
     if has_allowance and _notice_seen(thread.asker_id, server) == Notice.EVERY_QUESTION:

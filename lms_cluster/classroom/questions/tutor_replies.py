@@ -115,7 +115,7 @@ def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.P
             change_turn(thread, opened_id="")
         show_to_staff(thread)
     thread.save()
-    explain_by_default(thread, context.now_ms)
+    explain_by_default(thread, context)
     if _is_handed_over(thread):
         notify_asker(thread, context, lms.EVENT_KIND_QUERY_ANSWERED)
     else:

@@ -70,6 +70,15 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     assert "Kneading is" in await reply(room, "[The section before]")
 
 
+@pytest.mark.parametrize(("option", "is_offered"), [("", True), ("anon ", False)])
+async def test_a_private_question_is_not_offered_to_the_class(
+    room: Conversations, option: str, is_offered: bool
+) -> None:
+    text = await reply(room, f"/ask tutor {option}who won the chess olympiad")
+    labels = [each.label for row in room.told("ada")[-1].buttons for each in row]
+    assert ("Ask the class" in labels, "classmates never see it" in text) == (is_offered, not is_offered)
+
+
 async def test_the_first_reply_begins_with_its_source_and_only_it_says_who_reads(room: Conversations) -> None:
     first, second = await reply(room, QUESTION), await reply(room, "/ask tutor what is a deck oven")
     assert first.startswith("Dough, “Hydration”\nHydration is the")
