@@ -183,6 +183,7 @@ def test_each_slide_has_its_title_as_heading() -> None:
     [
         ("[(Oaks)-110(shed)-110(their)-280(leaves)] TJ", "Oaks shed their leaves"),
         ("[(W)80(a)-30(ter)] TJ", "Water"),
+        ("[(A fi)-110(rm)-280(root)] TJ", "A firm root"),
         ("1.5 Tc (wide letters) Tj", "wide letters"),
         ("(10) Tj /F0 8 Tf 4 Ts (9) Tj", "10⁹"),
     ],

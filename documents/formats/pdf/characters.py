@@ -34,6 +34,8 @@ OUTLINE_MAX = 5_000
 
 _DIVIDING_HYPHENS = (0x2, 0xFFFE)
 """PDFium's marks for a hyphen at the end of a line."""
+_LIGATURES = ("fi", "fl")
+"""In a PDF that a browser has printed, their boxes end with their ink, so a narrow gap follows."""
 _UNNAMED = "\x01"
 """Stands for a sign that a bitmap font has at the position of white space, so that it is marked as
 doubtful."""
@@ -173,7 +175,8 @@ def _split(word: list[_Character], widest: float) -> Iterator[Sequence[_Characte
     usual = median_low(gaps) if len(gaps) > 1 else 0
     wide = WORD_GAP * size + (usual if 0 < usual < size / 2 else 0)
     cuts = [at for at, gap in enumerate(gaps, 1) if gap > wide and not "\u2e80" <= word[at][0] <= "\u9fff"]
-    yield from split_at(word, cuts)
+    letters = "".join(each[0] for each in word)
+    yield from split_at(word, [at for at in cuts if not letters.endswith(_LIGATURES, 0, at)])
 
 
 def _word(characters: Sequence[_Character]) -> Word:
