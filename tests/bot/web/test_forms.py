@@ -361,7 +361,7 @@ async def test_a_form_stays_if_its_refusal_follows_a_remark(room, monkeypatch) -
     await grace.say("/newassignment")
     await grace.post(line="/extend A1 ada fri 18:00 and more", pressedOn=asked["id"])
     await grace.poll()
-    assert "/newassignment expired" in grace.texts[-2]
+    assert "ten minutes passed without an answer to /newassignment" in grace.texts[-2]
     assert grace.last["kind"] == "refusal"
     assert form_of(grace.messages[asked["id"]])
 

@@ -71,7 +71,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await form.get_by_label("Percent").fill("")
     await grace.say("/extend", "Extension")
     await expect(form).to_have_count(1)
-    await grace.press("Cancel", "Cancelled /extend")
+    await grace.press("Cancel", "Cancelled Extension")
     await expect(form).to_have_count(0)
     await grace.history.get_by_role("button", name="Open the form again").first.click()
     await grace.press("Save", "Late penalty: 10% of the points for every day started → none")

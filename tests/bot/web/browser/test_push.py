@@ -119,8 +119,8 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
     await page.goto(tab.url)
     await applied("set_push_subscription", 2)
     await worker.evaluate(_TAP)
-    await expect(tab.replies().last).to_contain_text("We meet in room 4.")
-    await expect(tab.replies().last).to_be_visible()
+    await expect(tab.view.get_by_text("We meet in room 4.")).to_be_visible()
+    announcement = page.url
 
     # An iPhone starts the app, and then tells the worker.
     await page.goto("about:blank")
@@ -130,7 +130,7 @@ async def test_a_closed_page_is_notified_and_an_expired_subscription_is_replaced
     first_request = await asyncio.wait_for(held.get(), SECONDS_MAX)
     await worker.evaluate(_TAP)
     await first_request.continue_()
-    await expect(page).to_have_url(f"{tab.url}#chat")
+    await expect(page).to_have_url(announcement)
     await eventually(lambda: worker.evaluate("waitingTap === undefined"))
 
     await tab.resize({"width": 1366, "height": 768})

@@ -32,7 +32,7 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
     await tab.box.fill(REASON)
     await tab.check_screen("recipient")
 
-    await tab.place("Materials").click()
+    await tab.place("Course").click()
     await expect(tab.box).to_have_value("")
     await tab.check_screen("recipient-left")
     await tab.page.reload()
@@ -43,7 +43,7 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
     assert "No open regrade requests" in text_of(await grace.say("/regrades"))
 
     # The draft also outlives its dialog.
-    await tab.say("/cancel", "Cancelled /regrade")
+    await tab.say("/cancel", "Cancelled Regrade request")
     await tab.page.reload()
     await tab.button(f"Unsent: {REQUEST}").click()
     await expect(recipient(tab)).to_have_text(REQUEST)
