@@ -283,7 +283,7 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
             "[assignment: hw3] [due.direction=earlier: forward] to [due: Monday]",
             "16 Nov",
         ),
-        ("approve", "let [request=that: them] [request=all: all] in", "wait"),
+        ("approve", "let [request=that: them] [request=all: all] in", "no requests to join"),
         ("none", "don't release the essay yet", "nothing has changed"),
         ("release", "release [item.assignment: hw3]", "has no draft grades"),
         ("change_section", "add [add: Zed Young] to [section: Red]", "Nobody in the course"),
