@@ -23,6 +23,7 @@ REWORDED: tuple[tuple[str, str, str], ...] = (
     ("Change the comment", "Kommentar ändern", "Edit the comment"),
     ("Change the quiz", "Quiz ändern", "Edit the quiz"),
     ("Correct the questions", "Fragen korrigieren", "Edit the questions"),
+    ("Change: {name}", "Ändern: {name}", "Rate {name} again"),
     ("Change the time", "Zeitpunkt ändern", "Reschedule"),
     ("Remove the time", "Zeitpunkt entfernen", "Unschedule"),
     ("Release it to {student}", "Für {student} freigeben", "Release to {student}"),

@@ -589,6 +589,8 @@ class Reply:
     """A short answer to a button press. Telegram shows it at the button, not as a message."""
     is_summary: bool = False
     """Many fields can cause this message. The web chat does not repeat it while it is one of the last."""
+    is_about_earlier: bool = False
+    """It says what became of an earlier request, so a page shows it apart from the answer to this one."""
     transient: bool = False
     """No history may store it, or the message that it answers."""
     is_dangerous: bool = False

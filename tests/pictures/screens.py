@@ -72,7 +72,9 @@ async def take(tab: Tab, step: str) -> None:
         async with tab.page.expect_response("**/api/messages"):
             await tab.send(step)
     await asyncio.sleep(SETTLE_SECONDS)
-    busy = tab.page.locator(".working, .loading, [aria-busy=true]").or_(tab.page.get_by_text("Loading…"))
+    # The end of a long list says so until the user scrolls there.
+    loading = tab.page.get_by_text("Loading…").and_(tab.page.locator(":not([data-part])"))
+    busy = tab.page.locator(".working, .loading, [aria-busy=true]").or_(loading)
     await expect(busy.filter(visible=True)).to_have_count(0, timeout=STEP_SECONDS * 1000)
     if step.startswith("/gradenext"):
         await tab.page.locator("[data-ready]").wait_for()

@@ -32,7 +32,7 @@ async def first_line(person: Person, message: str) -> str:
             "show my submissions": "2 submissions",
             "what's left to do": "4 assignments are left to do",
             "what's left to do this week": "1 assignment is left to do this week",
-            "what's due next week": "2 assignments are due next week",
+            "what's due next week": "1 assignment is due next week",
             "was muss ich nächste woche machen": "1 assignment is left to do next week",
             "what do i have to hand in by friday": "1 assignment is due by Fri 6 Nov",
             "what is due on thursday": "Nothing is due on Thu 5 Nov.",
@@ -46,7 +46,7 @@ async def first_line(person: Person, message: str) -> str:
             "is hw1 graded yet": "Yes. Clocks on paper is graded: 16 / 20",
             "is hw2 graded yet": "No. A counter that counts once has no grade yet.",
             "am i failing": "16 of 20 points so far (80%)",
-            "/assignments when=2026-11-02": "1 assignment is due on Mon 2 Nov",
+            "/assignments when=2026-11-02": "Nothing is left to do on Mon 2 Nov.",
             "/questions about=answered": "Yes. An instructor has answered “Is the exam open book?”.",
         },
         "bilal": {

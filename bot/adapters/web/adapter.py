@@ -535,6 +535,7 @@ class WebAdapter:
             "refusal": reply.refused,
             "saved": reply.saved and reply.is_receipt,
         }
+        answers_request = not (is_notification(reply) or reply.is_about_earlier)
         return Message(
             0,
             reader,
@@ -547,7 +548,7 @@ class WebAdapter:
             kind=next((kind for kind, applies in kinds.items() if applies), ""),
             takes_reply=bool(reply.on_reply),
             classmates=sorted(reply.delivery.classmates.union(turn.classmates if turn else ())),
-            task=turn.step.stamp(reply) if turn and turn.step and not is_notification(reply) else None,
+            task=turn.step.stamp(reply) if turn and turn.step and answers_request else None,
         )
 
     async def _kept(self, chat: str, username: str, file: OutgoingFile) -> Json:

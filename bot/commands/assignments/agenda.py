@@ -40,8 +40,10 @@ class _Agenda:
 
 async def what_is_due(chat: Chat, assignments: Sequence[Assignment], days: Days | None) -> Reply:
     agenda = await _agenda(chat, assignments, days, with_done=True)
-    count = len(agenda.within) + len(agenda.ratings)
-    if days is None and count:
+    count = sum(not agenda.own.is_done(each) for each in agenda.within) + len(agenda.ratings)
+    if agenda.within and not (count or agenda.overdue):
+        headline = _("Nothing is left to do {when}.", when=days.name) if days else _("Nothing is left to do.")
+    elif days is None and count:
         headline = ngettext("{count} assignment is due", "{count} assignments are due", count)
     elif days is None:
         headline = _("Nothing is due.")

@@ -37,6 +37,8 @@ class ReviewList:
     buttons: Sequence[Button]
     parent: Button
     columns: Sequence[Column]
+    short_title: str = ""
+    """For a page, whose link to the parent says the rest."""
 
 
 def listings(rows: Sequence[HeadedRow], columns: Sequence[Column]) -> list[Listing]:
@@ -92,7 +94,7 @@ def _of_assignment(
     if not assignment.rules.reviews:
         summary = [_("{assignment} has no peer review.", assignment=assignment.label)]
     title = _("Peer reviews: {assignment}", assignment=assignment.label)
-    return ReviewList(title, summary, rows, buttons, open_button(assignment), columns)
+    return ReviewList(title, summary, rows, buttons, open_button(assignment), columns, _("Peer reviews"))
 
 
 def _deadline(chat: Chat, assignment: Assignment) -> FactPair:

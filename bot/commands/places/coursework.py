@@ -53,6 +53,8 @@ async def materials(chat: Chat, request: PlaceRequest) -> PlaceView:
     groups = await material_groups(chat, found, await chat.lms.get_all(Assignment))
     empty = Empty(_("No materials yet"), _("Slides, readings and recordings will appear here."))
     view = replace(view, groups=groups, empty=empty)
+    if found and view.buttons:  # An empty page has its own first step.
+        view = replace(view, buttons=[adding[0].primary, *adding[1:]])
     if PAST_TERM.get() or not chat.roles & MAY_PUBLISH:
         return view
     return replace(view, outline=(await read_outline(chat)).as_table())

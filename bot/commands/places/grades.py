@@ -68,7 +68,7 @@ async def _all_grades(chat: Chat, words: str) -> PlaceView:
         search=_("Search by title") if words or len(own.grades) > PAGE_ITEMS else "",
         groups=groups,
         related=[
-            menu_button("submissions"),
+            *([menu_button("submissions")] if any(group.rows for group in groups) else []),
             *([menu_button("progress")] if own.grades or own.total else []),
             *([menu_button("attendance")] if has_meetings else []),
         ],

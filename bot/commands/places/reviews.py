@@ -25,7 +25,7 @@ async def reviews(chat: Chat, request: PlaceRequest) -> PlaceView:
     figures = [fact for each in found.summary if isinstance(each, Facts) for fact in each.facts]
     sentences = [each for each in found.summary if not isinstance(each, Facts)]
     return PlaceView(
-        found.title,
+        found.short_title or found.title,
         details(*sentences) if found.rows else details(),
         found.buttons,
         found.parent,

@@ -151,7 +151,7 @@ async def _pending(chat: Chat, request: PlaceRequest) -> PlaceView:
         empty=Empty(_("Nothing to grade"), _("New submissions will appear here."))
         if is_done and not regrades
         else None,
-        buttons=buttons,
+        buttons=[each for each in buttons if each != menu_button("submissions")],
         search="" if is_done else _("Search by name"),
     )
 

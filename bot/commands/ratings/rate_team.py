@@ -272,7 +272,7 @@ def _comment_card(chat: Chat, ratings: TeamRatings) -> Reply:
 def _finished_card(chat: Chat, ratings: TeamRatings) -> Reply:
     changes = [
         button(
-            _("Change: {name}", name=each.display_name),
+            _("Rate {name} again", name=each.display_name),
             "rateteam",
             ratings.id,
             Question(each.username, 0).option,

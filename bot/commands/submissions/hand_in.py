@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.client import Assignment, LmsError, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
+from bot.commands.routing import menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.sheet import criteria_of
 from bot.commands.submissions.submit import (
@@ -187,7 +188,7 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
     _close_question(chat, work.assignment)
     shown = receipt_card(chat, receipt, request.title)
     own = button(_("Open your submission"), "submissions", receipt.item.id)
-    buttons = [own, *(each for row in shown.buttons for each in row)]
+    buttons = [own, menu_button("assignments")]
     if offer := await _offer_of_help(chat, text):
         shown = replace(shown, text=lines(shown.text, offer))
         buttons.insert(0, button(_("Write to an instructor, under my name"), PERSONAL))

@@ -73,7 +73,7 @@ class SuspendedDialog:
         if dialog in Drafts(self._conversation):
             return
         text = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
-        await self._conversation.send(Reply(plain(text)))
+        await self._conversation.send(Reply(plain(text), is_about_earlier=True))
 
 
 @Replaceable

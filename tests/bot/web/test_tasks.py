@@ -36,6 +36,14 @@ async def test_each_question_names_its_task_its_title_and_its_fields(room: Room)
         assert page.chat["prompt"] is None
 
 
+async def test_the_end_of_one_form_is_no_part_of_the_next(room: Room) -> None:
+    grace = await room.open("grace")
+    await begin(grace, "newassignment")
+    form = await begin(grace, "announce")
+    (remark,) = (each for each in grace.messages.values() if "Cancelled" in text_of(each))
+    assert (remark["task"], form["task"]["id"]) == (None, TASK)
+
+
 async def test_a_draft_that_another_device_has_changed_stays_in_its_task(room: Room) -> None:
     await set_assignment(await room.open("grace"))
     laptop, adapter = await room.open("ada"), room.served.adapter

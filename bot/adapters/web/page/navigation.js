@@ -185,7 +185,7 @@ function taskFor(item) {
   return item.id;
 }
 
-/** Otherwise the next task would begin with the remark that a form was cancelled which the user has only opened. */
+/** Otherwise a toast would say that a form was cancelled which the user has only opened. */
 function cancelUntouched() {
   const asking = askingTask();
   const cancel = chat.state.prompt?.cancel;

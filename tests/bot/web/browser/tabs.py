@@ -142,7 +142,7 @@ class Tab:
     async def action(self, label: str) -> Locator:
         """The button of the open place. Opens the header's menu unless the button is in sight."""
         wanted = self.view_button(label)
-        closed = self.view.locator(".page-actions > .menu > [aria-expanded=false]")
+        closed = self.view.locator(".page-others > .menu > [aria-expanded=false]")
         open_menu = "(openers) => openers.forEach((each) => each.click())"
         while not await wanted.count():
             await expect(wanted.or_(closed).first).to_be_visible()

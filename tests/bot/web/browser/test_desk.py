@@ -261,6 +261,15 @@ async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Sit
     assert await points(site.client) == {"ada": 19}
 
 
+async def test_a_rubric_with_one_criterion_is_shown(site: Site) -> None:
+    await pile(site, rubric=(RubricLine(criterion="proof", points=20),))
+    tab = await at_desk(site)
+    await tab.page.get_by_label("proof").fill("15")
+    await tab.page.keyboard.press("Enter")
+    await tab.button("Save 15 / 20").click()
+    await tab.desk_shows("S2")
+
+
 async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign(rubric=RUBRIC)

@@ -30,14 +30,16 @@ export function PageHeader({ title, parent, state, facts = [], primary, secondar
         </button>`
       }
       <div class="page-title">
-        <h2 key=${title}>${title}</h2>
+        <h2 key=${title}>${title}</h2>${" "}
         ${state && html`<${StateLabel} ...${state} />`}
       </div>
       ${shownFacts.length > 0 && html`<p class="page-facts">${shownFacts.map((each) => html`<bdi key=${each}>${each}</bdi>`)}</p>`}
       <div class="page-actions">
         ${primary}
-        ${secondary}
-        ${items.length > 0 && html`<${Menu} label=${_("More actions")} class="button">${items}<//>`}
+        <div class="page-others">
+          ${secondary}
+          ${items.length > 0 && html`<${Menu} label=${_("More actions")} class="button">${items}<//>`}
+        </div>
       </div>
       ${children}
     </div>`;

@@ -137,13 +137,14 @@ function openRow({ target, currentTarget }) {
 function Line({ row, columns: [, ...columns], isNarrow, hasEnd }) {
   /** @param {Column["narrow"]} where */
   const moved = (where) => row.cells.filter((cell, at) => cell && (columns[at].narrow ?? "below") === where);
-  const below = isNarrow ? moved("below") : [];
+  const [below, beside] = isNarrow ? [moved("below"), moved("beside")] : [[], []];
+  const fillsRow = isNarrow && beside.length === 0;
   const cells = isNarrow
-    ? html`<td class="beside">${moved("beside").map((cell) => html`<div>${cell}</div>`)}</td>`
+    ? !fillsRow && html`<td class="beside">${beside.map((cell) => html`<div>${cell}</div>`)}</td>`
     : columns.map(({ isNumber }, at) => html`<td class=${isNumber ? "number" : ""}>${row.cells[at]}</td>`);
   return html`
     <tr class="row ${row.opens ? "opens" : ""}" onClick=${openRow} ...${row.attributes}>
-      <th scope="row">
+      <th scope="row" colspan=${fillsRow ? 2 : 1}>
         <div class="row-head">
           ${row.handle}
           ${row.picture && html`<span class="row-picture">${row.picture}</span>`}

@@ -48,10 +48,7 @@ const isUndecided = ({ work }, { name }) => Boolean(work?.undecidedParts?.includ
 export function Card({ desk, work, comments, onShow }) {
   const disputed = work.regrade?.messages.map(({ markId }) => markId) ?? [];
   const hasPartFields =
-    (work.parts.length > 1 || work.inParts !== 0) &&
-    !work.isExcused &&
-    !desk.part &&
-    !work.undecidedParts?.length;
+    work.parts.length > 0 && !work.isExcused && !desk.part && !work.undecidedParts?.length;
   const unfinished = unfinishedComments().filter(({ key }) => key !== editing.state.key);
   return html`
     ${work.regrade && html`<${Request} key=${work.submission} regrade=${work.regrade} />`}

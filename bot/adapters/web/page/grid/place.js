@@ -73,6 +73,7 @@ export function Place({ address, isShown }) {
     ),
     ...(isWide ? exchange : []),
   ];
+  const isEmpty = !view?.students.length || view.columns.length === 0;
   const menu = [
     ...(isWide ? [] : exchange),
     view?.mayHide && choice("hide", _("Hide grades")),
@@ -84,7 +85,7 @@ export function Place({ address, isShown }) {
     <section id="grid-place" class="pane" ref=${frame} inert=${!isShown} aria-label=${_("Gradebook")}>
       <div class="score-tools">
         <${PageHeader} title=${_("Gradebook")} secondary=${secondary} menu=${menu}
-          primary=${view?.mayRelease && choice("release", _("Release draft grades"), "primary")} />
+          primary=${view?.mayRelease && choice("release", _("Release draft grades"), isEmpty ? "" : "primary")} />
         <${FilterBar} conditions=${filter.conditions} view=${view} onChange=${changeConditions} onEnter=${focusResult} />
       </div>
       ${view?.pastTerm && html`<p class="banner">${view.pastTerm}</p>`}

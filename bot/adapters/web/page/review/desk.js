@@ -25,14 +25,14 @@ await Promise.all(
 export function Place({ address, isShown }) {
   const id = address.split("/")[1];
   const { result: desk, failure } = useQuery("review_desk", { id });
-  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const content = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => {
     navigation.set({ title: _("Peer review") });
-    frame.current?.focus();
+    content.current?.focus();
   }, []);
   return html`
-    <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-label=${_("Peer review")}>
-      <div class="place-content review-desk">
+    <section id="place" class="pane" tabindex="0" inert=${!isShown} aria-label=${_("Peer review")}>
+      <div class="place-content review-desk" ref=${content} tabindex="-1">
         <${PageHeader} title=${desk?.title ?? _("Peer review")} facts=${[desk?.authors]}
           parent=${{ label: _("Peer reviews"), onClick: () => go(desk ? `reviews/${desk.assignment}` : "reviews") }}>
           <${Progress} result=${desk} failure=${failure} />

@@ -63,15 +63,18 @@ export function FilterBar({ conditions, view, onChange, onEnter }) {
 
   return html`
     <div class="filter-bar" role="group" aria-label=${_("Filters")}>
-      <div class="main-filters ${isOpen ? "" : "is-short"}">
-        <${Typed} name="search" label=${_("Search by name")} hint=${_("Search by name")} value=${conditions.search ?? ""}
-          onChange=${onChange} onEnter=${onEnter} />
+      <div class="toolbar main-filters ${isOpen ? "" : "is-short"}">
+        <div class="search">
+          ${icon("search")}
+          <${Typed} name="search" label=${_("Search by name")} hint=${_("Search by name")} value=${conditions.search ?? ""}
+            onChange=${onChange} onEnter=${onEnter} />
+        </div>
         ${section && html`<${Select} name="section" label=${_("Section")} value=${section.value} choices=${sections} onChange=${onChange} />`}
         ${select("assignment", _("Assignment"), _("All assignments"))}
         ${select("state", _("State"), _("Any state"))}
-        <button type="button" class="button" aria-pressed=${conditions.behind === "yes"}
+        <button type="button" class="chip" aria-pressed=${conditions.behind === "yes"}
           onClick=${() => onChange({ behind: conditions.behind === "yes" ? "" : "yes" })}>${_("Falling behind")}</button>
-        <button type="button" class="button" ref=${opener} aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>
+        <button type="button" class="chip" ref=${opener} aria-expanded=${isOpen} onClick=${() => setOpen(!isOpen)}>
           ${_("More filters")}${icon(isOpen ? "up" : "down")}
         </button>
       </div>
