@@ -7,7 +7,7 @@ import json
 import pytest
 
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
-from tests.bot.web.room import announce, set_assignment
+from tests.bot.web.room import Room, announce, set_assignment
 from tests.bot.web.test_overview import hand_in, overview, showing
 
 pytestmark = pytest.mark.slow
@@ -276,3 +276,9 @@ async def test_only_staff_get_unpublished_announcements_and_their_menu(room) -> 
         await grace.press("Unpublish")
     assert "No lecture" in json.dumps(await place(grace, "announcements"))
     assert "No lecture" not in json.dumps(await place(ada, "announcements"))
+
+
+async def test_an_empty_place_offers_no_other_empty_list(room: Room) -> None:
+    grace, ada = await room.open("grace"), await room.open("ada")
+    assert (await grace.act("pending", {}))["result"]["buttons"] == []
+    assert (await ada.act("grades", {}))["result"]["related"] == []

@@ -266,3 +266,9 @@ async def test_a_long_total_keeps_its_first_digit_while_the_import_is_open(site)
         text.selectNodeContents(cell);
         return text.getBoundingClientRect().left >= cell.getBoundingClientRect().left;
     }""")
+
+
+async def test_an_empty_gradebook_has_no_prominent_button(site) -> None:
+    grace = await site.open("grace", fragment="#gradebook")
+    await expect(grace.view_button("Release draft grades")).to_be_visible()
+    await expect(grace.view.locator(".primary")).to_have_count(0)
