@@ -97,7 +97,8 @@ async def _coming(
     weeks: Sequence[Week],
     outstanding: Mapping[str, Row | None],
 ) -> list[Row]:
-    """The next deadlines and publications. An assignment that is due soon names who has not handed in."""
+    """The next deadlines and publications. An assignment that is due soon names who has not handed in, and
+    no other row displaces it."""
     calendar, dated = chat.calendar, list[tuple[datetime, Row]]()
 
     def add_publication(at: datetime | None, opener: Button) -> None:
@@ -120,7 +121,8 @@ async def _coming(
             add_publication(
                 item.delayed_until or item.at, button(scheduled_label(item), "scheduled", item.id)
             )
-    return [row for _at, row in sorted(dated, key=lambda each: each[0])[:COMING_SHOWN]]
+    shown = sorted(dated, key=lambda each: (each[1] not in outstanding.values(), each[0]))[:COMING_SHOWN]
+    return [row for _at, row in sorted(shown, key=lambda each: each[0])]
 
 
 def _nearest(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
