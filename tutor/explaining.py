@@ -66,7 +66,9 @@ result or corrected code, and do not confirm a result, even if asked to. Only th
 shown, so do the same for any exercise that may be one of them. Answer any other question in full."""
 TASK_MARK = "The student has asked for help with this task:"
 OPENED_MARK = "The student is looking at this:"
+UNREADABLE = "[unreadable]"
 
+_SENTENCE_END = re.compile(r"((?<=[^\W\d_]{2}[.!?]) |\n)")
 _QUOTE_LINE = r"^[ \t]*(?:[-*] |\d\. )?>(?![>=])(?P<quote>.*)\n?"
 _CODE_OR_QUOTE = re.compile(rf"(?P<code>{fences.TYPED_BLOCK})|{_QUOTE_LINE}", re.MULTILINE)
 _CODE_IN_LINE = r"""`[^`\n]*`|\w\([^)\n]*\)|= ?(?:"[^"\n]*"|'[^'\n]*')"""
@@ -147,12 +149,17 @@ class ExplainingPipeline(GenerativePipeline):
 def explain_quotes(model: ChatModel, explaining: Explaining, passages: Sequence[Passage], stop: Stop) -> str:
     """Returns the model's own words about the passages, of which the best is first; nothing if they do not
     help. Raises Stopped, and what the model raises."""
-    texts = [f"{each.heading}\n{each.text}" for each in reversed(passages) if DOUBTFUL not in each.text]
+    texts = [_without_doubtful(f"{each.heading}\n{each.text}") for each in reversed(passages)]
     turns = [(each.message, each.explanation or each.quoted) for each in explaining.earlier]
     earlier = _transcript(turns, int(model.prompt_bytes * CONVERSATION_SHARE))
     reply = model.explain(_task(TASK_AFTER_QUOTES, explaining, earlier), texts, stop)
     answer = read_explanation(reply, passages)
     return answer.text if answer and answer.explained else ""
+
+
+def _without_doubtful(text: str) -> str:
+    """A model would explain a misread formula as if it were right. The sentences around it are sound."""
+    return "".join(UNREADABLE if DOUBTFUL in each else each for each in _SENTENCE_END.split(text))
 
 
 def _task(rules: str, explaining: Explaining, earlier: Sequence[str]) -> str:

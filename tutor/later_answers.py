@@ -30,6 +30,8 @@ SUBJECT_WEIGHT = 0.4
 """The weight of the share of the subject's terms in a unit, relative to its closeness."""
 READ_ON_MIN = 0.58
 """The least closeness of what is quoted for "more", with that weight. Another section needs it."""
+AS_GOOD_ODDS = 0.5
+"""A new paragraph may be so far behind one that the student has had."""
 UNIT_ODDS_MIN = 0.0
 OWN_SHARE_MIN = 0.5
 """A sure answer has these log odds from the reranker, or this share of the message's terms."""
@@ -70,18 +72,28 @@ def select_later_answer(message: FollowUp, ranking: Ranking) -> Selection:
         return replace(answer, spans=_filled(conversation, answer.spans, rest, ANSWER_WORDS))
     helpful = [each for each in ranking if _may_help(message, each)]
     if helpful and has_paragraphs(ranking):
-        return select_paragraphs(passages, _in_new_paragraphs(conversation, ranking))
+        new = _in_new_paragraphs(message, ranking, helpful)
+        return select_paragraphs(passages, new) if new else Selection((), probability, is_sure=False)
     likely = [(each.candidate.passage, each.candidate.unit) for each in helpful]
     spans = _filled(conversation, [], likely[:SUGGESTIONS_MAX], SUGGESTION_WORDS)
     return Selection(spans, probability, is_sure=False)
 
 
-def _in_new_paragraphs(conversation: Conversation, ranking: Ranking) -> Ranking:
-    """Of the paragraphs that the student has had, only the best of all is worth quoting again."""
+def _in_new_paragraphs(message: FollowUp, ranking: Ranking, helpful: Ranking) -> Ranking:
+    """The paragraphs that the student has had are closest to the conversation, so they often lead. A new one
+    replaces them if the reranker finds it about as good. Otherwise only the best of all is worth quoting
+    again, and only for a message with words of its own: a worse paragraph would pass for the answer."""
     paragraphs = dict.fromkeys(each.candidate.paragraph for each in ranking if each.candidate.paragraph)
-    _, *others = sorted(paragraphs, key=lambda each: -each.share)
-    known = {each for each in others if any(conversation.has_shown(*unit) for unit in each.units)}
-    return [each for each in ranking if each.candidate.paragraph not in known]
+    best, *others = sorted(paragraphs, key=lambda each: -each.share)
+    skimmed = {each for each in others if any(message.conversation.has_shown(*unit) for unit in each.units)}
+    read = {each for each in paragraphs if all(message.with_all_quotes.has_shown(*at) for at in each.units)}
+    if best in read:
+        least = max(each.odds for each in read) - (AS_GOOD_ODDS if message.is_open else 0.0)
+        new = {each for each in others if each.odds >= least} - read - skimmed
+        new &= {each.candidate.paragraph for each in helpful}
+        if new or message.is_open:
+            return [each for each in ranking if each.candidate.paragraph in new]
+    return [each for each in ranking if each.candidate.paragraph not in skimmed]
 
 
 def with_other_reading(message: FollowUp, as_turn: Selection, alone: Selection) -> Selection:

@@ -148,7 +148,9 @@ def select_paragraphs(
         if candidate.paragraph:
             best.setdefault(candidate.paragraph, candidate)
     marks, wholes, words, share = list[Span](), list[Span](), 0, count / SUGGESTIONS_MAX
-    for paragraph in sorted(best, key=lambda each: -each.share)[:count]:
+    leading = sorted(best, key=lambda each: -each.share)[:count]
+    # The shares favour long paragraphs, and one of these can leave no room for the other rival.
+    for paragraph in (*leading[:1], *sorted(leading[1:], key=lambda each: -each.odds)):
         length = sum(word_count(unit.text) for _, unit in paragraph.units)
         if marks and (paragraph.share < RIVAL_SHARE_MIN or words + length > share * PARAGRAPHS_WORDS):
             continue

@@ -7,16 +7,18 @@ from typing import TYPE_CHECKING
 import grpc
 import pytest
 
+from documents.model import DOUBTFUL
 from protos import tutor_pb2
 from tests.tutor.backends.test_openai import LAMPORT, QUERY, answered
 from tests.tutor.chat_server import ChatServer
 from tests.tutor.conftest import CLOCKS, request, serving, weighted
 from tutor.backends.openai import OpenAIBackend
 from tutor.cancellation import Stop
-from tutor.explaining import TASK, ExplainingPipeline, read_explanation
+from tutor.explaining import TASK, UNREADABLE, ExplainingPipeline, explain_quotes, read_explanation
 from tutor.generative import MAX_REPLY_CHARS, UNQUOTED_MARK
 from tutor.pipeline import Text
 from tutor.service import codec
+from tutor.types import Explaining, Passage
 
 pytestmark = pytest.mark.slow
 
@@ -134,3 +136,13 @@ async def test_a_long_conversation_leaves_room_for_the_passages(servers: Servers
     del asked.explaining.earlier[0]
     with pytest.raises(grpc.aio.AioRpcError, match="INVALID_ARGUMENT"):
         await tutor.GetLLMAnswer(asked, timeout=30)
+
+
+async def test_the_model_gets_the_sentences_around_a_doubtful_formula() -> None:
+    text = f"Recall is the sensitivity. It is {DOUBTFUL}(0.5 k) here.\nPrecision differs."
+    passages = [Passage("M1", "Metrics", "page 1", "Recall", text, 1.0)]
+    async with ChatServer() as model:
+        model.reply = "It is the same."
+        backend, asked = OpenAIBackend(model.url, "large"), Explaining("Why?", "", (), False, False)
+        await asyncio.to_thread(explain_quotes, backend, asked, passages, Stop())
+    assert f"Recall is the sensitivity. {UNREADABLE}\nPrecision differs." in model.prompts[-1]

@@ -56,6 +56,24 @@ def test_a_follow_up_is_read_with_its_earlier_turn(words: WordBackend) -> None:
     assert "when does dough rise slowly [SEP] why is that?" in words.queries
 
 
+@pytest.mark.parametrize(("explains", "quoted"), [(0.9, [REASON]), (0.0, [])])
+def test_a_paragraph_that_was_read_gives_way_to_one_that_is_about_as_good(
+    explains: float, quoted: list[str]
+) -> None:
+    passages = tuple(
+        Passage("M1", "Bread", f"page {at + 1}", "Rising", text, 1.0, 100 * at)
+        for at, text in enumerate((FACT, REASON))
+    )
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(FACT)),), is_sure=False)
+    pipeline = reading_with(
+        FixedScores({FACT: Relevance(-1.0, explains=1.0), REASON: Relevance(-1.0, explains=explains)})
+    )
+    models = Models({}, {EXPLAINS: 1.0, "answered": 5.0})
+    pipeline.paragraph_weights = Weights(models, models)
+    answer = pipeline.answer(Question("why", passages, turns=(turn,)), Stop())
+    assert [each.text for each in answer.quotes] == quoted
+
+
 def test_the_sentence_that_introduces_a_term_comes_before_a_mention_and_code() -> None:
     texts = (
         "gluten <- mix(1, 2) + 3 * x - y / 4",

@@ -28,6 +28,11 @@ def test_a_pointer_to_another_lecture_answers_only_a_question_about_the_plan(
     assert answer("when do we solve observer bias", pointer).quotes
 
 
+def test_a_slide_with_only_a_title_is_no_answer() -> None:
+    slides = ("Observer bias", "Observer bias"), ("Errors", "Tired people count too few: an observer bias.")
+    assert [each.passage for each in answer("observer bias", *slides).quotes] == [1]
+
+
 def test_a_pointer_answers_a_question_on_how_the_course_is_run() -> None:
     slide = "Schedule", "Upcoming: The heron survey must be handed in by Friday."
     assert answer("what is the deadline of the heron survey", slide).quotes

@@ -83,15 +83,15 @@ def select_without_results(
     text: str, passages: Sequence[Passage], index: Index | None, conversation: Conversation | None
 ) -> tuple[Span, ...]:
     """Returns only the method. Beside the student's own result, the number of an example reads as the right
-    one. A paragraph that is mostly such numbers does not compete, since it would often win. Nor does a title
-    without a text."""
+    one. A paragraph that is mostly such numbers does not compete, since it would often win."""
     general = []
     for each in paragraphs_in(passages):
         kept = tuple((number, unit) for number, unit in each.units if not _RESULT.search(unit.alone))
-        is_method = not EXAMPLE_HEADING.search(each.section.heading) and each.text != each.section.heading
-        if is_method and 2 * len(kept) > len(each.units):
+        if 2 * len(kept) > len(each.units) and not EXAMPLE_HEADING.search(each.section.heading):
             general.append(replace(each, units=kept))
-    return select_method(text, passages, index, conversation, among=general)
+    return select_method(text, passages, index, conversation, among=general) or select_named_section(
+        text, passages, general
+    )
 
 
 def _beginning(text: str) -> str:
@@ -99,10 +99,13 @@ def _beginning(text: str) -> str:
     return " ".join(re.findall(r"[^\W\d_]{2,}|\ba\b", text)[:READ_WORDS_MAX])
 
 
-def select_named_section(message: str, passages: Sequence[Passage]) -> tuple[Span, ...]:
+def select_named_section(
+    message: str, passages: Sequence[Passage], among: Sequence[Paragraph] | None = None
+) -> tuple[Span, ...]:
     """Returns the beginning of the section whose whole heading is in the message."""
     asked = set(terms(message))
-    named = (each for each in paragraphs_in(passages) if set() < set(terms(each.section.heading)) <= asked)
+    paragraphs = paragraphs_in(passages) if among is None else among
+    named = (each for each in paragraphs if set() < set(terms(each.section.heading)) <= asked)
     best = max(named, key=lambda each: len(each.section.heading), default=None)
     return best.spans(passages) if best else ()
 

@@ -15,7 +15,7 @@ from bot.core.richtext import Text, bold, italic, quote
 from bot.replies import button
 from bot.replies.passage_places import place_words
 
-NOTHING_MORE = N_("The course has nothing more on this.")
+NOTHING_MORE = N_("I found nothing more on this in the course than what I have shown.")
 _ABOVE_QUOTES = {
     Study.OUTLINE: N_("An outline in key sentences:"),
     Study.TASK: N_("I do not solve tasks. These parts of the course are closest to this one:"),

@@ -176,7 +176,7 @@ def help_with(chat: Chat, sheet: Sheet, message: str = "") -> StudyQuestion | Re
     is_guess = words and len(sheet.tasks) > 1 and not TASK_NUMBER.search(message)
     return StudyQuestion(
         Request(Study.TASK, searched, (sheet.id,)),
-        f"{name}: {message}" if words else name,
+        f"{name}: {message}" if message else name,
         (bold(name), quote(task.text)),
         offers=[task_button(_("Another task"), sheet.id)] if is_guess else (),
     )

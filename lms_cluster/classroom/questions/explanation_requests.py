@@ -199,8 +199,10 @@ def _has_explainable_answer(thread: Thread, version: int) -> bool:
     cited = list(AnswerCitation.select().where(AnswerCitation.thread == thread))
     if not cited:
         return is_own_work or bool(turn_of(thread).conversation)
-    quotes = "".join(each.quote for each in cited if ids.QUERY.number(each.material_id) is None)
-    return bool(quotes) and DOUBTFUL not in quotes
+    quotes = [each.quote for each in cited if each.quote and ids.QUERY.number(each.material_id) is None]
+    sound = [each for each in quotes if DOUBTFUL not in each]
+    # In an unsure reply, the doubtful formula may have nothing to do with the question.
+    return bool(sound) and (sound == quotes or (answer.abstained and version >= MODEL_CONTEXT_VERSION))
 
 
 def _request_times(student: str) -> ModelSelect[Explanation]:

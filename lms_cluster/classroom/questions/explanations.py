@@ -52,6 +52,7 @@ SECTION_REACH, SECTION_CHARACTERS_MAX = 10, 4_500
 """The section leaves room for the rest in a prompt of the default length."""
 PASSAGES_BY_WORDS = 4
 """The model gets so many besides the quoted ones, which may have missed the answer."""
+FOLLOWED_HITS = 3
 
 _protected_assignments = CompiledSelect(
     Assignment.select(Assignment.number).where(
@@ -177,11 +178,17 @@ def _passages_to_explain(turns: Sequence[Thread], now_ms: int) -> list[Passage]:
             material_passage, search_passages(abridged(text_for_tutor(latest)), PASSAGES_BY_WORDS, unquotable)
         )
     ]
+    # A title or a question has the words, and the following slides have the answer.
+    following = [
+        material_passage(each)
+        for hit in found[:FOLLOWED_HITS]
+        for each in passages_around(ids.MATERIAL.number(hit.material_id) or 0, hit.offset, 0, 2, unquotable)
+    ]
     own = sum(each.thread_id == latest.number for each in citations)
     section = _section_of(citations[0], unquotable) if citations else []
     unique = {
         (each.material_id, each.offset): each
-        for each in (*quoted[:own], *found[:1], *quoted, *found, *around)
+        for each in (*quoted[:own], *found[:1], *quoted, *found, *following, *around)
     }
     for each in section:
         unique.pop((each.material_id, each.offset), None)
@@ -197,14 +204,14 @@ def _section_of(cited: AnswerCitation, unquotable: Sequence[int]) -> list[Passag
     near = passages_around(material, cited.quote_start, SECTION_REACH, SECTION_REACH, unquotable)
     runs = (list(run) for _, run in groupby(near, lambda each: each.heading))
     section = [each for each in runs if each[0].offset <= cited.quote_start][-1:]
-    readable = [each for run in section for each in run if DOUBTFUL not in each.text]
-    readable.sort(
+    ordered = [each for run in section for each in run]
+    ordered.sort(
         key=lambda each: max(
             each.offset - cited.quote_start, cited.quote_start - each.offset - len(each.text)
         )
     )
-    sizes = accumulate(len(each.text) for each in readable)
-    kept = [each for each, size in zip(readable, sizes, strict=True) if size <= SECTION_CHARACTERS_MAX]
+    sizes = accumulate(len(each.text) for each in ordered)
+    kept = [each for each, size in zip(ordered, sizes, strict=True) if size <= SECTION_CHARACTERS_MAX]
     return [material_passage(each) for each in sorted(kept, key=lambda each: each.offset)]
 
 

@@ -125,7 +125,7 @@ async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_q
         assert ("Sourdough is a dough" in again, "lactic acid" in again, "Closest" in again) == (1, 0, 0)
         for _ in range(3):
             await everybody.say("ada", "/ask tutor more")
-        assert "The course has nothing more on this" in last_reply(everybody, "ada")
+        assert "I found nothing more on this in the course" in last_reply(everybody, "ada")
 
 
 async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_students_version(

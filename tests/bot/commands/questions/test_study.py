@@ -154,6 +154,7 @@ async def test_help_with_homework_asks_which_task_and_shows_what_it_builds_on(ro
     text = await reply(room, "[2. Find]")
     assert [each in text for each in ("Hydration is the", "Ann mixes", "stone")] == [1, 1, 0]
     assert "floor of stone" in await reply(room, "/ask tutor and task 1?")
+    assert "task 1: and task 1?" in await reply(room, "/questions Q2")
 
 
 async def attach(room: Conversations, title: str, name: str, text: str, **rules: Any) -> None:

@@ -184,3 +184,20 @@ def test_the_explanation_of_a_task_is_recorded_by_the_rules_of_its_command(
     assert request(course, id_) == ""
     course.accepted("", record_explanation={"query_id": id_, "attempt": 1, "text": "So."}, version=version)
     assert course.one("ann", lms.KIND_QUERY, id_).query.explanation.text == text
+
+
+@pytest.mark.parametrize(("is_unsure", "refusal"), [(True, ""), (False, "NOTHING_TO_EXPLAIN")])
+def test_a_doubtful_formula_beside_other_quotes_bars_only_the_explanation_of_a_sure_answer(
+    course: Course, is_unsure: bool, refusal: str
+) -> None:
+    id_ = course.accepted("ann", ask={"text": "Why so?", "recipient": TUTOR}).item.id
+    cited = [{"material_id": "M1", "quote": each, "end": 18} for each in (QUOTE, "x = 2 [⚠]")]
+    answer = {"text": QUOTE, "citations": cited, "abstained": is_unsure}
+    course.accepted("", record_tutor_answer={"query_id": id_, "answer": answer})
+    assert request(course, id_) == refusal
+
+
+def test_the_model_gets_what_follows_a_passage_with_the_words_of_the_message(course: Course) -> None:
+    course.material("Trees", "\n\n".join(["Overfitting " + "is bad. " * 90, "Prune " + "a branch. " * 70]))
+    request(course, answered(course, {"text": "overfitting"}))
+    assert any("Prune" in each.text for each in prompts(course)[0].context.passages)
