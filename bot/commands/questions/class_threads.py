@@ -139,15 +139,17 @@ async def _receipt(chat: Chat, receipt: Receipt[str], text: str, *, endorses: bo
     return replace(sent, on_reply=reply_call(chat.role, receipt.item))
 
 
-class PostArgs(Posting):
+class PostArgs(Prepared):
+    text: str | None
+    files: tuple[FileRef, ...]
     about: str | None
     conversation: str | None
 
 
-async def _with_conversation(chat: Chat, values: PostArgs) -> PostArgs:
-    """The text of a post that a button has begun: the student's messages, and what the tutor has shown."""
+async def _text_of_post(chat: Chat, values: PostArgs) -> str:
+    """A post that a button has begun also has the student's messages, and what the tutor has shown."""
     if not values["conversation"]:
-        return values
+        return values["text"] or ""
     thread = await chat.lms.tutor_turn(values["conversation"])
     if not thread.own or thread.tutor.is_about_feedback:
         raise BadValue(_("This conversation cannot be posted to the class."))
@@ -156,13 +158,13 @@ async def _with_conversation(chat: Chat, values: PostArgs) -> PostArgs:
     parts = [values["text"] or "", "\n".join(asked)]
     if read:
         parts.append(_("The tutor has shown me: {sources}", sources="; ".join(read)))
-    return {**values, "text": "\n\n".join(filter(None, parts))[:POST_CHARACTERS_MAX]}
+    return "\n\n".join(filter(None, parts))[:POST_CHARACTERS_MAX]
 
 
 async def preview_post(chat: Chat, values: PostArgs) -> Card:
-    values = await _with_conversation(chat, values)
-    found = await suggestions(chat, values["text"]) if chat.role is Role.STUDENT else []
-    return await _post_card(chat, _("Post this to the class?"), values, None, *found)
+    posting = Posting(text=await _text_of_post(chat, values), files=values["files"])
+    found = await suggestions(chat, posting["text"]) if chat.role is Role.STUDENT else []
+    return await _post_card(chat, _("Post this to the class?"), posting, None, *found)
 
 
 @router.command(
@@ -185,18 +187,18 @@ async def preview_post(chat: Chat, values: PostArgs) -> Card:
     recipient=lambda words, item: _("Post to the class"),
 )
 async def post(chat: Chat, values: PostArgs) -> Reply:
-    values = await _with_conversation(chat, values)
+    text = await _text_of_post(chat, values)
     receipt = await asking(chat).post(
         chat.request_id,
         NewThread(
-            text=values["text"],
+            text=text,
             audience=ThreadAudience.CLASS,
             named=values.get(PREPARED) == _NAMED,
             subject_id=values["about"] or "",
             files=await upload_post_files(chat, values["files"], named=values.get(PREPARED) == _NAMED),
         ),
     )
-    return await _receipt(chat, receipt, values["text"])
+    return await _receipt(chat, receipt, text)
 
 
 @Replaceable

@@ -163,7 +163,7 @@ async def test_an_abstention_is_neither_helpful_nor_wrong_and_no_draft(
     classroom.set_tutor(silent)
     ada, grace = await chat("ada"), await chat("grace")
     asked = await ask(ada, to=Recipient.TUTOR)
-    assert labels(asked) == ["Ask the instructor"]
+    assert labels(asked) == ["Ask the instructor", "Ask the class"]
     assert data(asked, "Ask the instructor") == "followup:Q1:"
     assert "Send the tutor's answer" not in labels(await grace.run("questions", question="Q1"))
     with pytest.raises(BadValue, match="no answer"):

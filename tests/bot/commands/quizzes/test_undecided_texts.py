@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from hashlib import sha256
 
@@ -64,8 +65,7 @@ async def test_staff_learn_of_a_text_and_it_keeps_its_time_until_the_press(cours
     work = await lms(course, "grace").get(Submission, "S6")
     assert (NOTE in work.text, work.held) == (True, FIRST not in before)
     assert text not in repr(course.rows())
-    (zeros,) = [each for each in (await said(course, "grace: /missing A8")).split("\n") if "nothing" in each]
-    assert "Ada" not in zeros
+    assert "Ada" not in await zeros(course)
     await course.press("ada", use)
     await course.play("grace: /submissions accept=S7")
     work = await lms(course, "grace").get(Submission, "S8")
@@ -226,7 +226,8 @@ async def hold(course, why, text):
 
 
 async def zeros(course):
-    return next(each for each in (await said(course, "grace: /missing A8")).split("\n") if "nothing" in each)
+    """The students who would get 0 points."""
+    return re.search(r"No submission\n((?:• .*\n)+)", await said(course, "grace: /missing A8"))[1]
 
 
 async def unavailable(*_args, **_options):
@@ -472,7 +473,7 @@ async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zer
 
 @pytest.mark.parametrize(
     "release",
-    ["/release S6", "/release A8", "/release A8 count=1", "[Release it]", "/pending A8 | [Release 1]"],
+    ["/release S6", "/release A8", "/release A8 count=1", "[Release to]", "/pending A8 | [Release 1]"],
 )
 async def test_staff_are_asked_before_a_grade_is_released_while_a_fuller_text_waits(course, release):
     await course.play(f"ada: {FIRST} | {NEW_SESSION} | {SECOND}")

@@ -58,7 +58,7 @@ async def test_missing_work_leaves_out_a_section_that_still_has_time(chat: Chats
     clock.pass_by(timedelta(days=2))
     shown = (await grace.card("missing", assignment="A1")).text.plain
     assert "Give 2 students" in shown
-    assert "still has time: Linus" in shown
+    assert "Not due yet, because of an extension: Linus" in shown
 
 
 async def test_another_attempt_keeps_the_due_date_of_the_section(chat: Chats, clock: Clock) -> None:

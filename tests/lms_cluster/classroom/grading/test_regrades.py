@@ -96,7 +96,7 @@ def test_only_a_released_grade_can_be_looked_at_again(course: Course) -> None:
     course.grade(course.submission("ann", assignment))
     refusal = course.refused("ann", request_regrade=request)
     assert (refusal.code, refusal.reason) == (9, "NO_RELEASED_GRADE")
-    assert "released" in refusal.message
+    assert "once you have your grade" in refusal.message
     unknown = NewRegrade(assignment_id="A9", reason="Why?")
     assert course.refused("ann", request_regrade=unknown).reason == "NO_SUCH_ITEM"
 
