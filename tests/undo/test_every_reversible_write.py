@@ -116,7 +116,9 @@ class ReplicatedCourse(Course):
 
     async def _propose(self, command: Command) -> Outcome:
         if command.HasField("set_course_details"):  # as a node does. Otherwise its keys would seem edited
-            add_configuration(command.set_course_details, self._cluster.nodes[self._leader]._services.reader.configured)
+            add_configuration(
+                command.set_course_details, self._cluster.nodes[self._leader]._services.reader.configured
+            )
 
         async def attempt() -> list[Outcome]:
             node = self._cluster.nodes[self._leader]._raft_node

@@ -68,7 +68,9 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
         await page.keyboard.press("Enter")
         await expect(grace.view_button(f"More about {new}")).to_be_focused()
     await expect(items).to_have_text(["Owls", "Census", "herons"])
-    await expect(view.get_by_role("rowgroup").get_by_role("heading")).to_have_text(["Week 2: Bats", "Week 1: Birds"])
+    await expect(view.get_by_role("rowgroup").get_by_role("heading")).to_have_text(
+        ["Week 2: Bats", "Week 1: Birds"]
+    )
 
     await week.get_by_role("button", name="Add a quiz").click()
     await view.get_by_label("Title").fill("Check")
