@@ -147,23 +147,23 @@ def select_paragraphs(
     for candidate in (each.candidate for each in ranking):
         if candidate.paragraph:
             best.setdefault(candidate.paragraph, candidate)
-    marks, wholes, words, share = list[Span](), list[Span](), 0, count / SUGGESTIONS_MAX
     leading = sorted(best, key=lambda each: -each.share)[:count]
+    kept, words, share = list[ReadParagraph](), 0, count / SUGGESTIONS_MAX
     # The shares favour long paragraphs, and one of these can leave no room for the other rival.
     for paragraph in (*leading[:1], *sorted(leading[1:], key=lambda each: -each.odds)):
         length = sum(word_count(unit.text) for _, unit in paragraph.units)
-        if marks and (paragraph.share < RIVAL_SHARE_MIN or words + length > share * PARAGRAPHS_WORDS):
-            continue
-        marks += spans_of(best[paragraph].passage, [_cut(best[paragraph].unit)])
-        wholes += _whole(paragraph)
-        words += length
+        if not kept or (paragraph.share >= RIVAL_SHARE_MIN and words + length <= share * PARAGRAPHS_WORDS):
+            kept.append(paragraph)
+            words += length
+    shown = [each for each in leading if each in kept]
+    marks = [span for each in shown for span in spans_of(best[each].passage, [_cut(best[each].unit)])]
     return Selection(
         joined(passages, marks),
         ranking[0].probability,
         is_sure=False,
         share=share,
         reads_on=True,
-        paragraphs=tuple(wholes),
+        paragraphs=tuple(span for each in shown for span in _whole(each)),
     )
 
 

@@ -43,6 +43,19 @@ def test_a_sentence_with_the_words_of_a_why_is_sure_only_if_its_paragraph_explai
     assert reading_with(scores).answer(Question(asked, notes(FACT, REASON)), Stop()).mode is mode
 
 
+def test_a_long_rival_leaves_room_for_one_that_explains_better() -> None:
+    long = " ".join(f"Dough rises slowly in cold room {at}, wait." for at in range(16))
+    first = long.replace("wait", "rest")
+    explains = {"rest": 1.0, "wait": 0.0, REASON: 0.5}
+    pipeline = reading_with(
+        FixedScores({each: Relevance(1.0, explains=odds) for each, odds in explains.items()})
+    )
+    models = Models({}, {"length": 0.6, EXPLAINS: 0.3})
+    pipeline.paragraph_weights = Weights(models, models)
+    answer = pipeline.answer(Question(WHY, notes(first, long, REASON)), Stop())
+    assert REASON in [each.text for each in answer.quotes]
+
+
 def test_an_entry_of_the_faq_competes_with_the_paragraphs() -> None:
     fact, entry = notes(FACT, "The yeast is asleep.")
     scores = FixedScores({FACT: Relevance(1.0, explains=1.0), entry.text: Relevance(8.0)})

@@ -50,9 +50,8 @@ LATEST_TURNS = 3
 HIGHLIGHTS_CHARACTERS_MAX = 400
 SECTION_REACH, SECTION_CHARACTERS_MAX = 10, 4_500
 """The section leaves room for the rest in a prompt of the default length."""
-PASSAGES_BY_WORDS = 4
+PASSAGES_BY_WORDS = 5
 """The model gets so many besides the quoted ones, which may have missed the answer."""
-FOLLOWED_HITS = 3
 
 _protected_assignments = CompiledSelect(
     Assignment.select(Assignment.number).where(
@@ -173,15 +172,11 @@ def _passages_to_explain(turns: Sequence[Thread], now_ms: int) -> list[Passage]:
             each for each in near if cited.quote_start - len(each.text) < each.offset < cited.quote_end
         ]
         around += near
-    found = [
-        *map(
-            material_passage, search_passages(abridged(text_for_tutor(latest)), PASSAGES_BY_WORDS, unquotable)
-        )
-    ]
+    found = _found_by_words(latest, unquotable)
     # A title or a question has the words, and the following slides have the answer.
     following = [
         material_passage(each)
-        for hit in found[:FOLLOWED_HITS]
+        for hit in found
         for each in passages_around(ids.MATERIAL.number(hit.material_id) or 0, hit.offset, 0, 2, unquotable)
     ]
     own = sum(each.thread_id == latest.number for each in citations)
@@ -195,6 +190,16 @@ def _passages_to_explain(turns: Sequence[Thread], now_ms: int) -> list[Passage]:
     if section:
         section[0].text = "\n\n".join(each.text for each in section)
     return [*section[:1], *unique.values()][:PASSAGES_MAX]
+
+
+def _found_by_words(turn: Thread, unquotable: Sequence[int]) -> list[Passage]:
+    """One passage for each heading, since a deck can repeat its agenda before every part."""
+    best: dict[tuple[str, object], Passage] = {}
+    for each in map(
+        material_passage, search_passages(abridged(text_for_tutor(turn)), PASSAGES_MAX, unquotable)
+    ):
+        best.setdefault((each.material_id, each.heading or each.offset), each)
+    return list(best.values())[:PASSAGES_BY_WORDS]
 
 
 def _section_of(cited: AnswerCitation, unquotable: Sequence[int]) -> list[Passage]:

@@ -198,6 +198,13 @@ def test_a_doubtful_formula_beside_other_quotes_bars_only_the_explanation_of_a_s
 
 
 def test_the_model_gets_what_follows_a_passage_with_the_words_of_the_message(course: Course) -> None:
-    course.material("Trees", "\n\n".join(["Overfitting " + "is bad. " * 90, "Prune " + "a branch. " * 70]))
+    agendas = [("Agenda", f"Overfitting, overfitting {number}") for number in range(6)]
+    slides = [*agendas, *3 * [("Roots", "Roots")], ("Risks", "Why is overfitting bad?"), ("Cure", "Prune.")]
+    sections = [
+        {"place": f"page {number}", "heading": heading, "text": text}
+        for number, (heading, text) in enumerate(slides, 1)
+    ]
+    material = lms.NewMaterial(title="Trees", file=course.upload("grace", b"Trees", "trees.txt"))
+    course.accepted("grace", publish_material={"material": material, "sections": sections})
     request(course, answered(course, {"text": "overfitting"}))
     assert any("Prune" in each.text for each in prompts(course)[0].context.passages)
