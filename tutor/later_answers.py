@@ -122,7 +122,8 @@ def without_repetition(message: FollowUp, selection: Selection) -> Selection:
         if not read.has_quoted(span):
             return True
         if message.is_open:
-            return selection.is_sure and not read.has_highlighted(span)
+            is_other_answer = not (message.asks_to_see or read.repeats(selection.spans))
+            return selection.is_sure and (is_other_answer or not read.has_highlighted(span))
         has_words = message.share_in(terms(read.text(span))) >= OWN_SHARE_MIN
         return has_words if read.has_highlighted(span) else has_words or span == selection.spans[0]
 

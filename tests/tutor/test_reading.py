@@ -87,6 +87,14 @@ def test_a_paragraph_that_was_read_gives_way_to_one_that_is_about_as_good(
     assert [each.text for each in answer.quotes] == quoted
 
 
+def test_a_highlight_that_surely_answers_the_follow_up_is_quoted_again() -> None:
+    cause = "Dough rises slowly because yeast makes less gas in a cold room."
+    text = f"{FACT} {cause}"
+    turn = Turn("when does dough rise slowly", (Place("M1", 0, len(text)),), is_sure=True)
+    pipeline = Pipeline(FixedScores({cause: Relevance(8.0)}), weighted(0.5, unit=1.0))
+    assert pipeline.answer(Question("why", notes(text), turns=(turn,)), Stop()).text == cause
+
+
 def test_the_sentence_that_introduces_a_term_comes_before_a_mention_and_code() -> None:
     texts = (
         "gluten <- mix(1, 2) + 3 * x - y / 4",
