@@ -1,4 +1,4 @@
-"""Which passages a message about handing in gets. docs/tutor.md has the figures for the real embedder."""
+"""Which passages a message about handing in gets."""
 
 import pytest
 
