@@ -118,9 +118,8 @@ class Reader:
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
         if dialog and may_correct and (correction := await _correction(dialog, message, whole)):
             return correction
-        if dialog is None and (
-            chosen := await answer_to_choice(message, whole) or await practice_without(message, whole)
-        ):
+        chosen = await answer_to_choice(message, whole) if dialog is None else None
+        if open_dialog is None and (chosen := chosen or await practice_without(message, whole)):
             return chosen
         if _LATE_ANSWER.fullmatch(line):
             return None

@@ -378,3 +378,16 @@ async def test_a_favour_that_is_called_an_exception_leaves_nobody_out(course: Co
             await staff.press("Grant an extension")
         assert staff.state.dialog.words["student"] == "bilal"
         await staff.say("/cancel")
+
+
+@pytest.mark.parametrize("before", ["What is partial failure?", "quiz me on herons", "quiz me on Raft"])
+async def test_practice_keeps_what_is_left_out_after_another_request(course: Course, before: str) -> None:
+    student = await course.sign_in("amara")
+    for message, topic in (
+        ("Quiz me on Raft, but not on elections", "Raft except elections"),
+        ("Give me practice questions on replication, without failover", "replication except failover"),
+        ("Quiz me on everything except Raft", "except Raft"),
+    ):
+        await student.say(before)
+        assert NOT_DONE not in await student.say(message)
+        assert course.begun[-1].words["answer"].endswith(topic)
