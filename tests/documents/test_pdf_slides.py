@@ -58,3 +58,10 @@ def test_of_other_pages_only_the_lines_with_a_formula_are_drawn() -> None:
     picture = drawn_excerpt(content, 1, read_pdf(content)[0].text[:60], [])
     assert picture
     assert picture.height < SIDE_PIXELS / 4
+
+
+@pytest.mark.parametrize(("size", "is_drawn"), [(12, True), (7, False)])
+def test_a_slide_with_a_table_of_many_words_is_drawn_and_a_handout_is_not(size: int, is_drawn: bool) -> None:
+    cells = (text(30 + 55 * (at % 10), 100 + 18 * (at // 10), "ten", size=size) for at in range(150))
+    content = document(text(30, 60, FOG, size=size) + "".join(cells), box="0 392 612 792")
+    assert (drawn_excerpt(content, 1, FOG, [FOG]) is not None) is is_drawn

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from difflib import SequenceMatcher
 from itertools import islice
 from operator import attrgetter
+from statistics import median
 
 from PIL import Image, ImageChops, ImageDraw
 from pypdfium2 import PdfPage, raw
@@ -28,6 +29,8 @@ COMMENTS_MAX = 200
 YELLOW = (255, 240, 120)
 MATCH_LETTERS_MIN = 10
 """A shorter piece of a quote can be anywhere."""
+SLIDE_TYPE_SHARE_MIN = 1 / 64
+"""Of the page's width. On A4 that is 13 points."""
 BAND_LINES = 2.0
 EDGE_PIXELS = 24
 
@@ -100,7 +103,7 @@ def drawn_excerpt(content: Content, number: int, excerpt: str, quotes: Sequence[
     if not 1 <= number <= len(document) or (first := read_page(document, number - 1)) is None:
         return None
     pages = [first]
-    is_slide = first.width > first.height and len(_words(first)) < SLIDE_WORDS_MAX
+    is_slide = _is_slide(first)
     if not is_slide and number < len(document) and (following := read_page(document, number)):
         pages.append(following)
     words = [(page, word) for page in pages for word in _words(page)]
@@ -132,6 +135,14 @@ def as_jpeg(picture: Image.Image) -> bytes:
     output = io.BytesIO()
     picture.save(output, "JPEG", quality=85)
     return output.getvalue()
+
+
+def _is_slide(page: Page) -> bool:
+    """A table or formulas give a slide many words, but its type is still larger than that of a handout."""
+    sizes = [word.style.points for word in _words(page)]
+    return page.width > page.height and (
+        len(sizes) < SLIDE_WORDS_MAX or median(sizes) >= SLIDE_TYPE_SHARE_MIN * page.width
+    )
 
 
 def _band(words: Sequence[Word]) -> tuple[float, float]:
