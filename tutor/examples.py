@@ -18,6 +18,7 @@ from tutor.moves import EXAMPLE, Move, content_terms, named_move
 from tutor.non_answers import non_answer_starts
 from tutor.selection import Selection, joined, section_of, spans_of
 from tutor.text import is_code
+from tutor.types import Passage
 from tutor.units import Kind, Unit, units
 from tutor.wording import Query
 
@@ -32,6 +33,8 @@ SECTION, LISTING, SENTENCE, GUESS = 1.5, 1.0, 0.6, 0.0
 or a name. They are added to the closeness."""
 SUBJECT_WEIGHT = 0.4
 """The weight of the share of the subject's terms, once for the heading and once for the text."""
+NEAR_CHARS = 3_000
+"""An example that is further from the answer does not belong to it by its place."""
 
 EXAMPLE_HEADING = re.compile(r"\bexamples?\b|\bcase study\b|beispiel", re.IGNORECASE)
 _ERROR_MESSAGE = re.compile(r"^\w+Error: \w", re.MULTILINE)
@@ -64,6 +67,7 @@ def select_example(conversation: Conversation, move: Move, *, only_new: bool = F
     found = [
         (value, example)
         for section in _sections(conversation)
+        if not (move.name == EXAMPLE and _is_shown_slide(conversation, section))
         for example in _examples(conversation, section, move)
         if (value := _value(conversation, example)) is not None
     ]
@@ -85,7 +89,9 @@ def select_example(conversation: Conversation, move: Move, *, only_new: bool = F
         return _NOTHING
     section = section_of(conversation.passages[best.parts[0][0]])
     is_at_answer = conversation.is_focus_sure and (
-        section in conversation.sections or _follows_answer(conversation, best)
+        section in conversation.sections
+        or _follows_answer(conversation, best)
+        or (_is_near_slide(conversation, best) and _has_title_from_answer(conversation, best))
     )
     is_subject_sure = conversation.is_focus_sure or _subject(conversation) == conversation.subject
     is_on_subject = is_at_answer or (is_subject_sure and max(_subject_shares(conversation, best)) == 1.0)
@@ -109,6 +115,7 @@ def _value(conversation: Conversation, example: _Example) -> float | None:
         section in conversation.sections
         or (example.form > GUESS and in_text > 0 and section in conversation.quoted_sections)
         or (example.form == SECTION and section in conversation.next_sections)
+        or _is_near_slide(conversation, example, or_before=in_text > 0)
         or (example.form >= LISTING and (in_heading == 1.0 or (in_text == 1.0 and closeness > 0)))
     )
     return example.form + closeness + SUBJECT_WEIGHT * (in_heading + in_text) if belongs else None
@@ -120,6 +127,37 @@ def _follows_answer(conversation: Conversation, example: _Example) -> bool:
     if example.form != SECTION or section_of(passage) not in conversation.next_sections:
         return False
     return ":" not in passage.heading or any(_subject_shares(conversation, example))
+
+
+def _is_slide(passage: Passage) -> bool:
+    """The tutor does not know the layout. A page of a PDF counts as a slide if most of it is a list."""
+    if not passage.place.startswith("page"):
+        return passage.place.startswith("slide")
+    found = units(passage.text)
+    return 2 * sum(each.kind is Kind.ITEM for each in found) > len(found)
+
+
+def _is_shown_slide(conversation: Conversation, section: Sequence[_Placed]) -> bool:
+    """The picture of a quote has shown all of its slide."""
+    passage = conversation.passages[section[0][0]]
+    return section_of(passage) in conversation.quoted_sections and _is_slide(passage)
+
+
+def _is_near_slide(conversation: Conversation, example: _Example, *, or_before: bool = False) -> bool:
+    """Whether it has the title of an example, and comes a few slides after the answer."""
+    there = conversation.passages[example.parts[0][0]]
+    return example.form == SECTION and any(
+        here.material_id == there.material_id
+        and (-NEAR_CHARS if or_before else 0) < there.offset - here.offset <= NEAR_CHARS
+        and (_is_slide(here) or _is_slide(there))
+        for here in (conversation.passages[each.passage] for each in conversation.focus)
+    )
+
+
+def _has_title_from_answer(conversation: Conversation, example: _Example) -> bool:
+    title = EXAMPLE_HEADING.sub("", conversation.passages[example.parts[0][0]].heading)
+    answer = " ".join(conversation.passages[each.passage].text for each in conversation.focus)
+    return not set(content_terms(title)).isdisjoint(terms(answer))
 
 
 def _subject_shares(conversation: Conversation, example: _Example) -> tuple[float, float]:

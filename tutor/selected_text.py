@@ -3,6 +3,8 @@ message, so it would always be its own best answer."""
 
 from __future__ import annotations
 
+import re
+import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -11,17 +13,18 @@ from tutor.types import Passage, Question
 from tutor.units import Unit, units
 
 SELECTED_LETTERS_MIN = 20
-"""A shorter selection is a term, which the same sentence may well explain."""
+"""A shorter selection is a term, which the same sentence may well explain, unless it is a formula."""
+
+_RELATION = re.compile(r"[=≈≤≥∝]")
 
 
 def selected_units(selection: str, passage: Passage) -> list[Unit]:
-    """Compares only letters, because the reader shows formulas and lists in another form."""
-    if len(wanted := _letters(selection)) < SELECTED_LETTERS_MIN:
+    if not _is_statement(wanted := _compared(selection)):
         return []
     return [
         unit
         for unit in units(passage.text)
-        if len(own := _letters(unit.alone)) >= SELECTED_LETTERS_MIN and (wanted in own or own in wanted)
+        if _is_statement(own := _compared(unit.alone)) and (wanted in own or own in wanted)
     ]
 
 
@@ -54,5 +57,15 @@ def _around(passage: Passage, selected: Sequence[Unit]) -> Iterator[Passage]:
     yield replace(passage, text=passage.text[selected[-1].end :], offset=passage.offset + selected[-1].end)
 
 
-def _letters(text: str) -> str:
-    return "".join(filter(str.isalpha, text)).casefold()
+def _is_statement(compared: str) -> bool:
+    return len(compared) >= SELECTED_LETTERS_MIN or _RELATION.search(compared[1:-1]) is not None
+
+
+def _compared(text: str) -> str:
+    """Only letters and relations, because the reader shows formulas and lists in another form. It can have
+    an accent beside its letter, as in "xˆ"."""
+    return "".join(
+        each
+        for each in unicodedata.normalize("NFKD", text).casefold()
+        if (each.isalpha() and unicodedata.category(each) != "Lm") or _RELATION.match(each)
+    )

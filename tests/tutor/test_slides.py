@@ -7,15 +7,19 @@ from tests.tutor.conftest import marks
 from tutor.cancellation import Stop
 from tutor.forms import introduces
 from tutor.question_type import term_asked
-from tutor.types import Answer, Passage, Question, Step, Study
+from tutor.types import Answer, Passage, Place, Question, Step, Study, Turn
 
 
-def answer(message: str, *slides: tuple[str, str], step: Step | None = None) -> Answer:
+def answer(message: str, *slides: tuple[str, str], step: Step | None = None, after: str = "") -> Answer:
+    """`after`: an earlier question, which the first line of RATE has answered."""
+    start = 1_000 * slides.index(RATE) if after else 0
+    first_line = Place("M1", start, start + RATE[1].index("\n"))
+    turns = (Turn(after, (first_line,), is_sure=True),) if after else ()
     passages = tuple(
         Passage("M1", "Herons", f"page {at + 1}", heading, text, 1.0, 1_000 * at)
         for at, (heading, text) in enumerate(slides)
     )
-    return pipeline_of_words().answer(Question(message, passages, step=step), Stop())
+    return pipeline_of_words().answer(Question(message, passages, step=step, turns=turns), Stop())
 
 
 @pytest.mark.parametrize(
@@ -73,3 +77,38 @@ def test_examples_that_are_closer_to_a_result_do_not_displace_the_method() -> No
     method = "Counting", "The density is the count of herons divided by the area."
     message = "I got a density of 190 herons on the pond with reeds"
     assert answer(message, *examples, method, step=Step(Study.OWN_RESULT)).text == method[1]
+
+
+RATE = (
+    "Definitions",
+    "- The sighting rate is the share of the herons that an observer sees\n- It falls in bad light\n"
+    "- For example, it is low at dusk",
+)
+BETWEEN = "Why we need it", "- Counts of two ponds cannot be compared without it\n- Funders ask for it"
+WORKED = "- Imagine that ten birds stand in the reeds\n- Ann sees seven of them"
+
+
+@pytest.mark.parametrize("title", ["A simple sighting example", "Examples"])
+def test_the_example_is_a_later_slide_with_that_title_and_not_the_slide_of_the_answer(title: str) -> None:
+    shown = answer("example", RATE, BETWEEN, (title, WORKED), after="What is the sighting rate?")
+    assert {each.passage for each in shown.quotes} == {2}
+
+
+def test_an_example_before_the_answer_needs_a_word_of_the_subject() -> None:
+    asked, on_subject = "What is the sighting rate?", ("Examples", f"{WORKED}\n- Each sighting is noted")
+    assert answer("example", on_subject, RATE, after=asked).quotes[0].passage == 0
+    assert not answer("example", ("Examples", WORKED), RATE, after=asked).quotes
+
+
+def test_a_later_example_comes_before_nothing_more_and_the_same_slide_never() -> None:
+    slides, unclear = (RATE, BETWEEN, ("A simple sighting example", WORKED)), Step(Study.UNCLEAR)
+    shown = answer("I don't understand", *slides, step=unclear, after="Why is it a share?")
+    assert (shown.study, shown.quotes[0].passage) == (Study.EXAMPLE, 2)
+    assert not answer("example", RATE, BETWEEN, after="What is the sighting rate?").quotes
+
+
+@pytest.mark.parametrize("selected", ["Guess: nˆ j = cj/pj", "nˆ j = cj/pj", "shrink with each new visit"])
+def test_a_selected_line_that_nothing_explains_leads_to_a_person(selected: str) -> None:
+    slide = "Estimates", "- Guess: n̂_j = c_j /p_j\n- Errors shrink with each new visit"
+    shown = answer(f"What does this mean?\n“{selected}”", slide, step=Step(Study.UNCLEAR))
+    assert (shown.study, shown.quotes) == (Study.PERSON, ())

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import cached_property
 
 from tutor.conversation import Conversation
-from tutor.examples import EXAMPLE_HEADING, select_example
+from tutor.examples import EXAMPLE_HEADING, NEAR_CHARS, select_example
 from tutor.index import Index
 from tutor.keywords import terms
 from tutor.moves import EXAMPLE, move_called
@@ -27,8 +27,6 @@ CONTINUING_SHARE_MIN = 1 / 3
 """A paragraph beside the answer goes on with it if it has this share of the highlight's terms."""
 WORKED_CHARS_MIN, WORKED_PROSE_MIN = 200, 0.6
 BESIDE_WEIGHT, BEFORE_WEIGHT, PROSE_WEIGHT, PLAINER_WEIGHT = 0.2, 0.15, 1.0, 0.15
-EXAMPLE_CHARS_MAX = 3_000
-"""An example that is further from the answer is not offered."""
 
 _PLAINER = re.compile(
     r"\b(?:in other words|in plain|intuiti|think (?:of|about)|imagine|analog|the idea)", re.I
@@ -76,7 +74,7 @@ class NextSteps:
         near = [
             each
             for each in self._passages
-            if each.material_id == first.material_id and abs(each.offset - first.start) <= EXAMPLE_CHARS_MAX
+            if each.material_id == first.material_id and abs(each.offset - first.start) <= NEAR_CHARS
         ]
         conversation = Conversation([*self._turns[:-1], replace(self._answer, is_sure=True)], near)
         found = select_example(conversation, move_called(EXAMPLE), only_new=True)

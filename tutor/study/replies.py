@@ -20,6 +20,7 @@ from tutor.moves import CLARIFICATION, EXAMPLE, own_terms
 from tutor.selected_text import selected_units
 from tutor.selection import Selection, Span, joined, section_of, spans_of
 from tutor.study.beliefs import belief_reply
+from tutor.study.definitions import defined_term
 from tutor.study.handing_in import handing_in_reply
 from tutor.study.methods import (
     EXAM,
@@ -123,8 +124,8 @@ def about_selection(pipeline: Pipeline, question: Question, stop: Stop) -> Answe
             )
             asked = replace(question, turns=(Turn(selection, quoted, True, marked),))
             answer = with_next_steps(pipeline, asked, _next_step(pipeline, asked, Step(Study.UNCLEAR), stop))
-            if not answer.quotes:
-                answer = _quoting(question, (), Study.UNCLEAR)
+            if not answer.quotes:  # the steps that remain need a quote to start from
+                answer = _quoting(question, (), Study.PERSON)
             return replace(answer, continues=False, refers_to_opened=bool(question.opened))
     # A term, or a text that the tutor may not quote, such as a task.
     query = f"What is {selection}?" if len(selection.split()) <= TERM_WORDS_MAX else selection
@@ -163,7 +164,18 @@ def _next_step(pipeline: Pipeline, question: Question, wanted: Step, stop: Stop)
         )
         fitting = [each for each in steps if each.study not in ONLY_OFFERED]
         wanted = next((each for each in steps if each.study is wanted.study), fitting[0])
-    return replace(_quoting(question, _spans_at(question, wanted.place), wanted.study), continues=True)
+    answer = replace(_quoting(question, _spans_at(question, wanted.place), wanted.study), continues=True)
+    return _with_marked_term(answer) if wanted.study is Study.DEFINITION else answer
+
+
+def _with_marked_term(answer: Answer) -> Answer:
+    """The bot names the highlight as the term that the quotes define."""
+    for at, quote in enumerate(answer.quotes):
+        for unit in units(quote.text):
+            if (term := defined_term(unit.alone)) and (start := quote.text.find(term, unit.start)) >= 0:
+                marked = replace(quote, marks=((start, start + len(term)),))
+                return replace(answer, quotes=(*answer.quotes[:at], marked, *answer.quotes[at + 1 :]))
+    return answer
 
 
 def with_next_steps(pipeline: Pipeline, question: Question, answer: Answer) -> Answer:

@@ -9,6 +9,7 @@ from typing import TypedDict
 from bot import arguments
 from bot.chat import Chat
 from bot.client import (
+    Citation,
     Forum,
     ForumMode,
     NewReply,
@@ -60,6 +61,8 @@ from bot.core.richtext import Content, bold
 from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
 from bot.replies.disabled_students import REPLY_NOT_READ
+from bot.replies.passage_places import page_of
+from bot.replies.spots import Spot
 from bot.settings.course import FORUM
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
@@ -154,11 +157,23 @@ async def _text_of_post(chat: Chat, values: PostArgs) -> str:
     if not thread.own or thread.tutor.is_about_feedback:
         raise BadValue(_("This conversation cannot be posted to the class."))
     asked = dict.fromkeys([*(turn.text for turn in thread.tutor.earlier), thread.question.text])
-    read = dict.fromkeys(source(each) for turn in thread.tutor.earlier for each in turn.answer.citations)
-    parts = [values["text"] or "", "\n".join(asked)]
+    cited = (each for turn in thread.tutor.earlier for each in turn.answer.citations)
+    read = dict.fromkeys(_source_line(chat, each) for each in cited)
+    # The thread's title has them in one line.
+    sentences = (f"{each}." if each[-1:].isalnum() and "\n" not in each else each for each in asked)
+    parts = [values["text"] or "", "\n".join(sentences)]
     if read:
-        parts.append(_("The tutor has shown me: {sources}", sources="; ".join(read)))
+        parts.append("\n".join([_("The tutor has shown me:"), *read]))
     return "\n\n".join(filter(None, parts))[:POST_CHARACTERS_MAX]
+
+
+def _source_line(chat: Chat, citation: Citation) -> str:
+    """A post has no markup, so the link is an address."""
+    web_url = chat.services.web_url
+    if not (web_url and arguments.is_item_id(citation.material_id, "M")):
+        return f"- {source(citation)}"
+    place = f"materials/{citation.material_id}/{Spot(page=page_of(citation.place))}".rstrip("/")
+    return f"- {source(citation)}: {web_url}#{place}"
 
 
 async def preview_post(chat: Chat, values: PostArgs) -> Card:
@@ -198,7 +213,8 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
             files=await upload_post_files(chat, values["files"], named=values.get(PREPARED) == _NAMED),
         ),
     )
-    return await _receipt(chat, receipt, text)
+    # The card right above has all of a conversation.
+    return await _receipt(chat, receipt, text.partition("\n")[0] if values["conversation"] else text)
 
 
 @Replaceable

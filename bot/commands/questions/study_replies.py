@@ -24,7 +24,7 @@ _ABOVE_QUOTES = {
     Study.EXAM: N_("I cannot know what an exam will ask. The course says this:"),
     Study.EXAMPLE: N_("An example may help:"),
     Study.OTHER_WORDS: N_("The same material explains more:"),
-    Study.DEFINITION: N_("The answer uses this term:"),
+    Study.DEFINITION: N_("This explains a term of the answer:"),
     Study.SECTION_BEFORE: N_("This comes before it:"),
 }
 _WITHOUT_QUOTES = {
@@ -52,6 +52,9 @@ def study_line(answer: Answer) -> str:
     """Says what kind of reply it is. Empty for a plain answer."""
     if is_linked_outline(answer):
         return _("An outline of the sections:")
+    marked = [part for each in answer.citations if each.marks for part in each.best_parts]
+    if answer.study is Study.DEFINITION and marked:
+        return _("The answer uses the term “{term}”:", term=marked[0])
     lines = _ABOVE_QUOTES if answer.citations else _WITHOUT_QUOTES
     return str(lines.get(answer.study, "")) if answer.study else ""
 

@@ -60,13 +60,15 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     room: Conversations,
 ) -> None:
     await reply(room, QUESTION)
-    for words in ("Ann mixes", "A wetter dough", "Gluten is a", "nothing more", "nothing more"):
+    for words in ("Ann mixes", "A wetter dough", "term “Gluten”:", "nothing more", "nothing more"):
         text = await reply(room, "I don't understand")
         assert (words in text, "Hydration is the" in text) == (True, False)
     assert [each.id for each in await Released(await instructor(room)).queries()] == ["Q1"]
     card = await reply(room, "[Ask the class]")
     assert all(each in card for each in ("Post this to the class?", "what is hydration", "“Worked example”"))
-    assert "what is hydration\nI don't understand" in await reply(room, "[Send]")
+    assert "hydration.\nI don't understand.\n\nThe tutor has shown me:\n- Dough, “Hydration”\n- " in card
+    receipt = await reply(room, "[Send]")
+    assert ("what is hydration" in receipt, "has shown me" in receipt) == (True, False)
     assert "Kneading is" in await reply(room, "[The section before]")
 
 
@@ -90,6 +92,14 @@ async def test_a_selected_sentence_is_not_its_own_answer(room: Conversations) ->
     await reply(room, "/materials M1")
     assert "Ann mixes" in await reply(room, f"/ask tutor What does this mean?\n{selected}")
     assert "Hydration is the" not in await reply(room, f"/ask tutor Why is the water divided?\n{selected}")
+
+
+async def test_a_selected_sentence_that_nothing_explains_can_go_to_the_class(room: Conversations) -> None:
+    selected = "“A deck oven is an oven with a floor of stone, which needs a week to dry.”"
+    await reply(room, "/materials M2")
+    assert "nothing more" in await reply(room, f"/ask tutor What does this mean?\n{selected}")
+    assert "Ask the instructor" in [each.label for row in room.told("ada")[-1].buttons for each in row]
+    assert "floor of stone" in await reply(room, "[Ask the class]")
 
 
 @pytest.mark.parametrize("message", ["quiz me on week 3 but not gluten", "test me, except on gluten"])
