@@ -8,7 +8,7 @@ from functools import partial
 from io import BytesIO
 from pathlib import Path
 
-from PIL import Image
+from PIL import Image, ImageOps
 from playwright.async_api import Locator, expect
 
 from tests.bot.web.browser.tabs import Tab, chromium, opened
@@ -24,6 +24,7 @@ The offset is 82 ms."""
 SHEET = "# Sheet 3\n\n1. How many of five nodes make a quorum?\n\n## Solutions\n\n1. Three nodes do.\n"
 GAP_PIXELS = 24
 GAP_COLOUR = "#c5ccd6"
+MARGIN_PIXELS = 18
 PHONE = DEVICES["phone"] | {"device_scale_factor": 1.5}
 COLUMN = {"viewport": {"width": 440, "height": 1400}, "device_scale_factor": 1.5}
 """A window that is high enough to show a whole form or card."""
@@ -39,7 +40,7 @@ async def role_pictures(folder: Path) -> Pictures:
             ("amara", PHONE, partial(_studying, for_readme)),
             ("okonkwo", PHONE, partial(_overview, for_readme)),
             ("okonkwo", {"viewport": {"width": 1240, "height": 860}}, _desk),
-            ("okonkwo", {"viewport": {"width": 820, "height": 800}}, _gradebook),
+            ("okonkwo", {"viewport": {"width": 1180, "height": 640}}, _gradebook),
             ("okonkwo", COLUMN, _teaching),
             ("dmitri", PHONE, _marked_work),
         ]:
@@ -81,14 +82,14 @@ async def _overview(for_readme: list[bytes], tab: Tab) -> Pictures:
 
 async def _desk(tab: Tab) -> Pictures:
     await tab.send('/gradenext "Choosing a timeout"')
-    await tab.page.locator("[data-ready] .leaf").first.click(position={"x": 590, "y": 435})
+    await tab.page.locator("[data-ready] .leaf").first.click(position={"x": 430, "y": 345})
     await tab.page.locator(".desk-known button").first.click()
     await expect(tab.page.locator(".desk-place")).to_be_visible()
     yield "grading.png", await _settled(tab)
 
 
 async def _gradebook(tab: Tab) -> Pictures:
-    await tab.place("Gradebook").click()
+    await tab.page.goto(f"{tab.url}#gradebook")
     await expect(tab.view).to_contain_text("Amara Diallo")
     yield "gradebook.png", await _settled(tab, tab.view)
 
@@ -102,12 +103,12 @@ async def _teaching(tab: Tab) -> Pictures:
     await form.get_by_label("Points").fill("20")
     await form.get_by_label("Instructions").fill("Why can a term not have two leaders?")
     yield "assignment.png", await _settled(tab, form)
-    await tab.press("Cancel", "Cancelled /newassignment")
+    await tab.press("Cancel", "Cancelled")
 
     await tab.attach("sheet3.md", SHEET.encode())
     await tab.say('/upload "Sheet 3" notify=no', "Solutions")
     yield "solutions.png", await _settled(tab, tab.replies().last)
-    await tab.press("Cancel", "Cancelled /upload")
+    await tab.press("Cancel", "Cancelled")
 
     yield "release.png", await _settled(tab, await tab.say('/release "Choosing a timeout"', "Release 3"))
     await tab.press("Release", "Released")
@@ -130,7 +131,11 @@ async def _settled(tab: Tab, part: Locator | None = None) -> bytes:
     await tab.page.evaluate("document.activeElement.blur()")
     await tab.page.mouse.move(0, 0)
     await asyncio.sleep(2 * SETTLE_SECONDS)
-    return await (part or tab.page).screenshot()
+    if part is None:
+        return await tab.page.screenshot()
+    # A reply has no margin of its own.
+    picture = Image.open(BytesIO(await part.screenshot())).convert("RGB")
+    return _png(ImageOps.expand(picture, MARGIN_PIXELS, "white"))
 
 
 def _side_by_side(screenshots: Sequence[bytes]) -> bytes:
@@ -139,5 +144,9 @@ def _side_by_side(screenshots: Sequence[bytes]) -> bytes:
     row = Image.new("RGB", (step * len(pictures) + GAP_PIXELS, height + 2 * GAP_PIXELS), GAP_COLOUR)
     for number, picture in enumerate(pictures):
         row.paste(picture, (GAP_PIXELS + step * number, GAP_PIXELS))
-    row.save(content := BytesIO(), "PNG")
+    return _png(row)
+
+
+def _png(picture: Image.Image) -> bytes:
+    picture.save(content := BytesIO(), "PNG")
     return content.getvalue()

@@ -99,7 +99,7 @@ def _work_row(
     if cell.states & lms.CELL_STATE_UNGRADED:
         earlier = [_("an earlier attempt graded {points}", points=grade_points(grade))] if grade else []
         to_work = button(label, "submissions", cell.submission_id)
-        return Row(label, [*late, *earlier], badge=Badge(_("to grade"), Tone.NEW), button=to_work)
+        return Row(label, [*late, *earlier], badge=Badge(_("to grade"), Tone.WARNING), button=to_work)
     if grade:
         row = _graded_row(chat, grade)
         details = [*row.details, *([_("missing")] if is_missing else [])]

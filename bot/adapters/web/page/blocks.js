@@ -200,6 +200,6 @@ function Facts({ block: { facts }, controls }) {
   if (facts.length === 0) return null;
   /** @param {Fact} fact */
   const pair = ({ label, value }) =>
-    html`<dt>${label}</dt><dd><${Spans} spans=${value} onCommand=${controls.onCommand} /></dd>`;
+    html`<div><dt>${label}</dt><dd><${Spans} spans=${value} onCommand=${controls.onCommand} /></dd></div>`;
   return html`<dl class="facts" key=${JSON.stringify(facts)}>${facts.map(pair)}</dl>`;
 }

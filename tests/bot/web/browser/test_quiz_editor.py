@@ -118,6 +118,17 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
 
 
+async def test_a_closed_question_shows_its_formula_and_keeps_its_prices(site) -> None:
+    other = await site.other("grace")
+    await other.say("/newquiz Sums +7d\nIs $N = 5$ odd?\n* yes\n- no\n\nIs $5 or $10 more?\n= 10")
+    await other.press("Confirm")
+    grace = await site.open("grace", fragment="#changequiz/A1")
+    lines = grace.view.locator(".question-opener")
+    await expect(lines.first.locator("math")).to_be_visible()
+    await expect(lines.last).to_contain_text("Is $5 or $10 more?")
+    await expect(lines.last.locator(".formula")).to_have_count(0)
+
+
 async def test_the_student_view_the_results_and_the_desk_show_the_picture_of_an_essay(site) -> None:
     other, ada = await site.other("grace"), await site.other("ada")
     files = zipped({"quiz.txt": "What is this?\n![A flag](a.png)\n[essay]", "a.png": RED})

@@ -37,6 +37,7 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     files = [pdf("1.pdf", stack_of([*scans[:6], *scans[7:]])), pdf("2.pdf", stack_of([scans[6]]))]
     await place.get_by_label("The copier's PDF files").set_input_files(files)
     await place.get_by_label("Or the blank exam").set_input_files(pdf("exam.pdf", exam))
+    await expect(place.locator(".pdf-field")).to_have_text(["1.pdf, 2.pdf", "exam.pdf"])
     await grace.screenshot("scans-upload")
     await grace.button("Upload and split").click()
     await expect(place).to_contain_text("Papers to check: 3 of 5", timeout=90_000)

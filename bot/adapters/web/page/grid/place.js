@@ -129,7 +129,7 @@ function CellBar({ showHistory }) {
     <div class="grid-bar">
       <div>
         <p>${scores && html`<strong>${student.name}, ${column?.title ?? _("Total")}:</strong> ${cell ? described(cell, column) : describedTotal(scores)}`}</p>
-        <p role="status" class=${isProblem ? "is-missing" : undefined}>
+        <p role="status" class=${isProblem ? "bad" : undefined}>
           ${isWaiting && !isProblem ? _("Not saved yet. Trying again…") : text || hint}${names && ` · ${_("Teammates: {names}", { names })}`}
         </p>
       </div>
@@ -144,9 +144,7 @@ function CellBar({ showHistory }) {
     </div>`;
 }
 
+/** The other states stand in their cells as words. */
 function Legend() {
-  const states = { draft: _("Draft grade"), ungraded: _("To grade"), late: _("Late"), missing: _("Missing") };
-  return html`<ul class="grid-legend" aria-label=${_("Legend")}>
-    ${Object.entries(states).map(([name, words]) => html`<li><span class="is-${name}" aria-hidden="true">${name === "draft" ? "*" : "●"}</span> ${words}</li>`)}
-  </ul>`;
+  return html`<p class="grid-legend"><span class="is-draft">*</span> ${_("Draft grade")}</p>`;
 }

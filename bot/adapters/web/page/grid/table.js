@@ -245,7 +245,8 @@ function content({ value, deducted, states }, result) {
     states & STATE.missing
       ? _("missing")
       : [states & STATE.ungraded && _("to grade"), late].filter(Boolean).join(", ");
-  const tone = states & STATE.missing ? "is-missing" : states & STATE.ungraded ? "is-ungraded" : "is-late";
+  // Beside a score there is no room for a badge.
+  const tone = `${shownValue(value) ? "" : "badge"} ${states & STATE.missing ? "bad" : "warning"}`;
   if (value === EXCUSED && !words)
     return html`<small class="is-excused">${starred(shownValue(value), states)}</small>`;
   return html`${words && html`<small class=${tone}>${deducted && words === late ? `${_("late")} ${late}` : words}</small>`}${shownValue(value) && starred(result || shownValue(value), states)}`;

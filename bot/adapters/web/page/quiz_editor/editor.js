@@ -14,6 +14,7 @@ import { Spans } from "../spans.js";
 import { useChanges, useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useEffect, useLayoutEffect, useState } from "../ui.js";
+import { Formula } from "../viewer/parts.js";
 import { loadStyles } from "../viewer/styles.js";
 import { isSame, merged, newQuestion } from "./content.js";
 import { draftOf, quizDrafts } from "./drafts.js";
@@ -138,6 +139,23 @@ const factsOf = ({ questions, groups }, place) => {
   const name = groups.find(({ key }) => key === group)?.name;
   return [kinds()[kind], `${_("Points")}: ${points}`, name].filter(Boolean).join(" · ");
 };
+
+/** Between dollars, but not "$5 or $10". The preview shows how the server reads the text. */
+const FORMULA = /\$\$?([^\s$](?:[^$\n]*[^\s$\\])?)\$\$?(?!\w)/;
+
+/**
+ * The line of a closed question.
+ * @param {{text: string}} props
+ */
+function Excerpt({ text }) {
+  const [scope] = useState({ macros: null, milliseconds: 0 });
+  const pieces = text
+    .split(FORMULA)
+    .map((piece, at) =>
+      at % 2 ? html`<${Formula} latex=${piece} display=${false} fallback=${piece} scope=${scope} />` : piece,
+    );
+  return html`<span dir="auto">${pieces}</span>`;
+}
 
 /** @type {(id: string, quiz: EditedQuiz, place: number, text: Span[]) => unknown} */
 const shown = (id, quiz, place, text) => html`
@@ -288,7 +306,7 @@ function Questions({ editing }) {
           <button type="button" id="edit-question-${key}" class="question-opener" aria-expanded=${isOpen}
             aria-describedby=${problem ? `problem-${key}` : undefined} onClick=${() => editing.set({ open: isOpen ? "" : key })}>
             <b>${_("Question {number}", { number: at + 1 })}</b>${" "}
-            ${!isOpen && html`<small>${factsOf(content, at)}</small> <span dir="auto">${question.text}</span>${icon("edit")}`}
+            ${!isOpen && html`<small>${factsOf(content, at)}</small> <${Excerpt} key=${question.text} text=${question.text} />${icon("edit")}`}
           </button>
           ${
             isOpen &&

@@ -3,6 +3,7 @@
 import { act, actions } from "../actions.js";
 import { Blocks } from "../blocks.js";
 import { PageHeader } from "../components/header.js";
+import { icon } from "../icons.js";
 import { go, navigation } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { useStore } from "../store.js";
@@ -50,8 +51,8 @@ export function Place({ address, isShown }) {
 function TaskText({ desk: { assignment, task, hasFiles } }) {
   if (task.length === 0 && !hasFiles) return null;
   return html`
-    <details class="review-task" open>
-      <summary class="field-label">${_("Task")}</summary>
+    <details class="fold review-task" open>
+      <summary class="field-label">${icon("next")}${_("Task")}</summary>
       <div tabindex="0" role="group" aria-label=${_("Task")}><${Blocks} blocks=${task} controls=${CONTROLS} /></div>
       ${hasFiles && html`<a href="#assignments/${assignment}">${_("Files of the task")}</a>`}
     </details>`;

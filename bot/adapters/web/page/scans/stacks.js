@@ -1,9 +1,10 @@
 // The first step: the copier's files, and how far they are read.
 
 import { act } from "../actions.js";
+import { icon } from "../icons.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
-import { html, useRef, useState } from "../ui.js";
+import { html, useState } from "../ui.js";
 import { Upload } from "../uploads.js";
 import { button } from "./parts.js";
 
@@ -12,17 +13,35 @@ import { button } from "./parts.js";
 
 const PDF = ".pdf,application/pdf";
 
+/**
+ * The browser's own input lies unseen on the field, and takes the press and the focus.
+ * @param {{label: string, files: File[], onFiles: (files: File[]) => void, multiple?: boolean, required?: boolean}} props
+ */
+function PdfField({ label, files, onFiles, multiple, required }) {
+  const names = files.map(({ name }) => name).join(", ");
+  return html`<label class="field">
+    <span class="field-label">${label}</span>
+    <span class="button pdf-field">
+      ${icon(names ? "page" : "attach")}
+      <span aria-hidden="true">${names || (multiple ? _("Add files") : _("Choose a file"))}</span>
+      <input type="file" accept=${PDF} multiple=${multiple} required=${required}
+        onChange=${(/** @type {{target: HTMLInputElement}} */ { target }) => onFiles([...(target.files ?? [])])} />
+    </span>
+  </label>`;
+}
+
 /** @param {{exam: Exam, onSent: () => void}} props */
 export function Stacks({ exam, onSent }) {
   const { stacks } = exam.state.scans;
   const [pages, setPages] = useState(String(stacks.at(-1)?.examPages ?? ""));
-  const [blank, setBlank] = useState(/** @type {File | undefined} */ (undefined));
-  const files = useRef(/** @type {HTMLInputElement | null} */ (null));
+  const [files, setFiles] = useState(/** @type {File[]} */ ([]));
+  const [blanks, setBlanks] = useState(/** @type {File[]} */ ([]));
+  const blank = blanks.at(0);
 
   /** @param {Event} event */
   function onSubmit(event) {
     event.preventDefault();
-    void send(exam, [...(files.current?.files ?? [])], Number(pages), blank);
+    void send(exam, [...files], Number(pages), blank);
     onSent();
   }
 
@@ -36,20 +55,13 @@ export function Stacks({ exam, onSent }) {
 
   return html`
     <form class="fields" onSubmit=${onSubmit}>
-      <label class="field">
-        <span class="field-label">${_("The copier's PDF files")}</span>
-        <input class="input" type="file" accept=${PDF} multiple required ref=${files} />
-      </label>
+      <${PdfField} label=${_("The copier's PDF files")} files=${files} onFiles=${setFiles} multiple required />
       <label class="field">
         <span class="field-label">${_("Pages of one paper")}</span>
         <input class="input" type="number" min="1" max="40" required disabled=${Boolean(blank)} value=${pages}
           onInput=${(/** @type {{target: HTMLInputElement}} */ { target }) => setPages(target.value)} />
       </label>
-      <label class="field">
-        <span class="field-label">${_("Or the blank exam")}</span>
-        <input class="input" type="file" accept=${PDF}
-          onChange=${(/** @type {{target: HTMLInputElement}} */ { target }) => setBlank(target.files?.[0])} />
-      </label>
+      <${PdfField} label=${_("Or the blank exam")} files=${blanks} onFiles=${setBlanks} />
       <div class="buttons"><button class="button primary">${_("Upload and split")}</button></div>
     </form>
     ${stacks.map(

@@ -29,8 +29,8 @@ function CommentList({ item, comments: { marks, sum, feedback, note }, onShow })
     </li>`,
   );
   return html`<div class="work-comments">
-    <details open>
-      <summary>${_("Comments")} (${marks.length}) · ${sum.at(-1)?.[1]}</summary>
+    <details class="fold" open>
+      <summary>${icon("next")}${_("Comments")} (${marks.length}) · ${sum.at(-1)?.[1]}</summary>
       <div class="comment-list" tabindex="0" role="group" aria-label=${_("Score")}>
         ${note && html`<p><strong>${note}</strong></p>`}
         <ol role="list" aria-label=${_("Comments")}>${rows}</ol>
