@@ -175,6 +175,8 @@ run_homeroom() {
 SERVER_FOLDER=/etc/homeroom-deploy
 SERVER_CONFIG=/etc/homeroom/cluster.toml
 SERVER_PROGRAMS=/opt/homeroom
+SERVER_DATA=/var/lib/homeroom
+SERVER_SERVICES=/etc/systemd/system/multi-user.target.wants
 
 fail() {
     echo "$*" >&2
@@ -208,12 +210,22 @@ install_with_progress() {
     rm -f "$INSTALL_LOG"
 }
 
+# From then on, only an upgrade may replace the programs.
+has_started_course() {
+    compgen -G "$SERVER_SERVICES/homeroom*" >/dev/null || compgen -G "$SERVER_DATA/*/classroom.db" >/dev/null
+}
+
 # The programs go straight to their place, and the rest of the installation runs from there.
 install_server() {
-    # A wrong name or a used port shows now, not after minutes of downloads.
+    local clone=$PWD help
     [ "$(minor_version python3)" -ge 11 ] || fail "Homeroom needs Python 3.11 or newer, as in Debian 12 and Ubuntu 24.04."
-    python3 -B -m lms_cluster.lmsctl.one_server.requirements "$1"
-    if [ ! -x $SERVER_PROGRAMS/bin/lmsctl ]; then
+    # A wrong argument or a used port shows now, not after minutes of downloads.
+    help=$(cd "$HOMEROOM_CALLED_FROM" && PYTHONPATH=$clone python3 -BP -m lms_cluster.lmsctl.one_server.requirements "$@")
+    if [ -n "$help" ]; then
+        echo "$help"
+        exit 0
+    fi
+    if [ ! -x $SERVER_PROGRAMS/bin/lmsctl ] || ! has_started_course; then
         (
             enter_copy
             VENV=$SERVER_PROGRAMS
@@ -299,15 +311,15 @@ case "$command" in
                 DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install python3-venv >/dev/null
             } 2>&1 | show_progress >&2
         fi
-        if [ "$command" = install ] && [[ ${1:--} != -* ]]; then install_server "$@"; fi
-        if [ "$command" = upgrade ] && [ -d $SERVER_FOLDER ] && [[ $* =~ ^(--now)?$ ]]; then
+        if [ "$command" = install ]; then install_server "$@"; fi
+        if [ -d $SERVER_FOLDER ] && [[ $* =~ ^(--now)?$ ]]; then
             [ "$(id -u)" = 0 ] || fail "This upgrades the installed course, so run it with sudo: sudo ./cluster.sh upgrade $*"
             upgrade_server "$@"
         fi
         need
         lmsctl=$PWD/.venv/bin/lmsctl
         cd "$HOMEROOM_CALLED_FROM"
-        exec "$lmsctl" "$command" "$@"
+        exec "$lmsctl" upgrade "$@"
         ;;
     load) need; exec .venv/bin/python -m bench.load "$@" ;;
     chaos) need dev; exec .venv/bin/python -m tests.chaos "$@" ;;

@@ -31,7 +31,7 @@ from lms_cluster.config import (
 )
 from lms_cluster.lmsctl import nginx, prometheus
 from lms_cluster.lmsctl.certificates import TLS_FOLDER, authority_key_file, write_certificates
-from lms_cluster.lmsctl.deploy.installation import NODE_PORT, TUTOR_PORT, WEB_PORT, Installation
+from lms_cluster.lmsctl.deploy.installation import LETS_ENCRYPT, NODE_PORT, TUTOR_PORT, WEB_PORT, Installation
 from lms_cluster.lmsctl.deploy.machines import (
     DEPLOY_FILE,
     HTTPS_FILES,
@@ -44,7 +44,6 @@ from lms_cluster.lmsctl.errors import CommandFailed
 from protos.shared.host_ports import host_of, is_address, port_of
 from protos.shared.web_addresses import is_loopback
 
-LETS_ENCRYPT: Final = "https://acme-v02.api.letsencrypt.org/directory"
 TEMPLATES: Final = Path(__file__).parent / "templates"
 """Services for systemd, the same for Docker, and the settings of nginx."""
 _NEXT_STEPS: Final = """\

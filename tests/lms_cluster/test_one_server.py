@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import io
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -102,6 +103,11 @@ def test_status_names_the_next_step_for_each_service(folder, tmp_path, monkeypat
     assert (tmp_path / "calls").read_text().endswith("--lines=100 --unit=homeroom-node@n1\n")
     with pytest.raises(SystemExit, match=r"no service n9\. Services: n1, tutor, web"):
         server(monkeypatch, "logs n9")
+
+
+def test_restart_without_a_name_lists_the_services(folder, monkeypatch) -> None:
+    with pytest.raises(SystemExit, match=r"name a service: n1, tutor, web, .* down, and then up"):
+        server(monkeypatch, "restart")
 
 
 def test_up_leaves_the_port_to_the_page_for_a_new_course(folder, tmp_path) -> None:
@@ -230,13 +236,53 @@ def test_a_silent_step_shows_that_it_works() -> None:
     ],
 )
 def test_the_launcher_acts_on_the_installed_course(folder, tmp_path, user, words, said) -> None:
-    clone = tmp_path / "clone"
-    shutil.copytree(remote.STEPS.parent, clone / remote.STEPS.parent.relative_to(ROOT))
-    text = (ROOT / "cluster.sh").read_text().replace("=/etc/homeroom-deploy", f"={folder}")
-    script(clone / "cluster.sh", text.replace("=/opt/homeroom", f"={tmp_path}"))
     script(tmp_path / "bin/id", f"echo {user}")
     for name in ("lmsctl", "homeroom-bot"):
         script(tmp_path / "bin" / name, f'echo {name} "$@"')
+    assert said in launch(folder, tmp_path, words)
+
+
+def launch(folder: Path, root: Path, words: str) -> str:
+    """Runs cluster.sh from a clone that it must not write into. `root` stands for the server's folders."""
+    clone = root / "clone"
+    shutil.copytree(remote.STEPS.parent, clone / remote.STEPS.parent.relative_to(ROOT), dirs_exist_ok=True)
+    text = (ROOT / "cluster.sh").read_text().replace("=/etc/homeroom-deploy", f"={folder}")
+    text = re.sub(r"(?m)^(SERVER_(DATA|SERVICES))=.*", rf"\1={root}/\2", text)
+    text = text.replace("=/var/log", f"={root}").replace("=/var/tmp", f"={root}")
+    script(clone / "cluster.sh", text.replace("=/opt/homeroom", f"={root}"))
     done = subprocess.run([clone / "cluster.sh", *words.split()], capture_output=True, text=True, check=False)
-    assert said in done.stdout + done.stderr
     assert not (clone / ".venv").exists()
+    return done.stdout + done.stderr
+
+
+@pytest.mark.parametrize("words", [HOST, f"--acme https://ca.example {HOST}"])
+@pytest.mark.parametrize(
+    ("left", "version"),
+    [("nothing", "new"), ("DATA/n1/classroom.db", "old"), ("SERVICES/homeroom-web.service", "old")],
+)
+def test_install_replaces_the_programs_until_a_course_has_started(folder, tmp_path, words, left, version):
+    script(tmp_path / "bin/lmsctl", 'echo old "$@"')
+    script(tmp_path / "new", 'echo new "$@"')
+    script(tmp_path / "bin/python3", '[ "$1" != --version ] || echo Python 3.11.2')
+    script(tmp_path / "bin/python", f'[ "$2" != pip ] || cp {tmp_path}/new {tmp_path}/bin/lmsctl')
+    (tmp_path / left).parent.mkdir(parents=True, exist_ok=True)
+    (tmp_path / left).touch()
+    assert f"{version} install {words}\n" in launch(folder, tmp_path, f"install {words}")
+
+
+@pytest.mark.parametrize(
+    ("words", "said"),
+    [
+        ("--help", "--certificate CHAIN KEY"),
+        ("", "required: HOST"),
+        (f"{HOST} --cret", "unrecognized arguments: --cret"),
+        (f"--certificate cluster.toml kye.pem {HOST}", "cannot find the file kye.pem"),
+    ],
+)
+def test_install_reads_its_arguments_before_it_downloads(folder, tmp_path, monkeypatch, words, said) -> None:
+    monkeypatch.chdir(folder)
+    script(tmp_path / "bin/lmsctl", "echo went on")
+    python = f'[ "$2" != venv ] || exit 1; PYTHONPATH={ROOT} exec {sys.executable} -S "$@"'
+    script(tmp_path / "bin/python3", f'[ "$1" != -c ] || exit 0; {python}')
+    output = launch(folder, tmp_path, f"install {words}")
+    assert said in output and "went on" not in output and "creating" not in output

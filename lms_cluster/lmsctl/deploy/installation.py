@@ -13,6 +13,7 @@ from lms_cluster.lmsctl.errors import CommandFailed
 NODE_PORT: Final = 50051
 TUTOR_PORT: Final = 50060
 WEB_PORT: Final = 8080
+LETS_ENCRYPT: Final = "https://acme-v02.api.letsencrypt.org/directory"
 OWN_SERVER_FOLDER: Final = Path("/etc/homeroom-deploy")
 """The prepared folder of `lmsctl install`."""
 CHALLENGES: Final = "/var/www/homeroom-challenges"

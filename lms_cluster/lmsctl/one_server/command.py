@@ -31,7 +31,8 @@ docs/operators/one-server.md.
 
 sudo ./cluster.sh status    shows how the course is doing
 sudo ./cluster.sh runner    tests students' programs on this server
-sudo ./cluster.sh telegram  adds the Telegram bot"""
+sudo ./cluster.sh telegram  adds the Telegram bot
+sudo ./cluster.sh upgrade   upgrades the course after git pull; install keeps its version"""
 _LINK: Final = """
 Open this link to create your course. It works once, for 24 hours, and whoever opens it is the administrator:
 
@@ -43,30 +44,13 @@ Your course is at {url}. If you cannot sign in, run:
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     command = areas.add_parser("install", help="install a course with HTTPS on this server")
-    command.add_argument(
-        "host", metavar="HOST", help="the name that students open, such as class.example.org"
-    )
-    source = command.add_mutually_exclusive_group()
-    source.add_argument(
-        "--acme",
-        metavar="URL",
-        default=new_cluster.LETS_ENCRYPT,
-        help="the certificate authority, whose terms you accept; Let's Encrypt by default",
-    )
-    source.add_argument(
-        "--certificate", nargs=2, type=Path, metavar=("CHAIN", "KEY"), help="your own, in PEM"
-    )
-    command.add_argument(
-        "--eab", type=Path, metavar="FILE", help="the External Account Binding for the authority of --acme"
-    )
+    requirements.add_arguments(command)
     command.set_defaults(run=_install)
 
 
 def _install(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed, ConfigError, OSError."""
-    name, installation = requirements.host_name(arguments.host), Installation()
-    if arguments.eab and arguments.acme == new_cluster.LETS_ENCRYPT:
-        raise CommandFailed("--eab needs --acme with the address of the authority that has issued it")
+    name, installation = requirements.checked_name(arguments), Installation()
     account = read_account(arguments.eab) if arguments.eab else b""
     requirements.require(name)
     url = f"https://{name}/"

@@ -1,10 +1,11 @@
-"""What a server needs. All of it is checked before the installation changes anything.
+"""What `install` needs of its arguments and of the server. It is checked before anything is changed.
 
 cluster.sh runs this module before it installs any package, so it needs only the standard library.
 """
 
 from __future__ import annotations
 
+import argparse
 import errno
 import os
 import re
@@ -16,7 +17,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.lmsctl.deploy.installation import NODE_PORT, TUTOR_PORT, WEB_PORT, Installation
+from lms_cluster.lmsctl.deploy.installation import LETS_ENCRYPT, NODE_PORT, TUTOR_PORT, WEB_PORT, Installation
 from lms_cluster.lmsctl.errors import CommandFailed
 
 GB: Final = 10**9
@@ -35,6 +36,36 @@ _SERVICES: Final = {
     **{port: f"homeroom-node@{node_id}" for node_id, port in NODE_PORTS.items()},
 }
 _HOST_NAME: Final = re.compile(r"(?=.{,253}$)([a-z0-9][a-z0-9-]{0,62}\.)+[a-z][a-z0-9-]{1,62}")
+
+
+def add_arguments(command: argparse.ArgumentParser) -> None:
+    command.add_argument(
+        "host", metavar="HOST", help="the name that students open, such as class.example.org"
+    )
+    source = command.add_mutually_exclusive_group()
+    source.add_argument(
+        "--acme",
+        metavar="URL",
+        default=LETS_ENCRYPT,
+        help="the certificate authority, whose terms you accept; Let's Encrypt by default",
+    )
+    source.add_argument(
+        "--certificate", nargs=2, type=Path, metavar=("CHAIN", "KEY"), help="your own, in PEM"
+    )
+    command.add_argument(
+        "--eab", type=Path, metavar="FILE", help="the External Account Binding for the authority of --acme"
+    )
+
+
+def checked_name(arguments: argparse.Namespace) -> str:
+    """Returns the host name. Raises CommandFailed for a mistake in the arguments."""
+    name = host_name(arguments.host)
+    if arguments.eab and arguments.acme == LETS_ENCRYPT:
+        raise CommandFailed("--eab needs --acme with the address of the authority that has issued it")
+    for file in (*(arguments.certificate or ()), arguments.eab):
+        if file and not os.path.exists(file):  # noqa: PTH110
+            raise CommandFailed(f"cannot find the file {file}")
+    return name
 
 
 def require(name: str) -> None:
@@ -103,7 +134,11 @@ def _is_running(service: str) -> bool:
 
 
 if __name__ == "__main__":
+    parser = argparse.ArgumentParser(
+        prog="sudo ./cluster.sh install", description="Install a course with HTTPS on this server."
+    )
+    add_arguments(parser)
     try:
-        require(host_name(sys.argv[1]))
+        require(checked_name(parser.parse_args()))
     except CommandFailed as refusal:
         sys.exit(f"lmsctl: {refusal}")

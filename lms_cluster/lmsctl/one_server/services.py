@@ -51,7 +51,7 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     verbs.add_parser("up", help="start what is stopped").set_defaults(run=_up)
     verbs.add_parser("down", help="stop the course").set_defaults(run=_down)
     verb = verbs.add_parser("restart", help="restart one service")
-    verb.add_argument("name", metavar="NAME", help=names)
+    verb.add_argument("name", nargs="?", metavar="NAME", help=names)
     verb.set_defaults(run=_restart)
     verbs.add_parser("roll", help="restart all nodes, one after another").set_defaults(run=_roll)
     for name, purpose, run in (
@@ -143,7 +143,12 @@ def _down(_arguments: argparse.Namespace) -> None:
 
 
 def _restart(arguments: argparse.Namespace) -> None:
-    unit = _named(_units(_config()) | {"nginx": "nginx"}, arguments.name)
+    units = _units(_config()) | {"nginx": "nginx"}
+    if not arguments.name:
+        raise CommandFailed(
+            f"name a service: {', '.join(units)}. To restart all, run {_COMMAND} down, and then up"
+        )
+    unit = _named(units, arguments.name)
     if arguments.name in _OPTIONAL and not _is_added(unit):
         raise CommandFailed(f"{arguments.name} is off. Add it with {_COMMAND} {arguments.name}")
     _server().run("restart", unit)
@@ -184,7 +189,7 @@ def _telegram(arguments: argparse.Namespace) -> None:
         write_atomically(file, earlier, mode=0o600)
         if was_added:
             _systemctl("enable", "--now", unit)
-        raise CommandFailed("the bot has not started with this token; nothing was changed") from None
+        raise CommandFailed("the bot has not started, for the reason above; nothing was changed") from None
     print(f"The bot is at {address}, and starts again after a reboot.")
 
 
