@@ -6511,11 +6511,14 @@ class Explanation(_message.Message):
     MODEL_FIELD_NUMBER: _builtins.int
     ENDED_AT_FIELD_NUMBER: _builtins.int
     LEFT_FIELD_NUMBER: _builtins.int
+    BY_DEFAULT_FIELD_NUMBER: _builtins.int
     state: Global___ExplanationState.ValueType
     text: _builtins.str
     model: _builtins.str
     left: _builtins.int
     """How many more the student can request now."""
+    by_default: _builtins.bool
+    """The student's agreement still holds that each of their answers is explained."""
     @_builtins.property
     def ended_at(self) -> _timestamp_pb2.Timestamp:
         """Absent while it is pending."""
@@ -6528,10 +6531,11 @@ class Explanation(_message.Message):
         model: _builtins.str = ...,
         ended_at: _timestamp_pb2.Timestamp | None = ...,
         left: _builtins.int = ...,
+        by_default: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["ended_at", b"ended_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["ended_at", b"ended_at", "left", b"left", "model", b"model", "state", b"state", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "ended_at", b"ended_at", "left", b"left", "model", b"model", "state", b"state", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -13377,21 +13381,25 @@ class NewExplanation(_message.Message):
     QUERY_ID_FIELD_NUMBER: _builtins.int
     SERVER_ID_FIELD_NUMBER: _builtins.int
     BY_DEFAULT_FIELD_NUMBER: _builtins.int
+    ENDS_DEFAULT_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     server_id: _builtins.str
     """The ModelServer about which the client has just told the student. Their first request to each server needs it."""
     by_default: _builtins.bool
     """The client has also told them that their later questions go there by default."""
+    ends_default: _builtins.bool
+    """Requests nothing, and takes that agreement back. `query_id` is any question of the student."""
     def __init__(
         self,
         *,
         query_id: _builtins.str = ...,
         server_id: _builtins.str = ...,
         by_default: _builtins.bool = ...,
+        ends_default: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "query_id", b"query_id", "server_id", b"server_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["by_default", b"by_default", "ends_default", b"ends_default", "query_id", b"query_id", "server_id", b"server_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -72,6 +72,7 @@ class Explanation:
     model: str = ""
     ended_at: datetime | None = None
     left: int = 0
+    by_default: bool = False
 
 
 class ExplanationState(Enum):
@@ -131,6 +132,7 @@ class NewExplanation(Post["None"]):
     query_id: str
     server_id: str = ""
     by_default: bool = False
+    ends_default: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -25,6 +25,8 @@ from protos import lms_pb2 as lms
 REPLY_SECONDS = 4.0
 """A later explanation is a notification, because the chat's next message waits for this reply."""
 READ_SECONDS_MAX = 15.0
+_STOP = "stop"
+"""In the place of a server's id, it ends the explanations that come without the button."""
 
 
 def _question_and_server(word: str) -> tuple[str, str]:
@@ -41,6 +43,9 @@ def explain_buttons(thread: Thread) -> list[Button]:
 
 
 async def explain(chat: Chat, query_id: str, seen: str) -> Reply | StreamedReply:
+    if seen == _STOP:
+        await chat.lms.post(chat.request_id, NewExplanation(query_id=query_id, ends_default=True))
+        return Reply(plain(_("Your questions now go to the language model only when you press Explain.")))
     server_id = seen.removesuffix(BY_DEFAULT)
     chat_id, key = chat.incoming.chat, explanation_key(query_id)
     try:
@@ -123,9 +128,10 @@ def _outcome(thread: Thread) -> Text:
 
 def _buttons(thread: Thread) -> tuple[tuple[Button, ...], ...]:
     to_instructor = [] if thread.with_instructors else [handover_button(thread)]
-    return in_rows(
-        [*explain_buttons(thread), *source_buttons(thread.id, thread.answer_details), *to_instructor]
-    )
+    buttons = [*explain_buttons(thread), *source_buttons(thread.id, thread.answer_details), *to_instructor]
+    if thread.tutor.explanation and thread.tutor.explanation.by_default:
+        buttons.append(button(_("Explain only on request"), "ask", "tutor", f"explain={thread.id}/{_STOP}"))
+    return in_rows(buttons)
 
 
 def _first_use_card(query_id: str, server: ModelServer) -> Reply:

@@ -66,10 +66,18 @@ declare_event(lms.EVENT_KIND_EXPLANATION_ENDED, of=lms.KIND_QUERY, mail=None)
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
     since=MODEL_SERVER_VERSION,
-    new_fields={"NewExplanation.by_default": MODEL_CONTEXT_VERSION},
+    new_fields={
+        "NewExplanation.by_default": MODEL_CONTEXT_VERSION,
+        "NewExplanation.ends_default": MODEL_CONTEXT_VERSION,
+    },
 )
 def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)
+    if data.ends_default:
+        own = Thread.select(Thread.number).where(Thread.asker == context.author.username)
+        agreed = Explanation.thread.in_(own) & (Explanation.notice == Notice.EVERY_QUESTION)
+        Explanation.update(notice=Notice.LATEST_TURNS).where(agreed).execute()
+        return context.accepted()
     server = _server_for(thread, context.now_ms, context.version)
     earlier = _explanation_of(thread.number)
     if earlier is not None and earlier.state != FAILED:
@@ -159,6 +167,7 @@ def add_explanation(query: lms.Query, thread: Thread, now_ms: int) -> None:
             model=row.model,
             ended_at=timestamp(row.ended_ms) if row.ended_ms else None,
             left=max(0, allowed - len(_counted_times(thread.asker_id, now_ms))),
+            by_default=bool(server and server.by_default) and row.notice == Notice.EVERY_QUESTION,
         )
         query.explanation.CopyFrom(explanation)
 

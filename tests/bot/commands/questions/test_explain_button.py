@@ -75,3 +75,21 @@ async def test_by_default_each_answer_is_explained_once_the_student_has_agreed(t
         await everybody.hears("ada", "Explanations left: 0")
         for words in ("Student: what is sourdough", "Answer any other question", "Loaves: (1) Weigh a loaf"):
             assert words in course.model.prompts[-1]
+
+
+async def test_a_student_takes_back_the_agreement_for_every_answer(tmp_path: Path) -> None:
+    async with with_model(tmp_path) as course, bot_of(course.classroom, tmp_path / "bot.db") as everybody:
+        await course.prepare()
+        await everybody.sign_in("ada", "grace")
+        await everybody.say("grace", "/tutor")
+        await everybody.press("grace", "Explain every answer")
+        await everybody.say("ada", "/ask tutor what is sourdough")
+        await everybody.press("ada", "Explain")
+        await everybody.press("ada", "Send and explain")
+        await everybody.hears("ada", "Explanations left: 1")
+        await everybody.press("ada", "Explain only on request")
+        assert "only when you press Explain" in last_reply(everybody, "ada")
+        await everybody.say("ada", "/ask tutor what is the crust of a loaf")
+        await everybody.press("ada", "Explain")
+        assert "Send your question to a language model?" in last_reply(everybody, "ada")
+        assert course.model.prompts[-1].endswith("what is sourdough")
