@@ -35,6 +35,7 @@ from bot.commands.questions.study_replies import (
 )
 from bot.core import phrases
 from bot.core.bad_values import BadValue
+from bot.core.blocks import only_in_panel
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Meaning, Sort
@@ -142,7 +143,7 @@ async def open_source(chat: Chat, values: SourceArgs) -> Reply:
     return card(
         material.title,
         *([italic(heading)] if heading else []),
-        _highlight(material.text, cited),
+        only_in_panel(_("Open in the reader"), _highlight(material.text, cited)),
         *notes,
         buttons=[button(_("The whole material"), "materials", material.id)],
         files=files,
@@ -169,8 +170,8 @@ def _page_number(citation: Citation) -> int | None:
 
 
 async def _page(chat: Chat, material: Material, cited: Sequence[Citation]) -> list[OutgoingFile]:
-    """The picture of the cited page, if the material is a PDF. Raises LmsError."""
-    number = _page_number(cited[0])
+    """The picture of the cited page, if the material is a PDF and the chat has no reader. Raises LmsError."""
+    number = None if chat.incoming.draws_blocks else _page_number(cited[0])
     if material.file is None or format_of(material.file.name) is not Format.PDF or number is None:
         return []
     file, content = await chat.lms.page_picture(material.id, number, _best_parts(cited))

@@ -1,6 +1,7 @@
 // A quote of the tutor as it looks on its slide or page. The reader's route draws it, and decides whether it
 // needs a picture. Until then, and if it fails, the quote is text.
 
+import { openPanel } from "./side.js";
 import { Spans } from "./spans.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useRef, useState } from "./ui.js";
@@ -26,13 +27,19 @@ export function SourcePicture({ block: { item, page, excerpt, highlights, source
   const wanted = { item, page, excerpt, quotes: highlights, polls: true };
   const root = useResponse("api/view/content", isSeen ? wanted : null, true).data?.view.root;
   const isDrawn = root?.kind === "excerpt" && Boolean(root.data);
+  /** @param {{currentTarget: Element}} event */
+  const open = ({ currentTarget }) =>
+    openPanel(
+      { document: { item, version: "", quotes: highlights, position: 0, page, sections: [] } },
+      currentTarget,
+    );
   return html`
     <figure class="source-picture ${isDrawn ? "drawn" : ""}" ref=${frame}>
       <figcaption>
         <span>${source}</span>
         ${isDrawn && html`<button type="button" aria-pressed=${hasText} onClick=${() => setText(!hasText)}>${_("As text")}</button>`}
       </figcaption>
-      ${isDrawn && !hasText && html`<img src=${root.data} width=${root.width} height=${root.height} alt="" />`}
+      ${isDrawn && !hasText && html`<button type="button" aria-label=${_("Open in the reader")} onClick=${open}><img src=${root.data} width=${root.width} height=${root.height} alt="" /></button>`}
       <div class="text ${isDrawn && !hasText ? "visually-hidden" : ""}"><${Spans} spans=${quote} /></div>
     </figure>`;
 }

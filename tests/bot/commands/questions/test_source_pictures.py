@@ -34,6 +34,10 @@ async def test_each_quote_has_its_page_and_its_picture_unless_the_tutor_may_not_
         quotes = {each.page: each.excerpt for each in shown.text.parts if isinstance(each, SourcePicture)}
         assert (MOVING in quotes[5], shown.files) == (True, ())
         assert f"Herons, “The ideal count”, page 5\n{MOVING}" in shown.text.plain
+        await room.say("ada", "/source")
+        opened = room.told("ada")[-1]
+        assert "counting herons" in opened.text.plain
+        assert [each.name for each in opened.files] == ["page.jpg"]
 
         room.place.capabilities = replace(room.place.capabilities, shows_pictures=True)
         assert [each.content[:2] for each in (await reply("linus")).files] == [b"\xff\xd8"] * len(quotes)

@@ -9,7 +9,7 @@ import pytest
 from PIL import Image
 from playwright.async_api import expect
 
-from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab
+from tests.bot.web.browser.tabs import DESKTOP, PHONE
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -39,14 +39,6 @@ async def hand_in(site, username: str) -> None:
     await student.press("Hand in")
 
 
-async def open_document(tab: Tab, device) -> None:
-    """A wide screen opens it by itself."""
-    if device is PHONE:
-        await expect(tab.panel).to_have_count(0)
-        await tab.button("Open").click()
-    await expect(tab.panel).to_be_visible()
-
-
 @on_each_device
 @pytest.mark.quick
 async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> None:
@@ -69,13 +61,14 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
         await ada.button("Send").click()
     await ada.shows("has stored it durably")
     await ada.button("Open “Raft in one page”").click()
-    await expect(ada.button("Open")).to_be_visible()
-    await open_document(ada, device)
     await expect(ada.panel).to_contain_text("has stored it durably")
     if device is PHONE:
         await expect(ada.page.locator(".chat")).to_have_attribute("inert", "")
         await ada.page.go_back()
-        await expect(ada.button("Open")).to_be_focused()
+        await ada.button("Open in the reader").click()
+        await expect(ada.panel).to_be_visible()
+        await ada.page.go_back()
+        await expect(ada.button("Open in the reader")).to_be_focused()
     else:
         await expect(ada.page.locator(".chat :focus")).to_have_count(1)
         await ada.panel.press("Escape")
