@@ -96,7 +96,7 @@ async def use_web_chat(page: Page, url: str, password: str) -> None:
     await tab.send("/source")
     await tab.panel.locator("mark").first.wait_for()
     await asyncio.sleep(SETTLE_SECONDS)
-    await page.mouse.move(250, 300)
+    await page.mouse.move(250, 20)
     await page.mouse.wheel(0, -400)  # back to the question
     await asyncio.sleep(SETTLE_SECONDS)
 
