@@ -108,7 +108,7 @@ export function Bar() {
     html`<${Link} key=${entry.label} entry=${entry} isCurrent=${entry.data === (current?.data ?? address)} />`;
   if (!hasSidebar) {
     const [first = [], ...others] = folded(places);
-    return html`<nav class="bar" aria-label=${_("Course")}>${[home, first, conversation, ...others].flat().map(link)}</nav>`;
+    return html`<nav class="bar ${all.length > 0 ? "" : "incomplete"}" aria-label=${_("Course")}>${[home, first, conversation, ...others].flat().map(link)}</nav>`;
   }
   /** @type {(entry: Entry, at: number) => unknown} */
   const withHeading = (entry, at) => [

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 
 import pytest
@@ -9,7 +10,7 @@ from playwright.async_api import expect
 
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
-from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.client import text_of
 from tests.bot.web.room import announce
@@ -100,6 +101,19 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
 
     await page.set_viewport_size({**SCREEN, "height": 480})
     await expect(ada.place("Chat")).to_be_hidden()
+
+
+async def test_the_bar_of_a_phone_does_not_move_under_a_finger_while_it_loads(site) -> None:
+    ada = await site.open("ada", **PHONE | {"viewport": SCREEN})
+    held = asyncio.Queue()
+    await ada.page.route("**/api/overview*", held.put, times=1)
+    await ada.page.reload()
+    await expect(ada.page.locator(".bar a")).to_have_text(["Overview", "Chat"])
+    early = await ada.place("Chat").bounding_box()
+    await (await asyncio.wait_for(held.get(), SECONDS_MAX)).continue_()
+    await expect(ada.place("Grades")).to_be_visible()
+    await ada.page.touchscreen.tap(early["x"] + early["width"] / 2, early["y"] + early["height"] / 2)
+    await is_at(ada, "#chat")
 
 
 async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
