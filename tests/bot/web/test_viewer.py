@@ -588,7 +588,7 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
     labels |= {"Choices", "Correction", "Number", "Question", "Votes", "Week", "Message"}
     actions |= {"Add", "Back", "Excuse", "Start", "Undo"}
     states |= {"Excused", "Undone", "absent", "guest", "passed", "restored"}
-    labels |= {"All", "Late", "Missing", "Rubric", "Task", "Thread", "Unread"}
+    labels |= {"All", "Rubric", "Task", "Thread", "Unread"}
     actions |= {"Rename"}
     labels |= {"Administrators", "Document", "Overview"}
     assert shared == actions | states | labels | desk
