@@ -9,6 +9,7 @@ import subprocess
 import sys
 from dataclasses import dataclass
 from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -36,8 +37,10 @@ class Server:
         folder = self.root.parent / title
         places = ("--node", f"n1={HOST}", "--tutor", HOST, "--web", HOST)
         self.lmsctl("prepare", folder, "--title", title, *places, *options)
-        shutil.copy(folder / "tls/n1.crt", folder / "fullchain.pem")
-        shutil.copy(folder / "tls/n1.key", folder / "privkey.pem")
+        url = dict(zip(options[::2], options[1::2], strict=True))["--url"]
+        pair = self_signed(self.root.parent, urlsplit(url).hostname or "", 90)
+        for name in ("fullchain.pem", "privkey.pem"):
+            shutil.copy(pair, folder / name)
         return folder
 
     def succeeds(self, command: str) -> bool:
@@ -67,6 +70,8 @@ def server(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Server:
         (program := root / "opt" / name).parent.mkdir(parents=True, exist_ok=True)
         program.write_text(f"#!/bin/bash\n{script}\n")
         program.chmod(0o755)
+    if nginx := shutil.which("nginx"):
+        shutil.copy(nginx, root / "opt")  # the sandbox hides /tmp, where a checkout may have unpacked it
     (root / "etc/passwd").write_text("root:x:0:0::/:/bin/sh\n")
     (root / "etc/group").write_text("root:x:0:\n")
     (root / "etc/nginx/nginx.conf").write_text(
