@@ -25,6 +25,10 @@ class NoResponse(Exception):
     """The message names the address and the reason. It has no secret, nor the address of the proxy."""
 
 
+class RefusedCertificate(NoResponse):
+    """The server answers, but its certificate has expired or is not trusted."""
+
+
 class Response(NamedTuple):
     status: int
     content: object
@@ -68,9 +72,11 @@ class OutsideClient:
             raise NoResponse(f"the proxy in https_proxy refuses the connection to {url}") from None
         except (httpx.HTTPError, httpx.InvalidURL, ssl.SSLError) as error:  # SSLError: after the handshake
             if "certificate has expired" in str(error):
-                raise NoResponse(f"{url} has a certificate that has expired") from None
+                raise RefusedCertificate(f"{url} has a certificate that has expired") from None
             if "CERTIFICATE_VERIFY_FAILED" in str(error):
-                raise NoResponse(f"{url} has a certificate that this machine does not trust") from None
+                raise RefusedCertificate(
+                    f"{url} has a certificate that this machine does not trust"
+                ) from None
             raise NoResponse(f"{url} cannot be reached") from None
         try:
             content = json.loads(body)

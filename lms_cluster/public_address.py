@@ -9,7 +9,7 @@ from http import HTTPStatus
 from typing import Final, NamedTuple
 
 from lms_cluster.errors import translatable
-from lms_cluster.outside_http import NoResponse, OutsideClient
+from lms_cluster.outside_http import NoResponse, OutsideClient, RefusedCertificate
 from protos.lms_pb2 import Problem
 from protos.problems import DAY_SECONDS, WEB, WEB_CERTIFICATE, WEB_DOWN, day_of, problem
 
@@ -30,6 +30,8 @@ async def visit(url: str) -> Visit:
     client = OutsideClient(url, REQUEST_SECONDS)
     try:
         response = await client.json("GET", f"{url}healthz")
+    except RefusedCertificate as error:
+        return Visit([problem(WEB_DOWN, WEB, translatable("WEB_CERTIFICATE_REFUSED", cause=str(error)))])
     except NoResponse as error:
         return Visit([problem(WEB_DOWN, WEB, translatable("WEB_UNREACHABLE", cause=str(error)))])
     finally:

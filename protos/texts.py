@@ -74,6 +74,10 @@ TEXTS: Mapping[str, str] = {
     "NOT_REPLICATING": "does not answer the leader",
     "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
     "WEB_UNREACHABLE": "students cannot open the course ({cause}): check nginx and the firewall",
+    "WEB_CERTIFICATE_REFUSED": (
+        "students cannot open the course ({cause}): give nginx a valid certificate for this name, with its "
+        "whole chain, from an authority that browsers and this machine trust"
+    ),
     "WEB_FAILS": "students cannot open the course ({url} answers with error {status}): start the web chat",
     "WEB_CERTIFICATE_EXPIRES": "the certificate of {url} expires on {date}: renew it",
     "FILES_REPAIRED": "files were missing or damaged, and were copied from other nodes: check this disk",

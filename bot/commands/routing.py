@@ -70,6 +70,7 @@ class Options(TypedDict, total=False):
     label: LazyText
     title: LazyText
     lists: tuple[str, ...]
+    for_instructors: LazyText
     aside: bool
     for_sender: bool
     confirm: Confirmation

@@ -55,6 +55,8 @@ class Command:
     """Where the help lists it."""
     lists: tuple[str, ...] = ()
     """The commands that list the ids which this one takes. They are offered after an unknown id."""
+    for_instructors: LazyText | None = None
+    """If instructors may not use it: a sentence that tells them what to do instead."""
     aside: bool = False
     """It never asks for input, so another command's open dialog continues after it."""
     for_sender: bool = False

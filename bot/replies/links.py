@@ -11,7 +11,7 @@ import segno
 from bot.chat import Chat
 from bot.core.i18n import _
 from bot.core.messages import Button, OutgoingFile, web_link
-from bot.core.richtext import Text, code, join
+from bot.core.richtext import Text, code, italic, join
 from bot.replies import button
 from protos.shared.web_addresses import is_loopback
 
@@ -24,6 +24,8 @@ _ANY_CODE = "code"
 class ShownLinks:
     lines: tuple[Text | str, ...] = ()
     qr_codes: tuple[OutgoingFile, ...] = ()
+    notes: tuple[Text, ...] = ()
+    """Small print about the links."""
 
 
 def sign_in_links(chat: Chat, start_code: str) -> list[str]:
@@ -35,20 +37,18 @@ def sign_in_links(chat: Chat, start_code: str) -> list[str]:
 
 def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
     own, *others = links = sign_in_links(chat, start_code)
-    lines: list[Text | str] = [code(own), *(join((_("In a browser:"), code(each)), " ") for each in others)]
+    lines = (code(own), *(join((_("In a browser:"), code(each)), " ") for each in others))
     # The console has a command instead of an address.
     addresses = [each for each in links if urlsplit(each).hostname]
+    notes = []
     if any(is_loopback(urlsplit(each).hostname or "") for each in addresses):
-        lines.append(
-            _(
-                "The browser link works only on this computer. For other devices, "
-                "set a public address in HOMEROOM_WEB_URL, or ask your IT support."
-            )
+        notes.append(
+            _("The browser link works only on this computer, because the course has no public address.")
         )
     if len(addresses) > 1:
-        lines.append(_("The second QR code is for the browser."))
+        notes.append(_("The second QR code is for the browser."))
     names = (f"{file_stem}.png", f"{file_stem}-browser.png")
-    return ShownLinks(tuple(lines), tuple(map(qr_code, names, addresses)))
+    return ShownLinks(lines, tuple(map(qr_code, names, addresses)), tuple(map(italic, notes)))
 
 
 def browser_link(chat: Chat, start_code: str) -> str:

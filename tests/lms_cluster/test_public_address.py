@@ -60,6 +60,15 @@ async def test_a_visit_finds_what_stops_a_browser(tmp_path, monkeypatch, status,
     assert visit.certificate_days == (days - 1 if days > 0 else None)
 
 
+async def test_a_certificate_that_is_not_trusted_gets_advice_about_certificates(tmp_path, monkeypatch):
+    async with proxy(tmp_path / "proxy", monkeypatch, 200, 30) as url:
+        monkeypatch.delenv("SSL_CERT_FILE")
+        (found,) = (await public_address.visit(url)).problems
+    assert (found.kind, found.critical) == ("web_down", True)
+    assert "does not trust): give nginx a valid certificate" in found.text.english
+    assert "firewall" not in found.text.english
+
+
 async def test_a_certificate_does_not_count_as_renewed_while_the_proxy_is_down(tmp_path, monkeypatch):
     async with proxy(tmp_path / "proxy", monkeypatch, 200, 10) as url:
         watch = public_address.AddressWatch(url)

@@ -22,6 +22,8 @@ Sender = Callable[[web.Request, Mapping[str, str]], Awaitable[web.StreamResponse
 
 ADDRESS_CHARACTERS_MAX = 300
 _IS_LINKED = web.RequestKey("is_linked", bool)
+IN_BROWSER = web.RequestKey("in_browser", bool)
+"""A person has opened the link in a browser, so a refusal is a page instead of JSON."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +69,7 @@ class DownloadLinks:
         raise bad_request()
 
     async def _open(self, request: web.Request) -> web.StreamResponse:
+        request[IN_BROWSER] = request.headers.get("Sec-Fetch-Mode") == "navigate"
         expired = Refusal(410, _("This link has expired. Download the file again in the course."))
         if (link := self._links.get(request.match_info["code"])) is None:
             raise expired

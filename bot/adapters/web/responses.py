@@ -1,16 +1,17 @@
-"""Reads the bodies of requests, and builds responses: JSON, files and refusals."""
+"""Reads the bodies of requests, and builds responses: JSON, files, refusals and short pages."""
 
 from __future__ import annotations
 
 import asyncio
 import json
 import re
+from html import escape
 from typing import Any, TypeVar
 from urllib.parse import quote
 
 from aiohttp import web
 
-from bot.core.i18n import AnyText, _
+from bot.core.i18n import AnyText, _, current_language
 from bot.core.references import plain_titles
 from documents.addresses import recording_type
 
@@ -33,6 +34,24 @@ _PICTURES = {
     "image/webp": re.compile(rb"RIFF....WEBP", re.DOTALL),
 }
 _SVG = "image/svg+xml"
+_PAGE_HEADERS = {
+    "Content-Security-Policy": (
+        "default-src 'none'; style-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+    ),
+    "Referrer-Policy": "no-referrer",
+}
+_PAGE = """<!doctype html>
+<html lang="{language}">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>{title}</title>
+<link rel="stylesheet" href="../static/tokens.css">
+<link rel="stylesheet" href="../static/style.css">
+<link rel="stylesheet" href="../static/components/components.css">
+<link rel="stylesheet" href="../static/page.css">
+<main class="placeholder"><h1>{title}</h1><p>{text}</p>{form}</main>
+</html>
+"""
 
 
 class Refusal(Exception):
@@ -49,6 +68,9 @@ class Refusal(Exception):
         if self.retry_seconds:
             response.headers["Retry-After"] = str(self.retry_seconds)
         return response
+
+    def page(self, title: str) -> web.Response:
+        return text_page(title, plain_titles(str(self.text)), self.status)
 
 
 def bad_request() -> Refusal:
@@ -89,6 +111,12 @@ def json_response(data: object, status: int = 200) -> web.Response:
     if len(body) >= COMPRESSED_BYTES_MIN:
         response.enable_compression()
     return response
+
+
+def text_page(title: str, text: str, status: int, *, form: str = "") -> web.Response:
+    """A page without scripts, for an address such as `download/CODE`, one folder deep. `form` is HTML."""
+    page = _PAGE.format(language=current_language(), title=escape(title), text=escape(text), form=form)
+    return web.Response(text=page, status=status, content_type="text/html", headers=_PAGE_HEADERS)
 
 
 def file_headers(name: str, beginning: bytes) -> dict[str, str]:

@@ -183,7 +183,8 @@ def _guard(adapter: WebAdapter) -> Middleware:
         except web.HTTPException:
             raise
         except Exception as error:
-            return _refusal(error).response()
+            refusal, is_page = _refusal(error), request.get(download_links.IN_BROWSER)
+            return refusal.page(_("The file was not downloaded")) if is_page else refusal.response()
 
     return guard
 

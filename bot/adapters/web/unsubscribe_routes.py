@@ -9,29 +9,12 @@ from html import escape
 
 from aiohttp import web
 
+from bot.adapters.web.responses import text_page
 from bot.adapters.web.visitors import ADAPTER
 from bot.client import LmsError
-from bot.core.i18n import _, current_language
+from bot.core.i18n import _
 
 _PATH = "/unsubscribe/{code:[0-9a-f]{32}}"
-_HEADERS = {
-    "Content-Security-Policy": (
-        "default-src 'none'; style-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
-    ),
-    "Referrer-Policy": "no-referrer",
-}
-_PAGE = """<!doctype html>
-<html lang="{language}">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>{title}</title>
-<link rel="stylesheet" href="../static/tokens.css">
-<link rel="stylesheet" href="../static/style.css">
-<link rel="stylesheet" href="../static/components/components.css">
-<link rel="stylesheet" href="../static/page.css">
-<main class="placeholder"><h1>{title}</h1><p>{text}</p>{form}</main>
-</html>
-"""
 _FORM = """<form method="post">
 <button class="button primary" name="List-Unsubscribe" value="One-Click">{label}</button>
 </form>"""
@@ -59,6 +42,4 @@ async def _unsubscribe(request: web.Request) -> web.Response:
 
 
 def _page(title: str, text: str, label: str = "", status: int = 200) -> web.Response:
-    form = _FORM.format(label=escape(label)) if label else ""
-    page = _PAGE.format(language=current_language(), title=escape(title), text=escape(text), form=form)
-    return web.Response(text=page, status=status, content_type="text/html", headers=_HEADERS)
+    return text_page(title, text, status, form=_FORM.format(label=escape(label)) if label else "")

@@ -33,9 +33,7 @@ _action = arguments.translated(
 )
 _ADMISSIONS = {
     Admission.ROSTER: N_("Students give their name, and you check it against the roster in /approve."),
-    Admission.APPROVAL: N_(
-        "There is no roster of new students. They give their name, and you let them in under /approve."
-    ),
+    Admission.APPROVAL: N_("Students give their name, and you let them in under /approve."),
     Admission.OPEN: N_("Everybody who has the link gets in at once, without approval."),
 }
 
@@ -134,18 +132,14 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
     if may_change:
         buttons.append(button(_("Turn off"), "invite", "off"))
     links = show_links(chat, start_code(invitation.code), "invitation")
-    how = (
-        _("Students scan the QR code, open the link, or send me:")
-        if links.qr_codes
-        else _("Students send me the /start line, or:")
-    )
     return card(
         _("Invitation to {course}", course=chat.services.course_title),
         *links.lines,
-        join((how, code(f"/join {invitation.code}")), " "),
+        join((_("Or in the chat:"), code(f"/join {invitation.code}")), " "),
         *([_("The earlier link no longer works.")] if is_replaced else []),
         _ADMISSIONS[invitation.admission],
         facts((_("Works until"), until), *counts),
+        *links.notes,
         buttons=buttons,
         files=links.qr_codes,
     )

@@ -158,6 +158,7 @@ def _parse_columns(words: str) -> Mapping[str, str]:
     ),
     confirm=Confirmation(preview_roster),
     label=N_("Import a roster"),
+    for_instructors=N_("Send them your list, or let students join by the link in /invite."),
 )
 async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
     renames = json.loads(values.get(PREPARED) or "[]")

@@ -260,7 +260,7 @@ def one_link(chat: Chat, link: LinkCode) -> ShownLinks:
         ),
         _("Keep it private: anyone who opens it is signed in as this user."),
     )
-    return replace(links, lines=(*links.lines, *notes))
+    return ShownLinks((*links.lines, *notes, *links.notes), links.qr_codes)
 
 
 def _are_disabled(usernames: Sequence[str]) -> str:

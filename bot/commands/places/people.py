@@ -106,7 +106,10 @@ async def _students(chat: Chat, request: PlaceRequest) -> PlaceView:
     return PlaceView(
         _("Progress"),
         buttons=[] if request.part else await class_buttons(chat),
-        facts=[ngettext("{count} student", "{count} students", found.total)],
+        facts=[
+            ngettext("{count} student", "{count} students", found.total),
+            *([_("Points and totals count only released grades")] if found.total else []),
+        ],
         empty=Empty(_("No students yet"), _("Invite the class with one link.")),
         search=_("Search by name") if found.total or request.words else "",
         groups=[progress_listing(found.items)],

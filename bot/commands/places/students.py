@@ -87,7 +87,9 @@ async def students(chat: ChatConversation, request: StudentFilter) -> StudentTab
         for student in found.rows
     ]
     is_everybody = rows and len(rows) == found.class_size
-    about_totals = [] if found.average_total is None else [_("Totals count only graded work")]
+    about_totals = (
+        [] if found.average_total is None else [_("Totals count only graded work, released or not")]
+    )
     return StudentTable(
         ngettext("{count} student", "{count} students", len(rows)) if is_everybody else headline(found),
         [*student_rows.averages(found), *about_totals, *student_rows.behind_notes(found)],

@@ -127,7 +127,10 @@ async def _list(chat: Chat, page: int | None) -> Reply:
     if not shown.total:
         return card(
             _("The course has no sections."),
-            _("They come from the column “section” of a roster, or an instructor creates them here.")
+            _(
+                "An administrator imports them from a roster's column “section”, "
+                "or an instructor creates them here."
+            )
             if chat.incoming.draws_blocks
             else _(
                 "They come from the column “section” of a roster. An instructor can also type "

@@ -67,6 +67,8 @@ def wrong_role(command: Command, roles: frozenset[Role]) -> str:
     )
     if needs_teaching(command, roles):
         return f"{refusal} " + _("To become an instructor as well, choose /teach.")
+    if Role.INSTRUCTOR in roles and command.for_instructors:
+        return f"{refusal} {command.for_instructors}"
     return refusal
 
 

@@ -108,7 +108,8 @@ async def test_a_student_joins_in_the_browser_and_uses_telegram_too(both: Both) 
         await root.sign_in("root")
         invitation = await root.say("/invite approval=no")
         (link,) = re.findall(r"http://\S+", text_of(invitation))
-        assert ONLY_HERE in text_of(invitation)
+        _headline, first, *_others, last = text_of(invitation).splitlines()
+        assert (first, ONLY_HERE in last) == (link, True)
         assert [await root.download(each) for each in invitation["files"]] == [qr_code(link)]
 
         assert "Signed in as" in text_of(await student.say(f"/join {link} Barbara Liskov"))

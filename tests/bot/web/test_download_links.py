@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+from html import escape
+
 import pytest
 
 from bot.adapters.web import limits
@@ -44,8 +47,11 @@ async def test_a_link_opens_one_file_until_it_ends(room: Room, end: str) -> None
     else:
         await grace.say("/unpublish M1")
         await grace.press("Unpublish")
-    response, _body = await app.send("GET", link)
+    response, body = await app.send("GET", link)
     assert response.status == (404 if end == "unpublished" else 410)
+    page, shown = await app.send("GET", link, {"Sec-Fetch-Mode": "navigate"})
+    assert (page.status, page.content_type) == (response.status, "text/html")
+    assert f"<p>{escape(json.loads(body)['error'])}</p>" in shown.decode()
 
 
 async def test_a_link_leads_only_to_a_file_that_its_maker_may_read(room: Room) -> None:

@@ -154,7 +154,8 @@ async def test_a_student_has_their_work_and_attendance_in_the_page_and_in_the_ch
 
 async def test_the_table_says_what_a_total_counts_and_which_is_low(room, course) -> None:
     grace = await room.open("grace")
-    assert (await table(grace))["notes"][-1] == "Totals count only graded work"
+    assert (await table(grace))["notes"][-1] == "Totals count only graded work, released or not"
+    assert (await result(grace, "progress"))["facts"][-1] == "Points and totals count only released grades"
     assert "a total below 60%" in (await table(grace, behind="yes"))["notes"][-1]
 
 

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+from uuid import uuid4
+
 import pytest
 
+from bot.client import Assignment, NewScores, Progress, ScoreEdit
 from bot.core.parsing.parser import quote
 from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.documents import Course, in_days
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.web.test_forms import form_of
 
@@ -35,6 +39,41 @@ async def test_changes_outlast_a_restart_but_not_their_user(room: Room) -> None:
     await page.load()
     await page.sign_in("alan")
     assert "nothing to undo" in text_of(await page.say("/undo"))
+
+
+async def test_a_resit_that_is_undone_counts_again_only_when_it_is_published(room: Room) -> None:
+    page = await room.open("grace")
+    course = Course(room.classroom.client)
+    lms, ada = await course.of("grace"), await course.of("ada")
+
+    async def confirm(line: str) -> None:
+        await page.say(line)
+        await page.press("Confirm")
+
+    async def total_and_rules() -> tuple[int | None, int]:
+        """As the student sees them."""
+        (progress,) = await ada.get_all(Progress)
+        return progress.total.percent_hundredths, len((await ada.grade_weights()).rules)
+
+    async def score(assignment: str, points: int) -> None:
+        edit = ScoreEdit(
+            assignment_id=assignment, student="ada", value=100 * points, seen_value=-1, seen_maximum=1000
+        )
+        await lms.post(uuid4().hex, NewScores(edits=[edit]))
+        await lms.release(uuid4().hex, assignment)
+
+    await lms.add_assignment(uuid4().hex, "Exam", "", 10, in_days(1))
+    await confirm("/weights Exams 100: A1")
+    await score("A1", 2)
+    await confirm("/copyassignment A1 title=Again due=2037-11-01 resit=5")
+    assert await total_and_rules() == (2000, 1)
+    assert "“Again” is unpublished" in text_of(await page.press("Undo"))
+    assert "Undone" in text_of(await page.press("Undo"))
+    assert await total_and_rules() == (2000, 0)
+    assert [each.title for each in await ada.get_all(Assignment)] == ["Exam"]
+    await confirm("/publish A2")
+    await score("A2", 9)
+    assert await total_and_rules() == (5000, 1)
 
 
 async def test_only_a_harmless_form_of_the_page_saves_at_once(room: Room) -> None:

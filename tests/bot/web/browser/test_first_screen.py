@@ -13,6 +13,7 @@ from bot.core.richtext import plain
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.client import text_of
+from tests.bot.web.documents import Course
 from tests.bot.web.room import announce
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -231,3 +232,12 @@ async def test_a_reply_shows_three_actions_and_the_others_in_a_menu(site) -> Non
     await expect(reply.get_by_role("button")).to_have_text(["A", "B", "C", "Yes", ""])
     await grace.check_screen("more-buttons")
     await grace.press("Last", "Download my data")
+
+
+async def test_the_sidebar_with_only_icons_has_room_for_a_long_count(site) -> None:
+    ada = await site.open("ada", viewport={"width": 700, "height": 400})
+    await Course(site.client).assign()
+    count = ada.page.locator(".frame:not(.roomy) .bar .count").first
+    await expect(count).to_be_visible()
+    await count.evaluate("(count) => { count.firstChild.data = '99+'; }")
+    await ada.check_screen("narrow-sidebar")

@@ -123,3 +123,16 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await choose_for(grace, "Owls", "Move down")
     await expect(view.locator(".row-target")).to_have_text(["Census", "Herons", "Check", "Owls"])
     await expect(view.locator("tr.row", has_text="Check")).to_contain_text("Quiz")
+
+
+async def test_dropped_files_show_their_progress(site: Site) -> None:
+    grace = await site.open("grace", fragment="#materials")
+    await expect(grace.view_button("Add a week")).to_be_visible()
+    held = await grace.hold("api/uploads*")
+    await grace.view.locator(".new-week").evaluate(DROP, ["herons.txt", "owls.txt"])
+    for name in ("herons.txt", "owls.txt"):
+        await expect(grace.task.get_by_role("progressbar", name=name)).to_be_visible()
+    await grace.check_screen("weeks-uploading")
+    await (await held.get()).continue_()
+    await expect(grace.view.locator(".row-target")).to_have_text(["herons", "owls"])
+    await expect(grace.page.get_by_role("progressbar")).to_have_count(0)

@@ -3,6 +3,7 @@
 import { chat } from "../chat.js";
 import { Composer } from "../composer.js";
 import { parked } from "../draft.js";
+import { UploadingFile } from "../files.js";
 import { discardFilled, filled, formsIn, hasInput } from "../filled.js";
 import { isTouch, successorOf } from "../focus.js";
 import { useSettling } from "../history.js";
@@ -63,6 +64,8 @@ export function Task({ id }) {
   // The user may want to copy an answer that was not accepted.
   const shown = replies.some(mustBeRead) ? step : replies;
   const unsent = sending.filter((item) => item.to || item.reason);
+  // A form shows its own files.
+  const dropped = sending.flatMap((item) => (item.pressedOn || unsent.includes(item) ? [] : item.files));
   const isSending = sending.some(({ status }) => status === "sending");
   const isWaiting = sending.some(({ status }) => status === "waiting");
   return html`
@@ -79,6 +82,7 @@ export function Task({ id }) {
         })}
         ${asks && secret && html`<${Composer} />`}
         ${unsent.map((item) => html`<${UnsentMessage} key=${item.id} item=${item} />`)}
+        ${dropped.map((file) => html`<${UploadingFile} key=${file.key} upload=${file} />`)}
         ${isSending && !failure && !isWaiting && html`<${Writing} spans=${writing} />`}
         ${isWaiting && unsent.length === 0 && html`<p class="quiet-text" role="status">${_("Waiting for the connection")}</p>`}
       </div>
