@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.client import (
     AssignmentChange,
     AssignmentContent,
@@ -10,7 +12,7 @@ from bot.client import (
 )
 from bot.core import phrases
 from bot.core.dates import Calendar
-from bot.core.i18n import N_, _, unless_zero
+from bot.core.i18n import N_, AnyText, _, unless_zero
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.table import change_line
 
@@ -32,13 +34,32 @@ _RESCORINGS = {
 
 def describe_change(change: AssignmentChange, calendar: Calendar) -> list[str]:
     """ "Due: Tue 3 Nov 2026 18:00 CET → Tue 10 Nov 2026 18:00 CET", one line for each field."""
+    return [change_line(*each) for each in _differences(change, calendar)]
+
+
+def announce_change(change: AssignmentChange, calendar: Calendar) -> list[str]:
+    """A phone shows only the start of a notification, so the due date and each new value come first."""
+    due_first = replace(change, fields=tuple(sorted(change.fields, key=lambda name: name != "due")))
+    return [
+        change_line(label, before, after)
+        if before == after
+        else _("{field}: {after}, instead of {before}", field=label, before=before, after=after)
+        for label, before, after in _differences(due_first, calendar)
+    ]
+
+
+def _differences(change: AssignmentChange, calendar: Calendar) -> list[tuple[AnyText, str, str]]:
+    """The label of each changed field, and its values before and after."""
     before, after = change.before, change.after
     # The cut-off of a quiz is its due date.
     same = {"due", "cutoff"} <= set(change.fields) and all(
         each.rules.cutoff == each.due for each in (before, after)
     )
     names = [name for name in change.fields if not (same and name == "cutoff")]
-    return [_line(name, before, after, calendar) for name in names]
+    return [
+        (LABELS.get(name, name), _value(name, before, calendar), _value(name, after, calendar))
+        for name in names
+    ]
 
 
 def early_marks(attempts_max: int) -> list[str]:
@@ -48,10 +69,6 @@ def early_marks(attempts_max: int) -> list[str]:
     return [
         _("With several attempts, students see after each which answers were right, and can tell others.")
     ]
-
-
-def _line(name: str, before: AssignmentContent, after: AssignmentContent, calendar: Calendar) -> str:
-    return change_line(LABELS.get(name, name), _value(name, before, calendar), _value(name, after, calendar))
 
 
 def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:

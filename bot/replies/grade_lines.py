@@ -131,6 +131,10 @@ def _beyond_scores(grade: Grade) -> int:
     return grade.earned - max(0, sum(score.earned for score in grade.rubric) + sum(of_whole))
 
 
+def _adjustment_label(amount: int) -> str:
+    return _("Other deductions") if amount < 0 else _("Added by the grader")
+
+
 def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, str]]:
     """With the points of the marks, these lead from the maximum to the points before the late penalty."""
     unexplained = grade.adjustment - grade.rounding
@@ -142,7 +146,7 @@ def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, st
         (_("Rounding"), grade.rounding),
         (_("Given back in the criteria"), max(0, in_scores)),
         (_("Other deductions in the criteria"), 0 if has_table else min(0, in_scores)),
-        (_("Adjustment"), adjustment),
+        (_adjustment_label(adjustment), adjustment),
     )
     return [(label, signed(amount)) for label, amount in others if amount]
 
@@ -150,7 +154,7 @@ def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, st
 def _beside_scores(grade: Grade) -> list[tuple[str, str]]:
     """The table of scores has the points that were typed for a criterion, so they are not listed again."""
     if rest := _beyond_scores(grade):
-        return [(_("Adjustment"), signed(rest))]
+        return [(_adjustment_label(rest), signed(rest))]
     return _beside_comments(grade, has_table=True)
 
 

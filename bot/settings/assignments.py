@@ -301,7 +301,7 @@ ASSIGNMENT_SETTINGS = SettingTable(
         hint=N_("You enter its grades or upload its scans. Its date can be in the past."),
         card_label=N_("On paper"),
         card_line=no_line,
-        section=_AVAILABILITY,
+        is_prominent=True,
     ),
     Setting(
         "instructions",

@@ -159,7 +159,7 @@ def question_with(**changes: object) -> Thread:
         (
             lms_pb2.EVENT_KIND_ASSIGNMENT_CHANGED,
             replace(ASSIGNMENT, changes=(RENAMED, MOVED), extended_due=NOW + timedelta(days=20)),
-            "🔔 “Elections” has changed Due: Sun 1 Nov 2026 00:00 UTC → Sun 8 Nov 2026 00:00 UTC "
+            "🔔 “Elections” has changed Due: Sun 8 Nov 2026 00:00 UTC, instead of Sun 1 Nov 2026 00:00 UTC "
             "Instructions: changed Your own due date stays the same: Sat 21 Nov 2026 00:00 UTC "
             "[Open Elections]",
         ),

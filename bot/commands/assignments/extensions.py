@@ -51,7 +51,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import DateArg, PeopleArg
 from bot.core.declarations.args import Choice, CountedChoices, PartQuestion
-from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.confirmation import Card, Confirmation
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import MAY_EXTEND
@@ -114,7 +114,7 @@ async def extension_warnings(chat: Chat, assignment: Assignment, student: str, d
     return warnings
 
 
-async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
+async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply | Card:
     assignment = await find_assignment(chat, values["assignment"])
     due = await new_due(chat, values)
     everybodys = chat.calendar.deadline(assignment.everybodys_due)
@@ -146,7 +146,8 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
         question = _("Take back the extension of {assignment} for {student}?", **subject)
     else:
         question = _("Extend {assignment} for {student}?", **subject)
-    return card(
+    warnings = await extension_warnings(chat, assignment, chosen, due)
+    shown = card(
         f"{question} {new_date_line(chat, due)}",
         _("Due date for everyone else: {when}", when=everybodys),
         *([_("They are a team, so the extension applies to all of them.")] if len(names) > 1 else []),
@@ -158,8 +159,10 @@ async def preview_extension(chat: Chat, values: ExtendArgs) -> Reply:
             )
             for each in later
         ),
-        *map(bold, await extension_warnings(chat, assignment, chosen, due)),
+        *map(bold, warnings),
     )
+    is_plain = isinstance(values["due"], datetime) and len(team) == 1 and not warnings
+    return Card(shown, "", only_repeats_input=True) if is_plain and chat.incoming.form else shown
 
 
 def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> LmsError:
@@ -195,6 +198,7 @@ def _before_everybodys(chat: Chat, assignment: Assignment, given: datetime) -> L
     due_arg,
     confirm=Confirmation(preview_extension),
     title=N_("Extension"),
+    submit_label=N_("Grant"),
 )
 async def extend(chat: Chat, values: ExtendArgs) -> Reply:
     due = await new_due(chat, values)

@@ -18,7 +18,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import lines
-from bot.replies.assignment_changes import describe_change
+from bot.replies.assignment_changes import announce_change
 from bot.replies.notices import of_event, open_item_button
 from protos import lms_pb2 as lms
 
@@ -45,7 +45,7 @@ def opened(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
 def changed(event: Event, assignment: Assignment, calendar: Calendar) -> Notice:
     headline = _("{assignment} has changed", assignment=phrases.quoted(assignment.title))
     change = of_event(event, assignment.changes, lambda each: each.changed_at)
-    details = describe_change(change, calendar) if change else []
+    details = announce_change(change, calendar) if change else []
     if change and "due" in change.fields and assignment.extended_due is not None:
         when = calendar.deadline(assignment.extended_due)
         details.append(_("Your own due date stays the same: {when}", when=when))

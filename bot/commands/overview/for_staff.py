@@ -11,7 +11,7 @@ from bot.arguments.weeks import week_name
 from bot.chat import Chat
 from bot.client import Assignment, Event, Forum, ListSlice, Progress, PublicationState, Scheduled, User, Week
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import join_tasks, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import join_tasks, opening_directly, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.hints import hints_for
 from bot.commands.overview.layout import overview_reply
@@ -61,6 +61,7 @@ async def _teaching(chat: Chat) -> Screen:
     students = (await chat.lms.get_part(Progress, ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
+        tasks = [await opening_directly(chat, each, forum) for each in tasks]
         outstanding = {each.id: await _outstanding(chat, each) for each in _nearest(chat, incomplete)}
     overdue = (outstanding.get(each.id) for each in assignments if each.past_due)
     has_published = any(each.is_published for each in assignments)

@@ -10,6 +10,7 @@ from bot.chat import Chat
 from bot.client import (
     Assignment,
     CellState,
+    Extension,
     Grade,
     GradeGrid,
     GridStudent,
@@ -19,7 +20,8 @@ from bot.client import (
     Team,
 )
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.assignments import column_button
+from bot.commands.assignments.assignments import active_extensions, column_button
+from bot.commands.assignments.extension_words import USUAL
 from bot.commands.places.views import Empty, PlaceRequest, PlaceView, ViewOption, has_more
 from bot.commands.submissions.submissions import newest_attempts, submission_list
 from bot.core import phrases
@@ -66,9 +68,10 @@ async def with_class_work(
     part = request.rows()
     shown = found[part.skip : part.skip + part.size]
     usernames = [member.username for each in shown for member in each.members]
-    attempts, grades = await asyncio.gather(
+    attempts, grades, extensions = await asyncio.gather(
         newest_attempts(chat.lms, assignment.id, usernames),
         chat.lms.get_for(Grade, usernames, assignment_id=assignment.id),
+        active_extensions(chat, assignment),
     )
     counting = {grade.student: grade for grade in grades if not grade.outdone}
     note_list([member for each in found for member in each.members])
@@ -84,7 +87,10 @@ async def with_class_work(
         chips=chips,
         search=_("Search by name"),
         groups=[
-            Listing([_row(chat, assignment, each, attempts, counting) for each in shown], columns=columns)
+            Listing(
+                [_row(chat, assignment, each, attempts, counting, extensions) for each in shown],
+                columns=columns,
+            )
         ],
         has_more=has_more(part, len(found)),
     )
@@ -161,6 +167,7 @@ def _row(
     author: _Author,
     attempts: Mapping[str, Submission],
     grades: Mapping[str, Grade],
+    extensions: Mapping[str, Extension],
 ) -> Row:
     first, is_team = author.members[0], len(author.members) > 1
     names = phrases.names_together([each.name for each in author.members]) if is_team else first.name
@@ -173,15 +180,25 @@ def _row(
         handed_in = Cell(when=chat.calendar.when(work.submitted_at), badge=late)
         notes += [_("attempt {number}", number=work.attempt)] if work.attempt > 1 else []
         notes += sent_earlier.mark(work)
+    extension = next(
+        (extensions[each.username] for each in author.members if each.username in extensions), None
+    )
+    if extension:
+        notes.append(_("extended until {when}", when=chat.calendar.deadline(extension.due)))
     title = author.team_name or names
     return Row(
         title,
         body=plain(SEPARATOR.join(notes)) if notes else None,
         button=button(title, "submissions", work.id) if work else button(title, "progress", first.username),
         cells=[handed_in, Cell(badge=_state(author, own)), Cell("; ".join(scores))],
-        menu=_shortcuts(assignment, author, work, own),
+        menu=[*_shortcuts(assignment, author, work, own), *([_take_back(extension)] if extension else [])],
         picture="people" if is_team else "avatar",
     )
+
+
+def _take_back(extension: Extension) -> Button:
+    words = extension.assignment_id, f"student={extension.student}", f"due={USUAL}"
+    return button(_("Take back the extension"), "extend", *words)
 
 
 def _state(author: _Author, grades: Sequence[Grade]) -> Badge | None:

@@ -126,7 +126,7 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     names = await names_warning(chat, "", text) if thread and thread.endorsed else []
     buttons = notification_buttons(chat, is_silent=is_silent) if can_notify else []
     reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice, buttons=buttons)
-    return Card(reply, json.dumps([now.place, now.edits, text]))
+    return Card(reply, json.dumps([now.place, now.edits, text]), only_repeats_input=not names)
 
 
 class WhichText(TypedDict):

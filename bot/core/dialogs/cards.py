@@ -37,6 +37,8 @@ from bot.core.turn.conversation import ChatConversation
 EFFECTS_SHOWN = 10
 _LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
 _GRADE = "RELEASES_GRADE"
+_NO_NEWS = frozenset({"CLASS_DUE", "CURRENT_TEXT"})
+"""These effects only name what an extension or a correction starts from."""
 _WHILE_GRADING = frozenset(
     {"REPRICES_DRAFT", "REPRICES_RELEASED", "MOVES_ADJUSTED_GRADES", "STOPS_FOLLOWING_TESTS"}
 )
@@ -82,7 +84,9 @@ class Drawn:
     @property
     def only_repeats_form(self) -> bool:
         """Whether the card says nothing that the form has not shown, so that its button has confirmed."""
-        return self.repeats_form and not any(each.effects or each.scores for each in self.previews)
+        preview = Preview.sum_of(self.previews)
+        is_plain = not preview.scores and all(each.reason in _NO_NEWS for each in preview.effects)
+        return self.repeats_form and is_plain
 
     @property
     def is_harmless(self) -> bool:

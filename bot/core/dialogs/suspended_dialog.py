@@ -13,7 +13,7 @@ from bot.core.messages import Reply
 from bot.core.richtext import plain
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation
-from bot.core.turn.dialog_steps import awaited_text
+from bot.core.turn.dialog_steps import awaited_text, without_card
 
 
 class SuspendedDialog:
@@ -70,10 +70,20 @@ class SuspendedDialog:
         self.dialog = None
 
     async def _report_dropped(self, dialog: Dialog) -> None:
-        if dialog in Drafts(self._conversation):
+        chat = self._conversation
+        if dialog in Drafts(chat):
             return
         text = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
-        await self._conversation.send(Reply(plain(text), is_about_earlier=True))
+        reply = Reply(plain(text), is_about_earlier=True)
+        if _is_filled_form(dialog) and chat.signed_in and dialog.username == chat.username:
+            way_back = repeatable.button(chat, _("Go back to it"), without_card(dialog))
+            reply = replace(reply, buttons=((way_back,),))
+        await chat.send(reply)
+
+
+def _is_filled_form(dialog: Dialog) -> bool:
+    """Whether its form was sent, and only the card is open. The page then no longer has what was typed."""
+    return bool(dialog.shown.form) and not dialog.confirmed and (not dialog.asking or dialog.asks_on_card)
 
 
 @Replaceable

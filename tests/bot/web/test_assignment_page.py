@@ -11,6 +11,7 @@ from tests.bot.web.room import set_assignment
 from tests.bot.web.test_overview import hand_in
 from tests.bot.web.test_places import place
 from tests.bot.web.test_scans import with_exam
+from tests.bot.web.test_tasks import begin
 
 pytestmark = pytest.mark.slow
 
@@ -87,6 +88,25 @@ async def test_the_next_step_and_the_figures_follow_the_work(room) -> None:
     assert "KeyFigures" not in json.dumps(own)
     await ada.say("/regrade A1 See page 2.")
     assert await next_step(grace) == "regrades"
+
+
+async def test_a_row_shows_its_extension_and_takes_it_back(room) -> None:
+    async def adas_row() -> Json:
+        view = await place(grace, "assignments", item="A1")
+        return next(row for group in view["groups"] for row in group["rows"] if row["title"] == "Ada")
+
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    without = await adas_row()
+    await confirmed(grace, "/extend A1 ada 2037-11-20")
+    row = await adas_row()
+    assert "extended until Fri 20 Nov 2037" in json.dumps(row["body"])
+    card = await begin(
+        grace, {each["label"]: each["data"] for each in row["menu"]}["Take back the extension"]
+    )
+    assert "Take back the extension of Essay for Ada?" in text_of(card)
+    await grace.press("Confirm")
+    assert await adas_row() == without
 
 
 async def test_work_that_was_graded_early_can_be_released(room) -> None:

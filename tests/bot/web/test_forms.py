@@ -248,7 +248,7 @@ async def test_an_assignment_has_its_usual_fields_first_and_opens_only_the_secti
     for line, opened in (("/newassignment", set()), ("/changeassignment A1", {"Attempts and grading"})):
         fields = form_of(await grace.say(line))["fields"]
         usual = [each["name"] for each in fields if not each["section"] and each["kind"] != "fixed"]
-        assert usual == ["title", "points", "due", "group", "instructions", "files", "rubric"]
+        assert usual == ["title", "points", "due", "group", "paper", "instructions", "files", "rubric"]
         assert {each["section"] for each in fields if not each["isRare"]} == {"", *opened}
 
 
@@ -256,13 +256,19 @@ async def test_a_form_that_has_said_everything_saves_without_a_card(room) -> Non
     grace = await with_assignment(room)
     await grace.say("/weights Homework 100: A1")
     await grace.press("Confirm")
+    await announce(grace, "No lab on Tusday.")
     for line, values in {
         "/newassignment": {"title": "Essay", "points": "5", "due": DUE, "published": "no"},
+        "/extend": {"assignment": "A1", "student": "ada", "due": LATER},
+        "/edit N1": {"item": "N1", "text": "No lab on Tuesday."},
         "/excuse": {"assignment": "A1", "students": "ada,linus"},
         "/move": {"students": "ada,linus", "section": "Hall"},
     }.items():
         result = await send_from_page(grace, await grace.say(line, blocks=True), **values)
         assert result["kind"] == "saved", text_of(result)
+    earlier = {"assignment": "A1", "student": "ada", "due": DUE}
+    card = await send_from_page(grace, await grace.say("/extend", blocks=True), **earlier)
+    assert "your date is earlier" in text_of(card)
 
 
 async def test_a_visitor_joins_with_a_form(room) -> None:

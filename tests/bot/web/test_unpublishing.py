@@ -11,7 +11,7 @@ from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
 from tests.bot.web.test_calendar_feed import carry_out, events, subscribe
-from tests.bot.web.test_forms import column, form_of, submit
+from tests.bot.web.test_forms import column, form_of, send_from_page, submit
 from tests.bot.web.test_quiz_actions import SHOWN, essay
 from tests.bot.web.test_quiz_fields import opened
 from tests.lms_cluster.course_files import pdf
@@ -233,6 +233,10 @@ async def test_an_announcement_is_edited_in_a_field_with_its_text(room: Room) ->
     await submit(grace, form, item="N1", text="Room 1 -> room 3 today.", notify="no")
     await grace.press("Confirm")
     assert (await (await course.of("ada")).get(Announcement, "N1")).text == "Room 1 -> room 3 today."
+
+    form = await in_page(grace, "/edit N1")
+    silent = await send_from_page(grace, form, item="N1", text="Room 1 -> room 5 today.", notify="no")
+    assert silent["kind"] == "saved"
 
     await in_page(grace, "/edit N1 today -> tomorrow")
     assert "Nobody is notified." in text_of(await press_in_page(grace, "Do not notify anybody"))

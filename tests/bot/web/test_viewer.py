@@ -570,7 +570,7 @@ async def test_the_page_shares_a_text_with_the_bot_only_if_it_means_the_same() -
         "Students",
         "Time",
     }
-    desk = {"Adjustment", "Answers", "Comment", "Criterion", "Feedback", "Skip", "Stop", "excused"}
+    desk = {"Answers", "Comment", "Criterion", "Feedback", "Skip", "Stop", "excused"}
     actions |= {"Delete", "Done", "Edit", "Import", "Preview", "Remove", "Reply", "Rotate", "Save"}
     states |= {"Private", "Released", "draft", "late", "missing"}
     labels |= {

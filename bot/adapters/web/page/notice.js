@@ -74,6 +74,13 @@ export function Notice() {
   const brief = id === resultId ? result : lines.slice(0, message.place ? 1 : 2);
   const text = isWhole ? lines.join("\n") : brief.join(" · ");
   const undo = id === resultId && message.buttons.flat().find(({ data }) => data.startsWith("undo:"));
+  const isRemark = !(message.task || message.kind || message.place);
+  const wayBack = isRemark && message.buttons.flat().find(({ data }) => data.startsWith("repeat:"));
+  /** @param {string} data */
+  function goBack(data) {
+    dismiss();
+    press(data);
+  }
   /** @type {(label: string, onClick: () => void) => unknown} */
   const button = (label, onClick) =>
     html`<button type="button" class="button" onClick=${onClick}>${label}</button>`;
@@ -84,6 +91,7 @@ export function Notice() {
       <${Toast} text=${opener} onClose=${dismiss}>
         ${message.place && otherMeanings(message).map(({ label, data }) => button(label, () => press(data, id)))}
         ${undo && button(undo.label, () => press(undo.data))}
+        ${wayBack && button(wayBack.label, () => goBack(wayBack.data))}
       <//>
     </div>`;
 }

@@ -201,14 +201,18 @@ async def test_points_of_criteria_are_no_adjustment_beside_comments_without_poin
     for line in ("/grades A1", "/grades", "/news"):
         shown = await course.say(line, by="ada")
         assert "16 / 20" in shown
-        assert "Adjustment" not in shown
+        assert not any(label in shown for label in ("Adjustment", "Other deductions:", "Added by the grader"))
 
 
 async def test_typed_points_of_a_criterion_are_no_adjustment_beside_deductions(course: Course) -> None:
     await course.say("/grade S1 proof:6,style:7 replaces=v1")
     await course.say("/release S1", "yes")
     shown = await course.say("/grades A1", by="ada")
-    assert ("13 / 20" in shown, "Adjustment" in shown, "in the criteria" in shown) == (True, False, False)
+    assert ("13 / 20" in shown, "Other deductions" in shown, "in the criteria" in shown) == (
+        True,
+        False,
+        False,
+    )
     assert "Other deductions in the criteria (−4)" in await course.say("/news", by="ada")
     card = await course.say("/gradenext submission=S1")
     assert ("proof 6 / 12" in card, "Adjustment" in card) == (True, False)

@@ -36,7 +36,9 @@ async def test_the_grades_are_released_in_the_page(site) -> None:
         await confirmed(
             elsewhere, f"/grade {await course.hand_in(username, assignment, {}, 'Done.')} {points}"
         )
+    await confirmed(elsewhere, "/extend A1 linus +10d")
     grace = await site.open("grace", fragment="#assignments/A1")
+    await expect(grace.view).to_contain_text("extended until")
     await expect(grace.view.locator(".row .number")).to_have_text(["18 / 20", "11 / 20", "19 / 20"])
     await grace.view_button("More about Edsger").press("Enter")
     await expect(grace.view_button("Change the grade")).to_be_focused()

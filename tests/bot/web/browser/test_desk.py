@@ -261,6 +261,25 @@ async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Sit
     assert await points(site.client) == {"ada": 19}
 
 
+async def test_typed_points_are_saved_although_a_comment_with_points_is_still_open(site: Site) -> None:
+    await pile(site)
+    tab = await at_desk(site)
+    total = tab.page.locator("#desk-total")
+    await tab.type("⌥c-2 Explain the filter.")
+    await expect(total).to_have_value("")
+    await tab.screenshot("desk-open-comment")
+    await total.fill("12")
+    await tab.page.locator(".desk-save").click()
+    await tab.desk_shows("S2")
+
+    await tab.type("⌥c-3 Label the axes.")
+    await total.fill("9")
+    await tab.button("Deduct 3").click()
+    await tab.button("Save 9 / 20").click()
+    await tab.desk_shows("S3")
+    assert await points(site.client) == {"ada": 12, "linus": 9}
+
+
 async def test_a_rubric_with_one_criterion_is_shown(site: Site) -> None:
     await pile(site, rubric=(RubricLine(criterion="proof", points=20),))
     tab = await at_desk(site)

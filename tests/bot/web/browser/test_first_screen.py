@@ -15,6 +15,7 @@ from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.client import text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import announce
+from tests.bot.web.test_assignment_page import confirmed
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -241,3 +242,21 @@ async def test_the_sidebar_with_only_icons_has_room_for_a_long_count(site) -> No
     await expect(count).to_be_visible()
     await count.evaluate("(count) => { count.firstChild.data = '99+'; }")
     await ada.check_screen("narrow-sidebar")
+
+
+async def test_a_task_with_one_item_opens_that_item(site) -> None:
+    course = Course(site.client)
+    await course.hand_in("ada", await course.assign(), {}, "Done.")
+    other, ada = await site.other("grace"), await site.other("ada")
+    for line in ("/grade S1 7", "/release A1"):
+        await confirmed(other, line)
+    await ada.say("/regrade A1 Please read page 2.")
+    assert "Ask for more time" in text_of(await ada.say('/moretime A1 "+10d" I have the flu.'))
+    await ada.press("Send")
+    grace = await site.open("grace")
+    await grace.page.get_by_text("1 request for more time").click()
+    await expect(grace.view_button("Decline")).to_be_visible()
+    await grace.screenshot("only-request-for-time")
+    await grace.page.go_back()
+    await grace.page.get_by_text("1 regrade request").click()
+    await expect(grace.page.locator(".desk-request")).to_contain_text("Please read page 2.")

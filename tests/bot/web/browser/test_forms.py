@@ -19,6 +19,30 @@ FILLED = """import(new URL("filled.js", document.querySelector("script[src]").sr
     .then(({ filled }) => JSON.stringify(filled.state))"""
 
 
+async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(site) -> None:
+    grace = await site.open("grace", fragment="#assignments")
+    await grace.view_button("New assignment").click()
+    await expect(grace.task.get_by_label("Exam on paper")).to_be_visible()
+    await grace.task.get_by_label("Title").fill("Essay")
+    await grace.task.get_by_label("Points").fill("20")
+    await grace.task.get_by_label("Due date", exact=False).first.fill("2037-11-03")
+    await grace.screenshot("form-new-assignment")
+    await grace.task.get_by_text("Availability").click()
+    await grace.task.get_by_label("Opens", exact=True).fill("2037-11-02")
+    await grace.task.get_by_label("Opens: time").fill("23:59")
+    await grace.task.get_by_role("button", name="Publish", exact=True).click()
+    await expect(grace.task).to_contain_text("It opens at the end of that day")
+    await grace.view_button("New assignment").click()
+    await expect(grace.task.get_by_label("Title")).to_have_value("")
+    await expect(grace.button("Go back to it")).to_be_visible()
+    await grace.screenshot("form-way-back")
+    await grace.button("Go back to it").click()
+    await expect(grace.task).to_contain_text("It opens at the end of that day")
+    await expect(grace.button("Go back to it")).to_have_count(0)
+    await grace.task.get_by_role("button", name="Confirm").click()
+    await expect(grace.view.locator(".row-title")).to_have_text(["Essay"])
+
+
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:
     grace = await site.open("grace", **PHONE, timezone_id="Asia/Tokyo")
     form = grace.page.locator("form.form")

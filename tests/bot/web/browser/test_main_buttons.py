@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from playwright.async_api import expect
 
@@ -149,7 +151,7 @@ async def test_the_desk_adds_up_and_saves_the_comment_in_its_editor(site: Site) 
     await expect(grid.page.get_by_role("dialog")).to_contain_text("Saving…")
     await saving.continue_()
     card = await grid.shows("18 / 20")
-    await expect(card).not_to_contain_text("Adjustment")
+    await expect(card).not_to_contain_text(re.compile("Adjustment|Added by the grader"))
     await expect(scores(grid).first).to_contain_text("18")
 
 

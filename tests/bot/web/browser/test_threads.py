@@ -216,7 +216,7 @@ async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
     await grace.press("Grant an extension", "Show all 500")
     await grace.page.locator("[type=date]").fill("2039-01-01")
     await grace.screenshot("list-extension-phone")
-    await grace.press("Continue", "for 500 students?")
+    await grace.press("Grant", "for 500 students?")
     await expect(grace.page.locator(".many-names")).to_contain_text("Student Number496")
     await grace.check_screen("list-card-phone")
     await grace.press("Confirm", "500 students have until")

@@ -74,5 +74,4 @@ async def test_a_form_saves_an_assignment_unpublished_and_edits_an_announcement(
     await text.fill("The lab starts at 11:15.")
     await grace.page.get_by_label("Notify the readers again").uncheck()
     await grace.check_screen("edit-announcement")
-    await grace.press("Save", "Nobody is notified.")
-    await grace.press("Confirm", "Corrected")
+    await grace.press("Save", "Corrected")

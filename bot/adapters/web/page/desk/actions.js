@@ -156,9 +156,15 @@ export function resumeComment({ key }) {
 
 /** @param {boolean} [discards] otherwise its words stay with the piece */
 export function closeEditor(discards = false) {
-  const entry = typedAt(editing.state.key);
-  if (discards || !(entry?.words.trim() || entry?.points)) dropTyped(entry);
+  const hadInput = isWritingComment();
+  if (discards || !hadInput) dropTyped(typedAt(editing.state.key));
   editing.set({ key: "", comment: null });
+  if (hadInput && !sitting.state.isRefused) pointFields().every(sendField);
+}
+
+function isWritingComment() {
+  const entry = typedAt(editing.state.key);
+  return Boolean(entry?.words.trim() || entry?.points);
 }
 
 /** @param {Typed} entry */
@@ -202,6 +208,7 @@ export function typeInField(name, words, stored) {
 
 /**
  * Sends what was typed into a field. Returns false if that is not understood.
+ * Points wait for the comment that is being written, which would otherwise change them.
  * @param {FieldName} name
  */
 export function sendField(name) {
@@ -213,6 +220,7 @@ export function sendField(name) {
     take("set_feedback", { piece, words, replaces: entry.replaces ?? [""] }, { typed: entry });
     return true;
   }
+  if (isWritingComment()) return true;
   let part = name.startsWith("part/") ? name.slice("part/".length) : "";
   const isTotal = part !== "" || (name === "total" && words !== "");
   const points = readPoints(words, isTotal ? 1 : NaN);
@@ -274,15 +282,14 @@ function marksOf({ maximum, adjustment, ownFeedback, comments, members }) {
 /** Adds the comment in the open editor. Returns false if the editor shows an error, or the grader gets a question. */
 function sendEditor() {
   const { key, comment } = editing.state;
-  const entry = typedAt(key);
-  if (!(entry?.words.trim() || entry?.points)) return true;
+  if (!isWritingComment()) return true;
   /** @type {HTMLFormElement | null} */ (document.querySelector(".desk-editor"))?.requestSubmit();
   return !editing.state.key && !(comment && !comment.onlyHere && typedAt(key));
 }
 
 /** Saves the piece as the card and the editor show it now, and answers its regrade request. */
 export function save() {
-  if (!isReady() || !sendFields() || !sendEditor()) return;
+  if (!isReady() || !sendEditor() || !sendFields()) return;
   if (isSaving())
     return sitting.set({
       problem: _("Not saved yet, because the grade before it was still on its way. Save again."),

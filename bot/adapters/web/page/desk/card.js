@@ -50,6 +50,8 @@ export function Card({ desk, work, comments, onShow }) {
   const hasPartFields =
     work.parts.length > 0 && !work.isExcused && !desk.part && !work.undecidedParts?.length;
   const unfinished = unfinishedComments().filter(({ key }) => key !== editing.state.key);
+  // Save would add the open comment, so the present points are not those that it saves.
+  const isPricing = Boolean(typedAt(editing.state.key)?.points);
   return html`
     ${work.regrade && html`<${Request} key=${work.submission} regrade=${work.regrade} />`}
     ${
@@ -86,7 +88,7 @@ export function Card({ desk, work, comments, onShow }) {
     <div class="desk-points">
       ${hasPartFields && html`<${PartFields} desk=${desk} work=${work} />`}
       <${Adjustment} key=${keyOf("adjustment")} work=${work} hasParts=${work.parts.length > 1 && !desk.part} />
-      <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${shownPoints(work.earned)} maximum=${work.maximum} />
+      <${Field} name="total" label=${_("Points")} shortcut="Alt+P" stored=${isPricing ? "" : shownPoints(work.earned)} maximum=${work.maximum} />
       ${work.passPercent > 0 && html`<${PassOrFail} work=${work} />`}
     </div>
     <${Field} name="feedback" label=${_("Feedback")} shortcut="Alt+F" stored=${work.ownFeedback} />
@@ -289,7 +291,7 @@ function Field({ name, label, shortcut, stored, maximum }) {
     <label class="field" data-out-of=${maximum === undefined ? undefined : `/ ${shownPoints(maximum)}`}>
       <span class="field-label">${label}${shortcut && keyCap(shortcut)}</span>
       <${isNumber ? "input" : "textarea"} key=${key} ref=${field} id="desk-${name}" class="input" dir="auto" autocomplete="off"
-        inputmode=${isNumber && name !== "adjustment" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : undefined}
+        inputmode=${isNumber && name !== "adjustment" ? "decimal" : undefined} placeholder=${name === "adjustment" ? "±0" : name === "total" ? "…" : undefined}
         aria-keyshortcuts=${shortcut} readOnly=${!isReady()} value=${typedAt(key)?.words ?? stored}
         onInput=${() => typeInField(name, field.current?.value ?? "", stored)} onKeyDown=${onKeyDown}
         onFocus=${() => isNumber && field.current?.select()}

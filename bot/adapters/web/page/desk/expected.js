@@ -30,13 +30,18 @@ function withPartPoints(work, name, earned) {
   };
 }
 
+/** @param {DeskWork} work */
+const commentPoints = ({ comments }) =>
+  comments.reduce((sum, each) => sum + (each.isChosen ? each.points : 0), 0);
+
 /**
  * A comment leaves the points as they are, because only the nodes calculate them.
  * @param {DeskWork} work
  * @param {Request} request
+ * @param {DeskWork} confirmed the work before all steps that are under way
  * @returns {DeskWork}
  */
-export function workAfter(work, { name, data }) {
+export function workAfter(work, { name, data }, confirmed) {
   /** @type {(id: string, changes: Partial<DeskComment>) => DeskWork} */
   const withComment = (id, changes) => ({
     ...work,
@@ -51,12 +56,12 @@ export function workAfter(work, { name, data }) {
       const added = { id: "", uses: 0, isChosen: true, onlyHere: data.decision === "here", places: [] };
       return { ...work, comments: [...work.comments, { ...added, ...shown(data.wording) }] };
     }
-    case "adjust_points":
+    case "adjust_points": {
       if (data.part) return withPartPoints(work, data.part, data.points);
-      return {
-        ...work,
-        adjustment: data.points + (data.isTotal ? work.adjustment - work.earned : work.inParts),
-      };
+      const unadjusted =
+        confirmed.earned - confirmed.adjustment + commentPoints(work) - commentPoints(confirmed);
+      return { ...work, adjustment: data.points + (data.isTotal ? -unadjusted : work.inParts) };
+    }
     case "set_feedback":
       return { ...work, ownFeedback: data.words };
   }

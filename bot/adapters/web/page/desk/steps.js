@@ -90,7 +90,8 @@ export function shownDesk() {
   const { desk: confirmed, saving } = sitting.state;
   const desk = confirmed?.work && saving?.next ? deskAfter(confirmed.work, saving.next) : confirmed;
   if (!desk?.work) return desk;
-  return { ...desk, work: /** @type {Request[]} */ (stepsFor(desk)).reduce(workAfter, desk.work) };
+  const [before, requests] = [desk.work, /** @type {Request[]} */ (stepsFor(desk))];
+  return { ...desk, work: requests.reduce((work, request) => workAfter(work, request, before), before) };
 }
 
 export const expectedWork = () => shownDesk()?.work ?? null;
