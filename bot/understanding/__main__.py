@@ -10,6 +10,7 @@ from zlib import crc32
 
 from bot.core.declarations.understanding import StudyKind
 from bot.understanding.examples.messages import Message, Messages
+from bot.understanding.examples.wording import collect_wording
 from bot.understanding.intents import intents
 from bot.understanding.study_kinds.examples import Writer
 from bot.understanding.tagger.addition import add
@@ -59,7 +60,9 @@ def main() -> None:
     random = Random(seed)  # noqa: S311
     messages = Messages(intents(), random)
     made = training_messages(messages, count, random)
+    wording = collect_wording()
     (add if options.add else train)(made, messages.again, options.messages, options.output, options.start)
+    wording.save(options.output.with_suffix(".wording.xz"))
 
 
 if __name__ == "__main__":

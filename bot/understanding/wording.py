@@ -1,76 +1,87 @@
-"""The words with which the examples ask for a command, as opposed to its values."""
+"""The words with which the examples ask for a command, as opposed to its values.
+
+They are those of the last training, so that editing an example changes no reading before the next one.
+"""
 
 from __future__ import annotations
 
+import json
+import lzma
 import re
 from collections import Counter
-from collections.abc import Iterator
+from dataclasses import asdict, dataclass
 from functools import cache
+from pathlib import Path
 from string import ascii_lowercase
 
-from bot.understanding.examples.expansion import PLACEHOLDER, fillings
-from bot.understanding.intents import NONE, QUESTION, family, intents
+from bot.understanding.intents import family, intents
 from protos.shared.languages import english_words
 from protos.shared.words import folded, one_edit_away
 
+FILE = Path(__file__).with_name("tagger") / "model.wording.xz"
 FREQUENT_WORDS = 200
 LETTERS_MAX = 30
-_MARKED = re.compile(r"\[[^\[\]]*\]")
-_WORD = re.compile(r"[^\W_]+")
+WORD = re.compile(r"[^\W_]+")
+
+
+@dataclass(frozen=True, slots=True)
+class Wording:
+    sentences: dict[str, list[list[str]]]
+    """By intent, the words of each example that are outside its marks and placeholders."""
+    before_tags: dict[str, dict[str, list[str]]]
+    """By intent and tag, the words that stand right before that mark."""
+    words: list[str]
+    """All words of the examples, also those within marks."""
+    courtesies: list[str]
+    orders: list[tuple[str, str]]
+    """A command, and the words that lead to its text."""
+    text_openings: list[str]
+    """The words that begin more texts than clauses of orders: "I", "the", "sorry"."""
+    recipients: list[str]
+    """What students call the staff."""
+    after_recipient: list[str]
+    """The words with which their orders go on: "know", "privately"."""
+    closing_words: list[str]
+    """The words of orders that follow a text: "and keep me anonymous"."""
+
+    def save(self, path: Path) -> None:
+        path.write_bytes(lzma.compress(json.dumps(asdict(self), sort_keys=True).encode()))
+
+
+@cache
+def trained_wording() -> Wording:
+    return Wording(**json.loads(lzma.decompress(FILE.read_bytes())))
 
 
 @cache
 def wording_of(intent: str) -> tuple[frozenset[str], ...]:
     """The words of each example that are outside its marks and placeholders."""
-    return tuple(words for example in intents()[intent].examples for words in _wordings(example))
-
-
-def _wordings(example: str) -> Iterator[frozenset[str]]:
-    count = 1
-    while count:
-        example, count = _MARKED.subn(" ", example)
-    if whole := PLACEHOLDER.fullmatch(example):  # a filling has the sentences
-        for name in (whole[1], f"{whole[1]}.de"):
-            for line in fillings().get(name, ()):
-                yield from _wordings(line)
-    else:
-        yield frozenset(_WORD.findall(folded(PLACEHOLDER.sub(" ", example))))
+    return tuple(map(frozenset, trained_wording().sentences.get(intent, ())))
 
 
 def is_order_of(command: str, text: str) -> bool:
     """Whether one example of the command has all of these words outside its values, politeness aside."""
-    words = set(_WORD.findall(folded(text))) - _courtesies()
+    words = set(WORD.findall(folded(text))).difference(trained_wording().courtesies)
     own = (
         name for name, each in intents().items() if each.templates and each.templates[0].command == command
     )
     return any(words <= example for name in own for example in wording_of(name))
 
 
-@cache
-def _courtesies() -> frozenset[str]:
-    return frozenset().union(*_wordings("{opening}"), *_wordings("{closing}"))
-
-
-@cache
-def words_before(intent: str, tag: str) -> frozenset[str]:
-    """The words that stand right before this mark in the intent's examples."""
-    before = re.compile(rf"(\([^()]*\)|[\w']+) \[{re.escape(tag)}:")
-    return frozenset(_WORD.findall(folded(" ".join(before.findall("\n".join(intents()[intent].examples))))))
+def words_before(intent: str, tag: str) -> list[str]:
+    return trained_wording().before_tags.get(intent, {}).get(tag, [])
 
 
 @cache
 def everyday_words() -> Counter[str]:
     """Counts the intents whose wording has each word. It includes hardly any terms of a subject."""
-    names = (name for name in intents() if family(name) not in {QUESTION, NONE, "secret"})
+    names = (name for name in trained_wording().sentences if family(name) != "secret")
     return Counter(word for name in names for word in sorted(frozenset().union(*wording_of(name))))
 
 
 @cache
 def example_words() -> frozenset[str]:
-    """All words of the examples, also those within marks."""
-    groups = (*(intent.examples for intent in intents().values()), *fillings().values())
-    words = {word for lines in groups for word in _WORD.findall("\n".join(lines))}
-    return frozenset(map(folded, words))
+    return frozenset(trained_wording().words)
 
 
 @cache
@@ -81,7 +92,7 @@ def frequent_words() -> frozenset[str]:
 @cache
 def polite_words() -> frozenset[str]:
     """The words that can stand around any request."""
-    return frequent_words() | _courtesies()
+    return frequent_words().union(trained_wording().courtesies)
 
 
 def resembles_wording(word: str) -> bool:

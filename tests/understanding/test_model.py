@@ -146,3 +146,19 @@ async def test_only_the_known_messages_are_misunderstood(course: Course, file: s
     results = await play(course, read_cases(MESSAGES.parent / file))
     failures = [each for each in results if each.outcome is not Outcome.RIGHT]
     assert {each.case.message: each.outcome.value for each in failures} == known[file]
+
+
+@pytest.mark.slow
+def test_reading_a_message_needs_no_example() -> None:
+    """So editing one changes no reading before the next training."""
+    script = """
+import asyncio, sys
+from dataclasses import replace
+from bot.understanding import intents, reader, text_orders, wording
+declared = intents.intents()
+declared.update({name: replace(each, examples=()) for name, each in declared.items()})
+reader.Reader(asyncio.Lock())
+assert wording.wording_of("extend") and "tell" in text_orders.orders_of("announce").verbs
+sys.exit("bot.understanding.examples" in sys.modules)
+"""
+    assert subprocess.run([sys.executable, "-c", script], check=False).returncode == 0

@@ -14,8 +14,9 @@ from bot.understanding.distress.model import as_read
 from bot.understanding.examples.expansion import CHOICE, PLACEHOLDER
 from bot.understanding.examples.messages import FOLLOWS
 from bot.understanding.examples.plain_text import plain_messages
+from bot.understanding.examples.wording import wordings
 from bot.understanding.intents import NONE, QUESTION, intents
-from bot.understanding.wording import everyday_words, wording_of
+from bot.understanding.wording import everyday_words
 
 EXAMPLES, FILLINGS = (Path(__file__).with_name(name) for name in ("examples.txt", "fillings.txt"))
 SHARES = dict.fromkeys(StudyKind, 2) | {
@@ -70,7 +71,7 @@ class Writer:
         )
         requests = map(str.lower, plain_messages(lines, random))
         questions = filter(_ASKS.match, map(str.lower, plain_messages(intents()[QUESTION].examples, random)))
-        terms = {word for words in wording_of(QUESTION) for word in words if word not in everyday_words()}
+        terms = set().union(*wordings(intents()[QUESTION].examples)) - everyday_words().keys()
         self._fillings = sections(FILLINGS) | {"word": sorted(filter(str.isalpha, terms))}
         for name, texts in (("question", questions), ("request", requests)):
             self._fillings[name] = [

@@ -6,10 +6,8 @@ import re
 from functools import cache
 from itertools import pairwise
 
-from bot.understanding.examples.expansion import PLACEHOLDER, fillings
-from bot.understanding.intents import intents
 from bot.understanding.text_orders import Orders, begins_text, last_order_words, orders_of, words_in
-from bot.understanding.wording import is_known
+from bot.understanding.wording import is_known, trained_wording
 from protos.shared.words import NEGATIONS, split, words_of
 
 _LINK = re.compile(r":(?!\d)| [-–—] |\b(?:that|dass)\b")
@@ -18,8 +16,6 @@ _CLAUSE_ENDS = (*",;:.!?\n-–—", " that", " dass")
 _UP_TO_COLON = re.compile(r"[^,;.!?:\n]*(?::\s|\bplease, $)")
 """Right before the tagger's text, "please," closes an order as a colon does."""
 _UP_TO_SAYING = re.compile(r"[^,;.!?:\n]*\bsaying $")
-_REST_OF_ORDER = re.compile(r"\[order: [^\]]*\{(?:instructor|dozent)\}([^\]]*)")
-_CLOSING_ORDER = re.compile(r"\S \[order: ([^\]]*)\]$", re.MULTILINE)
 _ARTICLES = words_of("the my our der die mein meine")
 _IN_ORDERS = words_of("a an me just right")
 _SUBJECTS = words_of("i ich we wir it you nobody niemand")
@@ -27,24 +23,17 @@ _SUBJECTS = words_of("i ich we wir it you nobody niemand")
 
 @cache
 def _recipients() -> frozenset[str]:
-    lines = (*fillings()["instructor"], *fillings()["dozent"])
-    words = (word.text for line in lines for word in split(PLACEHOLDER.sub("", line)))
-    return frozenset(word for word in words if len(word) > 3 and not word.startswith(("mein", "unser")))
+    return frozenset(trained_wording().recipients)
 
 
 @cache
 def _after_recipient() -> frozenset[str]:
-    """The words with which the examples' orders go on: "know", "privately"."""
-    examples = (example for intent in intents().values() for example in intent.examples)
-    return _recipients().union(
-        word.text for rest in _REST_OF_ORDER.findall("\n".join(examples)) for word in split(rest)
-    )
+    return _recipients().union(trained_wording().after_recipient)
 
 
 @cache
 def _closing_words() -> frozenset[str]:
-    examples = "\n".join(example for intent in intents().values() for example in intent.examples)
-    return _recipients().union(*map(words_in, _CLOSING_ORDER.findall(examples)))
+    return _recipients().union(trained_wording().closing_words)
 
 
 def may_close_order(words: str) -> bool:
