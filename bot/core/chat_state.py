@@ -187,6 +187,8 @@ class LaterRequest:
     rows: tuple[dict[str, str], ...]
     unused: tuple[str, ...]
     part: str
+    suggested: str = ""
+    only_notifies: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,13 +246,19 @@ class Dialog:
     """Of a row: what it overwrites. The common card says that instead of a question."""
     periods: dict[str, str] = field(default_factory=dict)
     """By argument, the words that become its date once the item is known: "later two more days"."""
+    suggested: str = ""
+    """Words of the user's plain message, which the question for the missing text offers."""
 
     @property
     def all_words(self) -> list[str]:
         """Also those of its other rows."""
         batch = self.batch or Batch((), ())
         rows = (self.words, *batch.open_rows, *(row.words for row in batch.checked))
-        return [*(word for row in rows for word in row.values()), *batch.left_out]
+        return [
+            *(word for row in rows for word in row.values()),
+            *batch.left_out,
+            *filter(None, [self.suggested]),
+        ]
 
     def out_of_sight(self) -> Dialog:
         """Its card is no longer the subject of the chat."""
@@ -379,7 +387,7 @@ class ChatState:
     """Commands that a button can run again, the newest last: after an unknown outcome, without a quorum, or
     with other prepared input. Also the other meanings of plain messages."""
     later: tuple[LaterRequest, ...] = ()
-    """They begin in turn when the open dialog ends."""
+    """They begin in turn when the open dialog is done, and end if it is cancelled."""
     changes: tuple[Change, ...] = ()
     """The latest ones of this session that are not undone, the newest last."""
     wrong_passwords: int = 0

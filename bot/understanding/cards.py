@@ -23,6 +23,7 @@ from bot.core.richtext import Content, quote
 from bot.core.turn.dialog_steps import FOLLOW_UP, values
 from bot.replies import card
 from bot.understanding.intents import Intent, family, intents
+from bot.understanding.stored_grades import stored_points
 
 TEXT_CHARACTERS_MAX = 2_000
 _LABELS = {
@@ -153,6 +154,9 @@ async def plain_card(chat: Chat, dialog: Dialog, intent: Intent | None) -> Reply
             (subjects if is_subject else texts).append(quote(phrases.excerpt(word, TEXT_CHARACTERS_MAX)))
         elif not (arg.named or (has_several_lists and arg.rest)) and (arg.people or _is_item(word)):
             subjects.append(await _shown(chat, command, dialog, arg))
+        elif command.grades and arg.name == "points":
+            before = await stored_points(chat, dialog.words.get("submission", ""))
+            labelled.append((_label(arg), word if before in {"", word} else f"{before} → {word}"))
         else:
             labelled.append((_label(arg), await _shown(chat, command, dialog, arg)))
     headline = _(intent.label) if intent else phrases.capitalize(command.summary).partition(";")[0]

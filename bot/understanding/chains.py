@@ -13,6 +13,7 @@ from bot.understanding.guess import Guess
 from bot.understanding.intents import QUESTION, Intent, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.pronouns import untagged_pronoun
+from bot.understanding.reported_speech import only_says_to_tell
 from bot.understanding.tags import EXCEPT, OLD, Span
 
 ASSIGNMENT, MESSAGE = "assignment", "message"
@@ -49,6 +50,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
         elif readings and (both := _as_one_change(message, readings[-1], reading)):
             readings[-1] = replace(both, part=f"{both.part} {message.words_of(part)}")
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
+            only_notifies = bool(readings) and _only_notifies(message, readings[-1], reading)
+            reading = replace(reading, only_notifies=only_notifies)
             readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
             message = replace(message, recent=_recent_after(message, reading))
         else:
@@ -98,6 +101,23 @@ def _for_new_assignment(message: Message, part: Guess, intent: Intent) -> Intent
         if shows and share >= OFFERED_MIN:
             return other
     return intent
+
+
+def _only_notifies(message: Message, first: Reading, second: Reading) -> bool:
+    """Whether the second request has no text of its own, and is for people whom the first concerns."""
+    has_text = second.suggested or second.words.keys() - {"students", "section"}
+    if (
+        second.command not in {MESSAGE, "announce"}
+        or has_text
+        or not all(map(only_says_to_tell, second.unused))
+    ):
+        return False
+    args = (arg for arg in message.chat.registry.commands[first.command].args if arg.name in first.words)
+    if not any(arg.people or arg.name == "section" for arg in args):
+        return True
+    concerned, told = (_recent_after(message, each).people for each in (first, second))
+    is_pronoun = second.command == MESSAGE and not second.words
+    return is_pronoun or set() < set(told) <= set(concerned)
 
 
 def _as_one_change(message: Message, first: Reading, second: Reading) -> Reading | None:

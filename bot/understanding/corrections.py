@@ -13,7 +13,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.messages import Role
+from bot.core.messages import UNDO, Role
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, intents
 from bot.understanding.message import Message
@@ -22,7 +22,7 @@ from bot.understanding.unused import addition_in
 from bot.understanding.values.readers import SAME, TARGETS, meaning_of
 from bot.understanding.wording import frequent_words
 from protos.shared.scripts import word_count
-from protos.shared.words import split
+from protos.shared.words import LINKING_WORDS, split
 
 LIKELY = 0.5
 SENTENCE_WORDS_MIN = 3
@@ -78,6 +78,21 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     return None if is_second_request else reading
 
 
+def takes_back(dialog: Dialog, message: Message, guess: Guess) -> bool:
+    """Whether the message undoes the open card, or is a correction that has no value and ends with a
+    negation: "on second thought don't", "doch nicht"."""
+    if dialog.confirmed or dialog.origin:
+        return False
+    name, share = message.tagged.whole({UNDO, *dict(guess.request.ranked)}).ranked[0]
+    if name == UNDO and guess.is_staff and not dialog.asking:
+        return share >= FLOOR
+    words = [word.text for word in split(message.text) if word.text[0].isalnum()]
+    is_negated = (
+        guess.family in {CORRECTION, CANCEL} and len(words) > 1 and words[-1] in {"not", "dont", "nicht"}
+    )
+    return is_negated and not message.tagged.spans(guess.request, f"/{dialog.command}")
+
+
 def _is_part_of_work(command: Command, dialog: Dialog, message: Message, spans: Sequence[Span]) -> bool:
     """An answer to a task can sound just like a correction: "The last one." So a sentence leaves a student's
     draft only if it names an assignment. No list is shown there, in which a position could count."""
@@ -96,7 +111,8 @@ async def _changed(
 ) -> Reading | None:
     """All words of the dialog after the message. A removed one is empty."""
     command = message.chat.registry.commands[dialog.command]
-    known = {name: word for name, word in dialog.words.items() if name != dialog.asking}
+    given = {name: word for name, word in dialog.words.items() if name != dialog.asking}
+    known = _as_options(command, given, spans)
     added = [] if dialog.confirmed or command.collects else _added_targets(command, message.text, spans)
     has_values = any(command.arg(span.arg) for span in spans if span not in added)
     spans = [
@@ -112,7 +128,7 @@ async def _changed(
     if reading.sense is Sense.UNCLEAR:
         return reading
     if spans:
-        removed = dict.fromkeys(known.keys() - reading.words.keys(), "")
+        removed = dict.fromkeys(given.keys() - reading.words.keys(), "")
     else:  # "no, the other one"
         removed = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
     words = {**reading.words, **removed}
@@ -123,6 +139,17 @@ async def _changed(
     elif replaced and not dialog.confirmed:
         answer = replace(answer, unused=reading.unused + addition_in(message.text))
     return answer if spans or (removed and not reading.unused) else None
+
+
+def _as_options(command: Command, words: Mapping[str, str], spans: Sequence[Span]) -> dict[str, str]:
+    """A typed "due 13 Jan" is a field and its value. A sentence corrects it as the option due="13 Jan"."""
+    for option in {span.arg for span in spans}:
+        parts = [arg.name for arg in command.args if option in arg.replaced_by and arg.name in words]
+        if len(parts) == 2 and words[parts[0]] == option:
+            return {name: word for name, word in words.items() if name not in parts} | {
+                option: words[parts[1]]
+            }
+    return dict(words)
 
 
 def _added_targets(command: Command, text: str, spans: Sequence[Span]) -> list[Span]:
@@ -229,7 +256,7 @@ def _answers(
         if word.text.isalnum() and not any(span.start <= word.start < span.end for span in values)
     ]
     if guess.family not in {CORRECTION, NONE} and guess.probability >= LIKELY:
-        return not rest and asked in args and guess.family != CANCEL
+        return LINKING_WORDS.issuperset(rest) and asked in args and guess.family != CANCEL
     return frequent_words().issuperset(rest)
 
 

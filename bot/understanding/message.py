@@ -18,6 +18,7 @@ from bot.understanding.course import Course
 from bot.understanding.guess import CANCEL, REGRADE, Guess
 from bot.understanding.intents import QUESTION, Template, family, intents
 from bot.understanding.pronouns import with_fitting_people, with_shown_list
+from bot.understanding.reported_speech import with_own_words
 from bot.understanding.safeguards import (
     exceptions_to_release,
     safe_spans,
@@ -53,6 +54,8 @@ class Message:
     recent: Recent
     known_words: Mapping[str, str] = field(default_factory=dict)
     """Those of the request that it corrects."""
+    preferred: str = ""
+    """The item to take if a name fits several."""
 
     async def reading(
         self, guess: Guess, name: str = "", spans: Sequence[Span] | None = None
@@ -87,7 +90,8 @@ class Message:
             spans = with_shown_list(
                 intent.name, self.text, range(guess.request.start, guess.request.end), spans
             )
-        return await self.with_values(reading, guess, template, spans)
+        reading = await self.with_values(reading, guess, template, spans)
+        return with_own_words(chat, reading, self.words_of(guess)) if reading.command else reading
 
     async def offers(self, *guesses: Guess, besides: str = "") -> list[Reading]:
         """The likely commands, each once."""
@@ -122,7 +126,7 @@ class Message:
     ) -> Reading:
         """Adds the values and the unused words. The result is unclear if it would do more than was asked."""
         intent, command = intents()[reading.intent], self.chat.registry.commands[template.command]
-        place = range(guess.request.start, guess.request.end)
+        place, said = range(guess.request.start, guess.request.end), spans
         takes_text = intent.saves and any(
             arg.rest and meaning_of(arg).sort is Sort.TEXT for arg in command.args
         )
@@ -134,12 +138,13 @@ class Message:
         if not self.known_words:
             spans = with_exceptions(check, spans)
         recent = with_fitting_people(self.recent, command, self.text, spans)
-        source = Source(self.chat, self.course, self.text, recent, self.known_words, place)
+        source = Source(self.chat, self.course, self.text, recent, self.known_words, place, self.preferred)
         filled = await fill(source, template, safe_spans(command, self.text, place, spans))
         if filled.refusal:
             begun = reading.intent if filled.answers else ""
             return Reading(Sense.UNCLEAR, 1.0, begun, filled.refusal, others=filled.answers)
-        reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:])
+        others = await self._for_other_items(reading, guess, template, said, filled.passed_over)
+        reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:], others=others)
         if template.passes_message_on or command.takes_secret:
             return reading if template.passes_message_on else _without_other_words(reading)
         spans = filled.spans
@@ -162,6 +167,20 @@ class Message:
             if unplaced := [*audience, *names]:
                 return _warning(reading, quoted(self.text, unplaced))
         return reading
+
+    async def _for_other_items(
+        self, reading: Reading, guess: Guess, template: Template, spans: Sequence[Span], ids: Sequence[str]
+    ) -> list[Reading]:
+        """The same request for the assignments that fit its words too, the nearest due date first."""
+        if self.preferred or self.known_words:
+            return []
+        now, found = self.chat.calendar.now(), []
+        fitting = (each for each in self.course.assignments if each.id in ids)
+        for each in sorted(fitting, key=lambda each: abs(each.due - now))[:OFFERS_MAX]:
+            other = await replace(self, preferred=each.id).with_values(reading, guess, template, spans)
+            if other.sense is Sense.COMMAND:
+                found.append(replace(other, label=_("For {subject}", subject=shorten(each.title))))
+        return found
 
     def _without_unknown_work(self, command: Command, reading: Reading) -> Reading:
         """A student who asks about work that the course does not have gets their whole list."""
@@ -247,4 +266,4 @@ def _warning(reading: Reading, words: Sequence[str]) -> Reading:
         "another way, or go on without these words.",
         words=shorten(", ".join(words)),
     )
-    return Reading(Sense.UNCLEAR, 1.0, label=reply, others=[replace(reading, sense=Sense.COMMAND)])
+    return Reading(Sense.UNCLEAR, 1.0, label=reply, others=[replace(reading, sense=Sense.COMMAND, others=())])

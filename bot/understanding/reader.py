@@ -25,7 +25,7 @@ from bot.core.parsing.stated_passwords import states_password
 from bot.core.parsing.vocabulary import is_undo_label
 from bot.understanding import cards, periods
 from bot.understanding.chains import chained
-from bot.understanding.corrections import command_before, correction_of
+from bot.understanding.corrections import command_before, correction_of, takes_back
 from bot.understanding.course import read_course
 from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SECRET, STAFF_FLOOR, Guess
 from bot.understanding.hidden_requests import may_create_assignment, with_hidden_request
@@ -39,6 +39,7 @@ from bot.understanding.passwords import (
     may_be_secret,
     tells_password,
 )
+from bot.understanding.ranking import COURSE_RULES, best_reading, record_asked_for
 from bot.understanding.study import answer_to_choice, new_attempt, practice_without, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
@@ -59,17 +60,14 @@ REMARK_MIN = 0.5
 """Thanks and greetings start nothing. Below the floor, their reply offers the tutor."""
 REVIVING_MIN = 0.9
 """A less likely correction does not bring back the values of a cancelled card."""
-CHANGE_ASSIGNMENT, COURSE_RULES = "changeassignment", "tutor.course_rules"
+CHANGE_ASSIGNMENT = "changeassignment"
 OTHER_ROLE_MIN = 0.9
 ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
-PUBLISH, PUBLISH_MIN = "publish_item", 0.01
-"""A sentence that speaks of grades stays below this."""
 CAPTION_MIN = 0.25
 """Among the commands for files, this is enough for one whose assignment the caption names."""
 SEARCH_MIN, MATERIAL_QUESTION_MAX = 0.7, 0.25
 WITHOUT_SUBJECT_MIN, WITHOUT_SUBJECT_OFFERED_MIN = 0.5, 0.02
 """A student's message that has no term of the subject starts its command, or offers it, from here on."""
-_ON_NAMED_WORK = frozenset({"assignments.due", "grades", "progress.needed", "progress.supposed"})
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """Looks like the answer to a question of a quiz or a dialog that is no longer open."""
 
@@ -116,7 +114,7 @@ class Reader:
         if whole.family == CORRECTION and whole.probability < REVIVING_MIN and _was_given_up(chat, dialog):
             return await self.read(chat, line)
         may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
-        if dialog and may_correct and (correction := await _correction(dialog, message, whole)):
+        if dialog and may_correct and (correction := await self._correction(dialog, message, whole)):
             return correction
         chosen = await answer_to_choice(message, whole) if dialog is None else None
         if open_dialog is None and (chosen := chosen or await practice_without(message, whole)):
@@ -132,11 +130,40 @@ class Reader:
         if is_staff and chat.incoming.files and not open_dialog and (meant := _as_caption(message, allowed)):
             whole, parts = meant, []
         reading = await _new_request(message, whole, parts, open_dialog)
-        reading = reading and _for_unpublished(message, whole, _for_replaced_sheet(message, reading, allowed))
+        reading = reading and _for_replaced_sheet(message, reading, allowed)
         reading = reading and await _for_coming_excuse(message, whole, reading)
         if reading and UNDO in allowed:
             reading = _for_last_change(message, whole, reading)
         return await self._checked(message, whole, reading, allowed)
+
+    async def _correction(self, dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
+        """If the last request cannot take the words, they may be a new one: "make it three days later"."""
+        if takes_back(dialog, message, whole):
+            return Reading(Sense.CANCEL, 1.0)
+        correction = (
+            group_after(dialog, message)
+            or await self._answer_as_sentence(dialog, message, whole)
+            or await correction_of(dialog, message, whole)
+        )
+        if correction is None or not (dialog.confirmed and correction.unused):
+            return correction
+        if correction.more_rows or not correction.words.items() <= dialog.words.items():
+            return correction
+        new = await self._read(message.chat, message.text, None)
+        return new if new and new.sense is Sense.COMMAND and new.words and not new.unused else correction
+
+    async def _answer_as_sentence(self, dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
+        """The tagger does not know what was asked. So an answer that it is unsure of is completed to a first
+        message: "random pairs" to "random pairs for Lab 2"."""
+        asked = message.chat.registry.commands[dialog.command].arg(dialog.asking)
+        work = [each for each in message.course.assignments if each.id == dialog.words.get("assignment")]
+        if not (asked and work and whole.is_staff and whole.family == CORRECTION) or whole.is_sure:
+            return None
+        new = await self._read(message.chat, f"{message.text} for {work[0].title}", None)
+        if new is None or new.command != dialog.command or new.probability < FLOOR or new.unused:
+            return None
+        is_answer = dialog.words.items() < new.words.items() and not new.more_rows
+        return Reading(Sense.ANSWER, 1.0, words=new.words) if is_answer else None
 
     async def _checked(
         self, message: Message, whole: Guess, reading: Reading | None, allowed: Set[str]
@@ -173,10 +200,6 @@ class Reader:
             async with self._encoding:
                 known[line, situation] = await asyncio.to_thread(self._tagger.read, line, situation)
         return known[line, situation]
-
-
-async def _correction(dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
-    return group_after(dialog, message) or await correction_of(dialog, message, whole)
 
 
 async def _opened_assignment(chat: Chat, line: str, dialog: Dialog | None) -> str:
@@ -247,17 +270,6 @@ def _for_replaced_sheet(message: Message, reading: Reading, allowed: Set[str]) -
     )
 
 
-def _for_unpublished(message: Message, whole: Guess, reading: Reading) -> Reading:
-    """The tagger cannot know whether "publish it" is about grades, or about work that is unpublished."""
-    unpublished = [{"item": each.id} for each in message.course.assignments if not each.is_published]
-    is_possible = reading.command == "release" and whole.probability_of(PUBLISH) >= PUBLISH_MIN
-    if not is_possible or reading.more_rows or reading.words not in unpublished:
-        return reading
-    others = [each for each in reading.others if each.intent != PUBLISH]
-    label = _(intents()[PUBLISH].label)
-    return replace(reading, intent=PUBLISH, command="publish", label=label, others=others)
-
-
 async def _for_coming_excuse(message: Message, whole: Guess, reading: Reading) -> Reading | None:
     """The tagger cannot know that an excuse is for a coming meeting. /attendance can remove those."""
     if reading.intent != REMOVE_EXCUSE:
@@ -310,11 +322,14 @@ async def _new_request(
     elif dialog is None and (studying := await study_request(message, whole)):
         return studying
     elif _is_clear(message, whole, dialog):
-        reading, offers = await message.reading(whole), await message.offers(whole, besides=whole.intent.name)
+        reading = await best_reading(message, whole)
+        offers = await message.offers(whole, besides=(reading and reading.intent) or whole.intent.name)
         is_on_own_work = message.chat.role is Role.STUDENT and whole.intent.name == "submissions.arrived"
         if is_on_own_work and all(offer.command != "submit" for offer in offers):
             offers += await new_attempt(message, whole)
-    elif dialog is None and (name := _leading_with_values(message, whole)):
+    elif dialog is None and (
+        name := record_asked_for(message, whole) or _leading_with_values(message, whole)
+    ):
         reading, offers = await message.reading(whole, name), await message.offers(whole, besides=name)
     else:
         return await _unsure(message, whole, parts)
@@ -327,7 +342,7 @@ async def _new_request(
         return reading
     if not whole.is_staff or whole.probability_of(QUESTION) >= OFFERED_MIN:
         offers += [question for question in await message.question(whole) if question.intent]
-    return replace(reading, others=offers)
+    return replace(reading, others=[*reading.others, *offers])
 
 
 def _is_text(message: Message, whole: Guess, part: Guess) -> bool:
@@ -388,16 +403,11 @@ def _asks_for_material(message: Message, whole: Guess) -> bool:
 
 def _is_request_without_subject(message: Message, whole: Guess) -> bool:
     """The floor protects questions about the subject. So a student's likely request is sure enough if it has
-    only the commonest words of requests, or asks for the deadline or score of an assignment that it names."""
+    only the commonest words of requests."""
     if whole.is_staff or not whole.is_likely_command or whole.may_be_personal:
         return False
-    if whole.probability < WITHOUT_SUBJECT_MIN:
-        return False
-    if _has_only_request_words(message, whole.family) and not _asks_about_missing_work(message, whole):
-        return True
-    if whole.intent.name not in _ON_NAMED_WORK:
-        return False
-    return any(len(ids) == 1 for ids in message.assignments_named(whole, whole.intent.name))
+    is_plain = whole.probability >= WITHOUT_SUBJECT_MIN and _has_only_request_words(message, whole.family)
+    return is_plain and not _asks_about_missing_work(message, whole)
 
 
 def _has_only_request_words(message: Message, intent_family: str) -> bool:

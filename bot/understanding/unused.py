@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import groupby
+from itertools import groupby, pairwise
 
 from bot.core.date_reader import FOLDED_DAY_WORDS
 from bot.core.parsing.grader_words import DEDUCTION
@@ -40,16 +40,20 @@ _UNITS = words_of("week weeks weekend month months days woche wochen wochenende 
 _DAYS = {word for word in FOLDED_DAY_WORDS if len(word) > 2} - {"may"} | words_of(
     "yesterday gestern later spaeter"
 )
+_PERIODS = _UNITS | words_of("day tag hour hours stunde stunden")
+_LATER = words_of("later longer spaeter laenger")
+"""A period counts forward anyway."""
 _RELATIVE_TIMES = words_of("after before nach vor")
 """They change the day that they follow: "Friday after the exam"."""
 _COMPARISONS = words_of("compare compared comparison versus vs vergleich vergleiche verglichen")
-_BEFORE_LIMIT = words_of("than least most over under exactly als mindestens hoechstens genau")
+_BEFORE_LIMIT = words_of("by than least most over under exactly als mindestens hoechstens genau")
 _SMALL_COUNTS = words_of("one once twice zero ein eine einen einer einem einmal zweimal")
 """They are numbers only in a limit: "more than one", but not "the other one" or "at once"."""
 _LINKS = words_of("and then also plus und dann danach ausserdem")
 _ORDERS = words_of("tell let send notify inform remind email announce sag schreib schick informiere erinnere")
 _ADDITION = re.compile(r"\b(?:too(?! \w)|also|as well|auch|ebenfalls)\b", re.IGNORECASE)
 _LEADS_TO_TEXT = words_of("that dass")
+_TITLES = words_of("dr prof professor mr ms mrs herr herrn frau")
 _MARKS = words_of(", . ; : ! ? ( )") | {"\n"}
 
 
@@ -65,6 +69,11 @@ class WordCheck:
         """Yields the words from each such word to the next value, or to the end of its clause."""
         words = self._words(place)
         taken = {at for span in spans for at in range(span.start, span.end)}
+        taken |= {
+            word.start
+            for unit, word in pairwise(words[:WORDS_MAX])
+            if unit.start in taken and unit.text in _PERIODS and word.text in _LATER
+        }
         runs = groupby(words[:WORDS_MAX], lambda word: word.start not in taken and word.text not in _MARKS)
         for is_free, group in runs:
             run = list(group)
@@ -146,11 +155,12 @@ class WordCheck:
         """An order ends where the text begins, and before a word that must not vanish."""
         words = self._words(range(order.start, order.end))[:WORDS_MAX]
         has_colon = ":" in self.text[order.start : order.end + 1]
-        for word in words:
+        for before, word in pairwise([*words[:1], *words]):
             is_dash = self.text[word.start - 1 : word.end + 1] == " - "
             if word.text == ":" or (not has_colon and (is_dash or word.text in _LEADS_TO_TEXT)):
                 return word.end
-            if word.text.isdecimal() or self._is_foreign(word) or (word.text in NEGATIONS and not has_colon):
+            is_foreign = self._is_foreign(word) and before.text not in _TITLES
+            if word.text.isdecimal() or is_foreign or (word.text in NEGATIONS and not has_colon):
                 return max(order.start, self.text.rfind(" ", 0, word.start) + 1)  # "hw2" stays whole
         return order.end
 

@@ -18,6 +18,7 @@ from bot.core.dispatch.plain_messages import (
 )
 from bot.core.messages import Button
 from bot.core.turn.conversation import ChatConversation
+from bot.understanding.reported_speech import with_own_words
 from bot.understanding.stored_grades import stored_points
 
 
@@ -25,6 +26,12 @@ from bot.understanding.stored_grades import stored_points
 async def _ask_for_the_points(chat: Chat, work: str) -> str:
     """After "two more points", a script answers the question for the new grade."""
     return ""
+
+
+@scripts.instead_of(with_own_words)
+def _take_the_text_as_it_is(chat: Chat, reading: Reading, message: str) -> Reading:
+    """A script's next line confirms the card."""
+    return reading
 
 
 @scripts.instead_of(may_correct_card)

@@ -60,6 +60,10 @@ class Reading:
     """All the words of each further target, if the command cannot take them together with `words`."""
     adds_rows: bool = False
     """The targets of this correction join those of the card: "Lab 2 as well"."""
+    suggested: str = ""
+    """Words for the command's text that do not stand on their own. The bot asks, and offers them."""
+    only_notifies: bool = False
+    """A later request that only tells the people whom the request before concerns about that."""
 
     @property
     def rows(self) -> tuple[Mapping[str, str], ...]:

@@ -269,7 +269,8 @@ class AnswerHandler:
         if arg is None or (isinstance(arg, SecretArg) and arg.choices is None) or arg.name != dialog.asking:
             await self._runner.refuse_press(OLD_BUTTON)
         else:
-            await self._runner.answer(dialog, arg, value)
+            suggested = steps.suggestion_for(dialog, arg) if value == steps.AS_SUGGESTED else ""
+            await self._runner.answer(dialog, arg, suggested or value)
 
     async def add_files(self, command: Command, dialog: Dialog, has_words: bool) -> tuple[Dialog, str]:
         """Adds the files of the message to the dialog. Returns also why some were left out.

@@ -22,7 +22,7 @@ from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Awaited, Reply
 from bot.core.phrases import shorten
 from bot.core.references import reference
-from bot.core.richtext import lines, plain
+from bot.core.richtext import Content, lines, plain, quote
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
@@ -67,6 +67,8 @@ class Asking:
     def _missing_change(self, command: Command, dialog: Dialog) -> Arg | None:
         """Without a value, such a command only shows something. So its card would change nothing."""
         reader = self._registry.understanding
+        if text := next((arg for arg in command.args if steps.suggestion_for(dialog, arg)), None):
+            return text
         if reader and dialog.intent and (wanted := command.arg(reader.wanted_arg(dialog))):
             return wanted
         return steps.field_to_change(command, dialog)
@@ -118,6 +120,7 @@ class Asking:
         prompt = await self._questions.prompt(command, dialog, arg, given)
         how = [arg.hint] if arg.hint and arg is steps.field_to_change(command, dialog) else []
         question = lines(*row_line(dialog, arg) or _item_line(self._unasked, prompt), prompt, *how, *others)
+        question = lines(question, *_suggestion(dialog, arg))
         if error:
             question = lines(error, question) if repeats_question else plain(str(error))
         if command.subject and command.grades and dialog.unused and not error:
@@ -189,6 +192,11 @@ def _awaited(arg: Arg) -> Awaited:
     if isinstance(arg, FilesArg):
         return Awaited.FILES
     return Awaited.TEXT if arg.rest else Awaited.ANYTHING
+
+
+def _suggestion(dialog: Dialog, arg: Arg) -> list[Content]:
+    words = steps.suggestion_for(dialog, arg)
+    return [_("Write it as they should read it. You wrote:"), quote(words)] if words else []
 
 
 def _item_line(word: str, prompt: AnyText) -> list[str]:

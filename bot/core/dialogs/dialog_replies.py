@@ -15,7 +15,7 @@ from bot.core.dialogs.access import asks_secret
 from bot.core.dialogs.cards import Drawn, Refusal
 from bot.core.dialogs.forms import Forms, has_form
 from bot.core.dialogs.suspended_dialog import SuspendedDialog
-from bot.core.dialogs.unused_words import unused_line
+from bot.core.dialogs.unused_words import not_acted_on, unused_line
 from bot.core.drafts.draft_versions import with_version
 from bot.core.drafts.drafts import DRAFTS_MAX, Drafts, item_of, removal_buttons
 from bot.core.drafts.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
@@ -82,7 +82,10 @@ class DialogReplies:
         await self._conversation.send(Reply(plain(text), refused=True, notice=True))
 
     async def show_card(self, command: Command, card: Reply, drawn: Drawn, error: AnyText) -> None:
-        dialog = drawn.dialog
+        dialog, state = drawn.dialog, self._conversation.state
+        if any(report.notifies for preview in drawn.previews for report in preview.reports):
+            later = state.later[1:] if state.later and state.later[0].only_notifies else state.later
+            self._conversation.state = replace(state, later=later)
         confirm = Button(str(drawn.label or _("Confirm")), f"confirm:{steps.tag(dialog)}")
         is_dangerous = card.is_dangerous or (command.confirm and command.confirm.is_dangerous)
         confirm = confirm.dangerous if is_dangerous else confirm.primary
@@ -111,6 +114,12 @@ class DialogReplies:
         card = await self.forms.for_card(command, dialog, card)
         card = await self._drafts.with_controls(command, dialog, replace(card, buttons=rows))
         await self.show_and_open(replace(dialog, asking="").with_shown(refusals=0), card)
+
+    def drop_later(self) -> list[str]:
+        """Further requests of a message fall with the one before. Returns the line that says so."""
+        state = self._conversation.state
+        self._conversation.state = replace(state, later=())
+        return not_acted_on([each.part for each in state.later])
 
     async def show_and_open(self, dialog: Dialog, reply: Reply) -> None:
         """Shows a question or a card. That acknowledges the parts of a draft, so they are stored first."""

@@ -32,7 +32,7 @@ from bot.core.messages import FileUnavailable, Reply
 from bot.core.parsing.vocabulary import confirms
 from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, digest_in
 from bot.core.previews.score_changes import collecting_scores, with_score_changes
-from bot.core.richtext import plain
+from bot.core.richtext import lines, plain
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn import repeatable
 from bot.core.turn.conversation import ChatConversation, with_term
@@ -75,6 +75,7 @@ class DialogRunner(DialogReplies):
         retries = [each for each in state.repeatable if each.origin and each.origin == dialog.origin]
         others = tuple(each for each in state.repeatable if each not in retries)
         state = self._conversation.state = replace(state, repeatable=others)
+        is_first = state.dialog == dialog if state.waiting is None else state.waiting == dialog
         if state.dialog == dialog:
             self._conversation.state = replace(state, dialog=None)
         elif state.waiting == dialog:
@@ -82,7 +83,7 @@ class DialogRunner(DialogReplies):
         cancelled = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
         if any(each.confirmed for each in retries):
             cancelled = _("Deleted the draft. To see whether it was handed in before, open /submissions.")
-        await self._show(dialog, Reply(plain(cancelled)))
+        await self._show(dialog, Reply(lines(cancelled, *(self.drop_later() if is_first else ()))))
 
     async def advance(
         self,

@@ -340,7 +340,7 @@ class Forms:
             with suppress(LmsError):
                 value = await arg.known(self._conversation, values) or ""
         if not (value or self._conversation.incoming.form):
-            value = arg.preset
+            value = steps.suggestion_for(dialog, arg) or arg.preset
         error = _at_field(arg, rejected.why) if rejected else unclear.text if unclear else ""
         if self._conversation.incoming.form and arg.required and not error:
             is_missing = not (value if arg.is_word else dialog.files)

@@ -80,6 +80,8 @@ class Questions:
             else _choice_buttons(command, dialog, arg, shown)
         )
         rows += _choice_buttons(command, dialog, arg, [each for each in found or () if each.is_extra])
+        if steps.suggestion_for(dialog, arg):
+            rows += _choice_buttons(command, dialog, arg, [Choice(steps.AS_SUGGESTED, _("Use these words"))])
         if found is None and isinstance(arg.choices, CountedChoices) and arg.choices.list_button:
             rows += ((arg.choices.list_button(),),)
         if arg.other_ways is not None:

@@ -82,7 +82,10 @@ class Guesses:
 
     def _later(self, part: Reading) -> LaterRequest:
         username, rows = self._conversation.state.username, tuple(map(dict, part.rows))
-        return LaterRequest(username, part.command, part.intent, rows, part.unused, part.part or part.label)
+        words = part.part or part.label
+        return LaterRequest(
+            username, part.command, part.intent, rows, part.unused, words, part.suggested, part.only_notifies
+        )
 
     def _with_created(self, later: LaterRequest) -> LaterRequest | None:
         """None if the request is about an assignment that the user has not created after all."""
@@ -100,13 +103,19 @@ class Guesses:
         if chat.state.waiting is None:
             later = tuple(filter(None, map(self._with_created, chat.state.later)))
             chat.state = replace(chat.state, later=later)
+        is_refused = chat.outcome.is_last_refused and not chat.outcome.has_saved
+        if is_refused and chat.state.waiting is None and (dropped := self._runner.drop_later()):
+            chat.running = None
+            await self._runner.send("\n".join(dropped))
         while chat.state.later and chat.state.waiting is None:
             first, *others = chat.state.later
             chat.state, chat.running = replace(chat.state, later=tuple(others)), None
             if first.username != chat.state.username or first.command not in self._registry.commands:
                 continue
             reading = Reading(Sense.COMMAND, 1.0, first.intent, command=first.command, unused=first.unused)
-            reading = replace(reading, words=first.rows[0], more_rows=first.rows[1:])
+            reading = replace(
+                reading, words=first.rows[0], more_rows=first.rows[1:], suggested=first.suggested
+            )
             if await self._start(reading, None, f"/later{len(others)}"):
                 return True
         return bool(chat.state.later)
@@ -140,8 +149,13 @@ class Guesses:
         conversation, before = self._conversation, self._conversation.state.dialog
         guessed = self._starter.new_dialog(self._registry.commands[reading.command], suffix=suffix)
         self._runner.offers = [
-            repeatable.replacing_button(conversation, each.label, guessed, self._dialog(each, suffix))
-            for each in reading.others
+            repeatable.replacing_button(
+                conversation,
+                each.label,
+                guessed,
+                self._dialog(each, f"{suffix}/{number}" if each.intent == reading.intent else suffix),
+            )
+            for number, each in enumerate(reading.others)
         ]
         await self._starter.start_reading(reading, expired, suffix)
         self._runner.offers = []

@@ -510,7 +510,10 @@ class PlainMessages:
 
     async def _takes(self, dialog: Dialog, asked: Arg, line: str, reading: Reading) -> bool:
         if isinstance(asked, FilesArg):
-            return steps.text_arg(self._registry.commands[dialog.command]) is not None
+            text = steps.text_arg(self._registry.commands[dialog.command])
+            # In place of names, the line can give an option: "random teams of 3".
+            has_option = text and text.people and text.name not in reading.words
+            return text is not None and not (has_option and _changes_values(dialog, reading))
         # Any word has the form of a name, but only "tutor" and a few others have that of a recipient.
         is_known_word = asked.takes(line) and not asked.takes(f"{line}x")
         is_request = reading.sense in {Sense.COMMAND, Sense.CANCEL} and not is_known_word

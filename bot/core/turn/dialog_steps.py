@@ -37,6 +37,8 @@ INSTEAD = "instead"
 """The kind of a button that replaces a dialog, and the intent of the new one."""
 FOLLOW_UP = "follow_up"
 """The intent of a plain message that repeats a typed command with other values."""
+AS_SUGGESTED = "~"
+"""The value of the button that takes Dialog.suggested."""
 MAY_BE_SAVED = frozenset({"UNAVAILABLE", "UNKNOWN", "UNAUTHENTICATED"})
 """After these errors the same request can be sent again."""
 
@@ -239,7 +241,7 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
 
 def with_reading(command: Command, dialog: Dialog, reading: Reading, message: str) -> Dialog:
     """Sets the valid values of the reading. The others count as unused."""
-    dialog = with_unused(dialog, reading.unused)
+    dialog = replace(with_unused(dialog, reading.unused), suggested=reading.suggested or dialog.suggested)
     for arg in command.args:
         if arg.name in reading.words:
             try:
@@ -482,6 +484,10 @@ def missing_text(command: Command, dialog: Dialog) -> Arg | None:
         return text_arg(command)
     texts = (arg for arg in command.args if arg.rest and arg.required and arg.name not in dialog.words)
     return next((arg for arg in texts if not _is_replaced(command, dialog, arg)), None)
+
+
+def suggestion_for(dialog: Dialog, arg: Arg) -> str:
+    return dialog.suggested if arg.rest and not arg.people and arg.name not in dialog.words else ""
 
 
 def awaited_text(command: Command, dialog: Dialog) -> Arg | None:

@@ -10,7 +10,7 @@ from bot.understanding.values.number_words import in_figures
 from protos.shared.words import NEGATIONS, split
 
 _WORDS = {
-    "exactly": r"(?:exactly|precisely|genau|exakt) #",
+    "exactly": r"(?:exactly|precisely|genau|exakt) #|\b(?:is|are|sits?|stands?) at an? #(?! or)",
     "atmost": r"(?:at most|not? more than|nicht mehr als|hoechstens|<=|≤) ?#"
     r"|#(?: \w+)? (?:or (?:less|fewer|lower|worse)|oder (?:weniger|schlechter))\b(?! than| als)",
     "atleast": r"(?:at least|not? (?:less|fewer) than|mindestens|wenigstens|>=|≥) ?#|#\+"

@@ -20,7 +20,7 @@ from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.understanding.tags import UNUSED, Span
 from bot.understanding.values.loose_dates import LooseDate, read_shift, read_stretch, read_time
 from bot.understanding.values.names import names_like
-from bot.understanding.values.number_words import in_figures, read_period, says_more
+from bot.understanding.values.number_words import BY_AMOUNT, in_figures, read_period, says_more
 from bot.understanding.values.slot import Slot
 
 _DAY = timedelta(days=1)
@@ -200,7 +200,7 @@ def _is_whole_length(slot: Slot, period: Span) -> bool:
     text = slot.job.source.free_text(values)
     before = text[max((span.end for span in anchors), default=0) : period.start]
     after = _NEXT_CLAUSE.split(text[period.end :])[0]
-    if says_more(" ".join([slot.typed(period), *after.split()[:1]])):
+    if BY_AMOUNT.search(before) or says_more(" ".join([slot.typed(period), *after.split()[:1]])):
         return False
     if not _FOR.search(before):
         return _TO.search(before) is not None and not after.strip()  # unlike "to 2 days later"

@@ -16,6 +16,7 @@ from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import EXCEPT, UNUSED, Span
 from bot.understanding.values.comparisons import with_comparison
+from bot.understanding.values.items import has_title_word
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
 from bot.understanding.values.number_words import NUMBER, POINTS, read_number, read_period
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe, is_in_title
@@ -235,10 +236,13 @@ def _grown(probe: Probe, span: Span, spans: Sequence[Span]) -> Span:
     if sort not in {*NAMES, *SCORES, Sort.NUMBER, Sort.DATE}:
         return span
     own = probe.values(span)
-    if sort in NAMES and len(own) == 1:
+    is_noun = sort is Sort.ITEM and folded(probe.source.typed(span)) in KINDS
+    if sort in NAMES and len(own) == 1 and not is_noun:
         return span
     for wider in _wider(probe.source.free_text(spans), span, sort):
         values = probe.values(wider)
+        if is_noun and has_title_word(probe.source, probe.source.typed(wider)):
+            return wider
         if sort not in NAMES:
             if values and values != own and wider.start <= span.start and wider.end >= span.end:
                 span, own = wider, values

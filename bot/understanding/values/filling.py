@@ -59,6 +59,8 @@ class Filled:
     """The texts by which items were found."""
     answers: tuple[Reading, ...] = ()
     """The likely answers to the refusal, as in `Job`."""
+    passed_over: tuple[str, ...] = ()
+    """The other items that fit a name."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
@@ -99,6 +101,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         job.refusal,
         tuple(job.matched),
         tuple(job.answers),
+        tuple(dict.fromkeys(job.passed_over)),
     )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from itertools import pairwise
 from operator import eq
 
 from bot.arguments.all_assignments import ALL
@@ -17,7 +18,7 @@ from bot.core.messages import Role
 from bot.understanding.intents import Template
 from bot.understanding.tags import GENERAL_TAGS, Span
 from bot.understanding.unused import COMMON_INTENTS
-from bot.understanding.values.items import assignment_items
+from bot.understanding.values.items import assignment_items, has_title_word, titled
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
@@ -48,6 +49,14 @@ def _names(source: Source, spans: Sequence[Span]) -> list[Name]:
     return name_assignments(text, split(text)[:WORDS_MAX], assignment_items(source), _SPELLING)
 
 
+def assignments_named_in(source: Source) -> set[str]:
+    """The ids that the message names by their title or number."""
+    forms = {Form.ID, Form.NUMBER, Form.TITLE}
+    found = {each for name in _names(source, ()) if name.form in forms for each in name.ids}
+    pairs = (f"{one.text} {other.text}" for one, other in pairwise(split(source.text)) if other.text in NOUNS)
+    return found or {each for pair in pairs if has_title_word(source, pair) for each in titled(source, pair)}
+
+
 def named_assignment(source: Source, template: Template, spans: Sequence[Span]) -> list[Span]:
     """A span for the words without a tag that name exactly one assignment."""
     command = source.chat.registry.commands[template.command]
@@ -65,8 +74,9 @@ def named_assignment(source: Source, template: Template, spans: Sequence[Span]) 
     if len(ids) != 1 or not all(name.ids and name.form in forms for name in names):
         return []
     words = split(source.free_text(spans))[names[0].start : names[0].end]
-    if len(words) == 1 and not (arg.required and source.chat.role is not Role.STUDENT):
-        return []  # one word may fit by chance, and only staff would see that on a card at once
+    is_seen = names[0].form is Form.TITLE or (arg.required and source.chat.role is not Role.STUDENT)
+    if len(words) == 1 and not is_seen:
+        return []  # a noun may fit by chance, and only staff would see that on a card at once
     is_part = arg.people or any(span.arg == arg.name for span in spans)
     span = Span(f"{arg.name}.assignment" if is_part else arg.name, words[0].start, words[-1].end)
     return [span] if Probe(source, command).values(span) == ids else []

@@ -21,12 +21,13 @@ from bot.understanding.values.dates import days_meant
 from bot.understanding.values.number_words import read_position
 from bot.understanding.values.people import full_names, people_in, without_excluded
 from bot.understanding.values.slot import Slot, Source, records
+from bot.understanding.values.timely_work import is_timely
 from bot.understanding.values.weeks import week_number
 from protos.shared.name_search import called
 from protos.shared.names import Item, ids_meant, is_of_kind
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS
 from protos.shared.person_names import people_like
-from protos.shared.words import folded, split
+from protos.shared.words import content_words, folded, split
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
 
@@ -68,7 +69,8 @@ def _as_by_tutor(slot: Slot, spans: Sequence[Span]) -> list[str] | None:
         return None
     if re.search(r"[,&]| (?:and|or|und|oder) ", source.text):  # it may have several names
         return None
-    return names.named_as_by_tutor(source.text, assignment_items(source))
+    ids = names.named_as_by_tutor(source.text, assignment_items(source))
+    return None if ids == [] and all(has_title_word(source, slot.typed(span)) for span in spans) else ids
 
 
 def _names_work(slot: Slot) -> bool:
@@ -152,13 +154,22 @@ def _material_for_week(slot: Slot, week: int | None) -> list[str]:
 
 
 async def _narrowed(slot: Slot, ids: list[str]) -> list[str]:
-    """Of several, those that the command can act on, and then the one that the conversation is about."""
+    """Of several, those that the command can act on, then those for which it makes sense now, and only then
+    the one that the conversation is about."""
     if len(ids) < 2:
         return ids
-    offered = await slot.choices()
+    job, offered = slot.job, await slot.choices()
     ids = [each for each in ids if each in offered] or ids
+    if job.source.preferred in ids:
+        return [job.source.preferred]
+    untimely = {each.id for each in slot.course.assignments if not is_timely(job.command.name, each)}
+    is_named = any(not span.fixed for span in slot.spans)
+    meant = [each for each in ids if not (is_named and each in untimely)] or ids
     shown = [each for each in slot.recent.items if each[0] == ids[0][0]]
-    return shown if len(shown) == 1 and shown[0] in ids and not slot.earlier else ids
+    meant = shown if len(shown) == 1 and shown[0] in meant and not slot.earlier else meant
+    if len(meant) == 1 and is_named:
+        job.passed_over += (each for each in ids if each not in meant)
+    return meant
 
 
 async def _fitting(slot: Slot, span: Span, found: Sequence[Entry]) -> list[str]:
@@ -279,6 +290,13 @@ def titled(source: Source, typed: str, letters: str = "A") -> list[str]:
         "M": [Item(each.id, each.title) for each in source.course.materials],
     }
     return [each for letter in letters if letter in lists for each in names.items_like(typed, lists[letter])]
+
+
+def has_title_word(source: Source, typed: str) -> bool:
+    """Whether the words name one assignment by a word of its title, whatever they call its kind."""
+    terms = {word for word in content_words(typed) if word not in KINDS}
+    ids = [each.id for each in source.course.assignments if terms <= set(content_words(each.title))]
+    return any(map(str.isalpha, terms)) and len(ids) == 1 and ids == titled(source, typed)
 
 
 async def assignments_in(slot: Slot, span: Span) -> list[str]:

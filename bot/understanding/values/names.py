@@ -157,8 +157,9 @@ def items_like(typed: str, items: Sequence[Item]) -> list[str]:
         titles = {
             item.id: item.title for item in items if item.is_quiz or item.on_paper or item.id in named_so
         }
-        if not terms:
-            return list(titles)
+        if not terms:  # a test on paper is called a quiz only if there is no other
+            is_quiz = any(KINDS.get(_noun(word)) == "quiz" for word in words)
+            return [item.id for item in items if is_quiz and is_of_kind(item, "quiz")] or list(titles)
     elif len(kinds := {KINDS[word] for word in words if word in NOUNS} - {"assignment"}) == 1:
         (kind,) = kinds  # a quiz is no homework, and "Clocks on paper" is no paper
         titles = {

@@ -56,6 +56,8 @@ _SECONDS = {
     for word in words.split()
 }
 NUMBER = r"[0-9]{1,6}(?:[.,][0-9]{1,3})?"
+BY_AMOUNT = re.compile(r"\b(?:by|um) (?:up to |bis zu )?$", re.IGNORECASE)
+"""The words before a difference."""
 POINTS = r"(?:points?|pts?|marks?|punkten?|punkt|pkt|p)\b"
 _AROUND_PERIOD = re.compile(
     r"^(?:(?:by|for|to|um|auf|plus) |\+ ?)| (?:later?|longer|extension|for|on|to|spaeter|laenger|fuer)$"

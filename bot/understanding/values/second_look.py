@@ -15,6 +15,7 @@ from bot.core.declarations.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.tags import EXCEPT, NEW, OLD, UNUSED, Span
 from bot.understanding.values.catalog import TEXT_CHARACTERS_COMPARED, entries
+from bot.understanding.values.changes import with_changes
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.names import series_like
 from bot.understanding.values.number_words import start_of_all
@@ -30,15 +31,12 @@ from protos.shared.words import NEGATIONS, folded, split, words_of
 WORDS_MAX = 60
 """A longer message gets no second look."""
 DAY_WORDS_MAX = 3
-_AMOUNTS = frozenset({Sort.MARKS, Sort.NUMBER, Sort.SIGNED_POINTS})
-_TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
-_DIFFERENCE = re.compile(r"^(?:[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|weniger)\b)", re.IGNORECASE)
 _REPLACING = NEGATIONS | words_of("instead rather statt anstatt")
 
 
 def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Span]:
     probe = Probe(source, command)
-    spans = [_as_whole_kind(probe, _as_result(probe, span)) for span in spans]
+    spans = [_as_whole_kind(probe, span) for span in with_changes(probe, spans)]
     if source.words or len(split(source.text)) > WORDS_MAX:
         return spans
     spans = _with_whole_lists(source, _with_reworded(probe, _with_first_of_list(probe, spans)))
@@ -48,15 +46,6 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     spans = _without_owned_nouns(probe, _without_existing_titles(probe, spans))
     spans = [_as_switch(probe, span) for span in spans]
     return [*spans, *_untagged_day(probe, spans)]
-
-
-def _as_result(probe: Probe, span: Span) -> Span:
-    """ "Raise it to 5" names the new number, and "by 5" the difference."""
-    arg, text = probe.command.arg(span.arg), probe.source.text
-    if arg is None or span.part not in {"more", "less"} or meaning_of(arg).sort not in _AMOUNTS:
-        return span
-    is_result = _TO.search(text[: span.start][-10:]) and not _DIFFERENCE.search(text[span.start :][:30])
-    return replace(span, tag=span.arg) if is_result else span
 
 
 def _as_whole_kind(probe: Probe, span: Span) -> Span:

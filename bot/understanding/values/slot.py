@@ -32,6 +32,8 @@ class Source:
     """Those of the request that is corrected."""
     place: range | None = None
     """The characters of this request, if the text has several."""
+    preferred: str = ""
+    """The item to take if a name fits several."""
 
     def typed(self, span: Span) -> str:
         return self.text[span.start : span.end].strip()
@@ -57,6 +59,8 @@ class Job:
     """They gave no value in at least one row."""
     matched: list[str] = field(default_factory=list)
     """The texts in which the words of a description were found."""
+    passed_over: list[str] = field(default_factory=list)
+    """The other items that fit a name, if the course has decided for one."""
     refusal: str = ""
     """Says why the command cannot express the request."""
     answers: list[Reading] = field(default_factory=list)

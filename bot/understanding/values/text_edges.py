@@ -20,6 +20,7 @@ from bot.understanding.unused import WORDS_MAX
 from bot.understanding.values.orders import goes_on_with_order, start_of_text
 from bot.understanding.values.probes import Probe, is_in_title
 from bot.understanding.wording import everyday_words, frequent_words, is_order_of, polite_words
+from protos.shared.names_nouns import NOUNS
 from protos.shared.words import NEGATIONS, split
 
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
@@ -86,6 +87,9 @@ def _with_first_words(probe: Probe, spans: Sequence[Span]) -> list[Span]:
             found[-1] = replace(span, start=found[-1].start)
         else:
             start = found[-1].end if found else place.start
+            noun = re.match(r" (\w+) (?=that |dass )", source.text[start : span.start])
+            if noun and found and probe.sort(found[-1]) is Sort.ITEM and noun[1].lower() in NOUNS:
+                start += noun.end(1)  # the rest of the item's name
             gap = source.text[start : span.start]
             start += start_of_text(
                 probe.command.name, gap, follows_value=bool(found), corrects=bool(source.words)

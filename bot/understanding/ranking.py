@@ -1,0 +1,94 @@
+"""Lets the course choose among the tagger's likeliest commands. The tagger knows neither which items exist,
+nor what state they are in."""
+
+from __future__ import annotations
+
+from bot.core.declarations.meanings import Sort
+from bot.core.declarations.understanding import Reading, Sense
+from bot.understanding.course_words import NameKind
+from bot.understanding.guess import FLOOR, Guess
+from bot.understanding.intents import NONE, QUESTION, family, intents
+from bot.understanding.message import Message
+from bot.understanding.values.implied import assignments_named_in
+from bot.understanding.values.readers import meaning_of
+from bot.understanding.values.slot import Source
+from bot.understanding.values.timely_work import is_impossible
+from protos.shared.words import words_of
+
+CANDIDATES = 3
+RIVAL_MIN = 0.01
+FLAWED, IMPOSSIBLE = 0.2, 0.001
+"""A reading's probability counts so much if it leaves words unused or lacks its item, and if the state of its
+item rules it out."""
+ON_OWN_WORK_MIN, ON_POINTS_MIN = 0.35, 0.03
+POINTS, TOTAL = "assignments.points", "progress.total"
+WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
+_GRADES = ("grades", "progress")
+_ON_OWN_WORK = words_of(
+    "assignments.due grades grades.graded progress.needed progress.supposed submissions.arrived"
+)
+
+
+async def best_reading(message: Message, whole: Guess) -> Reading | None:
+    """Another command takes the place of the likeliest only if it fits the message and the course fully."""
+    first = await message.reading(whole)
+    if first is None or first.sense is not Sense.COMMAND or not first.intent or not whole.is_staff:
+        return first
+    score = whole.probability * _fit(message, first)
+    for name, share in whole.request.ranked[1:CANDIDATES]:
+        if share > max(score, RIVAL_MIN) and family(name) not in {NONE, QUESTION}:
+            rival = await message.reading(whole, name)
+            if rival and _may_replace(message, first, rival):
+                return rival
+    return first
+
+
+def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
+    """A text takes any words, so it is no sign of a better fit. And a doubt must not lead to a write."""
+    if rival.sense is not Sense.COMMAND or not rival.intent or _fit(message, rival) < 1:
+        return False
+    args = message.chat.registry.commands[rival.command].args
+    has_text = any(arg.name in rival.words and meaning_of(arg).sort is Sort.TEXT for arg in args)
+    if intents()[first.intent].saves != intents()[rival.intent].saves:
+        return False
+    return not has_text and (bool(rival.words) or not intents()[rival.intent].saves)
+
+
+def _fit(message: Message, reading: Reading) -> float:
+    named = (each for each in message.course.assignments if each.id in reading.words.values())
+    if any(is_impossible(reading.command, each) for each in named):
+        return IMPOSSIBLE
+    command = message.chat.registry.commands[reading.command]
+    needed = (arg for arg in command.args if arg.required and meaning_of(arg).sort is Sort.ITEM)
+    lacks_item = any(reading.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in needed)
+    return FLAWED if reading.unused or lacks_item else 1.0
+
+
+def record_asked_for(message: Message, whole: Guess) -> str:
+    """The intent that shows a student's own points, weights or grades, if the message asks for them.
+
+    The floor protects questions about the subject and the syllabus, but the course has stored these facts.
+    """
+    if whole.is_staff or whole.is_sure or whole.may_be_personal or whole.may_have_password:
+        return ""
+    name = whole.intent.name
+    if whole.family in _GRADES and whole.probability_of(*_GRADES) >= FLOOR:
+        return name
+    if name in _ON_OWN_WORK and whole.probability >= ON_OWN_WORK_MIN:
+        is_tagged = any(len(ids) == 1 for ids in message.assignments_named(whole, name))
+        return name if is_tagged or _names_work(message) else ""
+    return _points_or_weights(message, whole) if name in {WEIGHTS, COURSE_RULES} else ""
+
+
+def _points_or_weights(message: Message, whole: Guess) -> str:
+    """Only the course knows whether "the project" is one of its assignments or groups, or in the syllabus."""
+    is_asked = whole.intent.name == WEIGHTS
+    if (is_asked or dict(whole.request.ranked).get(POINTS, 0) >= ON_POINTS_MIN) and _names_work(message):
+        return POINTS
+    matches = message.course.words.matches(message.tagged.inputs.words)
+    names_group = any(NameKind.GROUP in each for each in matches)
+    return TOTAL if names_group and (is_asked or whole.probability_of(*_GRADES) >= ON_POINTS_MIN) else ""
+
+
+def _names_work(message: Message) -> bool:
+    return len(assignments_named_in(Source(message.chat, message.course, message.text))) == 1

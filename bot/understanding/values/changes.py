@@ -1,0 +1,40 @@
+"""Decides by the words around an amount whether it is the new value or a difference."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.core.declarations.meanings import Sort
+from bot.understanding.tags import Span
+from bot.understanding.values.number_words import BY_AMOUNT, POINTS
+from bot.understanding.values.probes import Probe
+from bot.understanding.values.readers import meaning_of
+
+_AMOUNTS = frozenset({Sort.MARKS, Sort.NUMBER, Sort.SIGNED_POINTS})
+_NEAR_CHARACTERS = 30
+_TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
+_DIFFERENCE = re.compile(r"[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|weniger)\b", re.IGNORECASE)
+_POINTS_ADDED = re.compile(rf"\+ ?\d|\S+ (?:{POINTS} )?(?:back|zurück)\b(?! to\b)", re.IGNORECASE)
+
+
+def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    """ "Raise it to 5" names the new number. "2 points back", "+2" and "by 2 days" are differences."""
+    text, found = probe.source.text, list[Span]()
+    for span in spans:
+        arg = probe.command.arg(span.arg)
+        sort = meaning_of(arg).sort if arg and not span.fixed else None
+        before, words = text[: span.start][-_NEAR_CHARACTERS:], text[span.start :][:_NEAR_CHARACTERS]
+        tag = span.tag
+        if sort is Sort.MARKS and probe.source.typed(span) == "+":
+            continue
+        if sort in _AMOUNTS and span.part in {"more", "less"}:
+            tag = span.arg if _TO.search(before) and not _DIFFERENCE.match(words) else tag
+        elif sort is Sort.MARKS and not span.part and not _TO.search(before):
+            is_added = _POINTS_ADDED.match(words) or f" {before}".endswith(" +")
+            tag = f"{span.arg}.more" if is_added else tag
+        elif sort is Sort.DATE and span.part == "after" and BY_AMOUNT.search(before):
+            tag = span.arg
+        found.append(replace(span, tag=tag))
+    return found
