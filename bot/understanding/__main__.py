@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import gc
+from collections.abc import Sequence
 from pathlib import Path
 from random import Random
 from zlib import crc32
@@ -19,7 +20,7 @@ from bot.understanding.tagger.training import train
 
 MESSAGES_MIN = 160_000
 """The model of phrases always starts from nothing, and needs so many."""
-STUDY_SHARE = 0.04
+STUDY_SHARE, TALK_SHARE = 0.04, 0.06
 _NOT_ONLY_FOR_TUTOR = (
     StudyKind.OTHER,
     StudyKind.OUTLINE,
@@ -29,15 +30,20 @@ _NOT_ONLY_FOR_TUTOR = (
 )
 
 
-def training_messages(messages: Messages, count: int, random: Random) -> list[Message]:
+def training_messages(messages: Messages, count: int, random: Random, talk: Sequence[str]) -> list[Message]:
     """Some come from the examples of the kinds of study, since "I got 8, right?" is not about grades."""
     study = iter(Writer(random).example, None)
     for_tutor = (each.text for each in study if each.text and each.kind not in _NOT_ONLY_FOR_TUTOR)
     gc.disable()  # it would go through all messages again and again
-    made = [
-        messages.question(next(for_tutor)) if random.random() < STUDY_SHARE else messages.message()
-        for _number in range(count)
-    ]
+    made = []
+    for _number in range(count):
+        lot = random.random()
+        if lot < STUDY_SHARE:
+            made.append(messages.question(next(for_tutor)))
+        elif talk and lot < STUDY_SHARE + TALK_SHARE:
+            made.append(messages.talk(random.choice(talk)))
+        else:
+            made.append(messages.message())
     gc.freeze()
     gc.enable()
     return made
@@ -51,7 +57,9 @@ def main() -> None:
         "--start", type=Path, metavar="FILE", help="go on from these weights, with new messages"
     )
     parser.add_argument("--add", action="store_true", help="keep those weights, and learn only what is new")
+    parser.add_argument("--talk", type=Path, metavar="FILE", help="messages that ask for nothing, one a line")
     options = parser.parse_args()
+    lines = options.talk.read_text(encoding="utf-8").splitlines() if options.talk else []
     if options.add and not options.start:
         parser.error("--add needs --start")
     count = max(options.messages, MESSAGES_MIN)
@@ -59,7 +67,7 @@ def main() -> None:
     seed = crc32(options.start.read_bytes()) if options.start else 0
     random = Random(seed)  # noqa: S311
     messages = Messages(intents(), random)
-    made = training_messages(messages, count, random)
+    made = training_messages(messages, count, random, [*filter(str.strip, lines)])
     wording = collect_wording()
     (add if options.add else train)(made, messages.again, options.messages, options.output, options.start)
     wording.save(options.output.with_suffix(".wording.xz"))

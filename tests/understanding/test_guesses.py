@@ -174,8 +174,7 @@ async def test_both_halves_of_a_message_are_handled(course: Course) -> None:
     await amara.say("/cancel")
     reply = await amara.say("I want to hand in five logs and please regrade clocks on paper")
     assert "After this comes: “and please regrade clocks on paper”" in reply
-    assert "Why should it be regraded?" in await amara.say("/cancel")
-    await amara.say("/cancel")
+    assert "I did not act on these words: “and please regrade" in await amara.say("/cancel")
     await amara.say("tell the prof that I am ill and show my grades")
     assert amara.state.dialog.words["text"] == "I am ill and show my grades"
 

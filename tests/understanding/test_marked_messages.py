@@ -5,55 +5,19 @@ On A1, which has 20 points, Amara has 16, Bilal 14 and Carmen 12. Amara and Emek
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
-from itertools import accumulate
-from random import Random
-
 import pytest
 
 from bot.core.declarations.understanding import Signs
 from bot.understanding import lazy_reader
-from bot.understanding.examples.courses import MadeUpCourse
-from bot.understanding.examples.expansion import Expansion
-from bot.understanding.tagger.model import Tagged
-from bot.understanding.tags import Request, Span
 from tests.understanding.course import Course, Person
+from tests.understanding.marked import Say
 
 pytestmark = pytest.mark.slow
-
-Say = Callable[..., Awaitable[str]]
 
 
 @pytest.fixture
 async def staff(course: Course) -> Person:
     return await course.sign_in("okonkwo")
-
-
-@pytest.fixture
-def say(staff: Person, monkeypatch: pytest.MonkeyPatch) -> Say:
-    monkeypatch.setattr(lazy_reader, "_signs_in", lambda *_args: None)
-
-    async def send(intents: str | dict[str, float], marked: str, by: Person = staff, second: str = "") -> str:
-        """`second` are the words with which a second request begins."""
-        pieces = Expansion(MadeUpCourse(Random(0)), Random(0), is_german=False).pieces(marked, {})
-        text, ends = "".join(each.text for each in pieces), accumulate(len(each.text) for each in pieces)
-        spans = [Span(each.tag, end - len(each.text), end) for each, end in zip(pieces, ends, strict=True)]
-        ranked = [(intents, 1.0)] if isinstance(intents, str) else list(intents.items())
-        parts = [Request(0, text.index(second), ranked), Request(text.index(second), len(text), ranked)]
-
-        def whole(_tagged: Tagged, allowed: set[str]) -> Request:
-            return Request(0, len(text), [each for each in ranked if each[0] in allowed] or [("none", 1.0)])
-
-        def within(_tagged: Tagged, request: Request, _intent: str) -> list[Span]:
-            return [span for span in spans if span.tag and request.start <= span.start < request.end]
-
-        with monkeypatch.context() as patch:
-            patch.setattr(Tagged, "whole", whole)
-            patch.setattr(Tagged, "requests", lambda *_args: parts if second else [])
-            patch.setattr(Tagged, "spans", within)
-            return await by.say(text)
-
-    return send
 
 
 def _named(reply: str) -> str:

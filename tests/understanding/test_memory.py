@@ -266,14 +266,19 @@ async def test_rows_that_only_read_are_shown_in_turn(staff: Lecturer) -> None:
     assert shown == f"{await staff.say('/outstanding A1')}\n{await staff.say('/outstanding A2')}"
 
 
-@pytest.mark.parametrize(("button", "writes"), [("Confirm", 2), ("Cancel", 0)])
-async def test_the_second_card_follows_the_first(staff: Lecturer, button: str, writes: int) -> None:
+async def test_the_second_card_follows_the_first(staff: Lecturer) -> None:
     assert "After this comes: “announce”" in await staff.mean(replace(GRADES, rest=ANNOUNCEMENT))
     staff.course.restart()
-    assert "Bring a laptop." in await staff.press(button)
-    assert len(staff.course.saved) == writes
+    assert "Bring a laptop." in await staff.press("Confirm")
+    assert len(staff.course.saved) == 2
     await staff.say("yes")
-    assert (staff.course.saved[writes:], staff.state.later) == (["announce"], ())
+    assert (staff.course.saved[2:], staff.state.later) == (["announce"], ())
+
+
+async def test_the_second_request_is_cancelled_with_the_first(staff: Lecturer) -> None:
+    await staff.mean(replace(GRADES, rest=ANNOUNCEMENT))
+    assert "I did not act on these words: “announce”" in await staff.press("Cancel")
+    assert (staff.course.saved, staff.state.dialog, staff.state.later) == ([], None, ())
 
 
 async def test_a_later_request_ends_with_the_session(staff: Lecturer) -> None:

@@ -12,6 +12,7 @@ from bot.commands.routing import menu_button
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.inputs import Input, Kind
+from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS, INSTRUCTORS
 from bot.core.i18n import N_, _, using_time_zone
 from bot.core.messages import Reply
@@ -43,6 +44,7 @@ ZONE = ButtonOption(
     prompt=N_("Which time zone does the course have?"),
     goes_on=_is_no_option,
     label=ZONE_LABEL,
+    meaning=Meaning(Sort.ZONE),
     hint=N_("For example Berlin or America/New_York."),
 )
 

@@ -42,6 +42,7 @@ _SMALL_WORD = re.compile(r"\b(?:the|an?|is|are) ")
 SECOND_REQUEST_SHARES = {(True, False): 0.2, (True, True): 0.08, (False, False): 0.06, (False, True): 0.0}
 """By whether staff write, and whether the first request ends in a text."""
 WORK_SHARE = 0.006
+NO_ORDER_SHARE = 0.05
 SHORT_WORDS_MAX = 13
 """A longer request gets no reason and no second request."""
 VALUE_WORDS_MAX = 5
@@ -138,6 +139,14 @@ class Messages:
             return self._with_terms_as_titles(message)
         return message
 
+    def talk(self, text: str) -> Message:
+        """What somebody wrote elsewhere. It asks for nothing in a course."""
+        course, is_staff = self._random.choice(self._courses), self._chance(0.4)
+        last_command = self._request(is_staff).templates[0].command if self._chance(0.3) else ""
+        words = course.words_for_staff if is_staff else course.words_for_students
+        message = Message([ExampleRequest(NONE, [Piece(text)])], Situation(words, is_staff, last_command))
+        return self._with_terms_as_titles(message) if self._chance(0.2) else message
+
     def question(self, text: str) -> Message:
         """A student's text for the tutor, which does not come from the examples."""
         last_command = self._request(is_staff=False).templates[0].command if self._chance(0.3) else ""
@@ -175,9 +184,9 @@ class Messages:
             part = self._correction(intent, part, expansion) or part
         if part.corrects:
             return [self._explained(intent, part, expansion, is_staff)]
-        if is_staff and _can_be_negated(intent, part) and self._chance(0.02):
-            negation = expansion.pieces("{negation} ", {})
-            return [ExampleRequest(NONE, [*negation, *(Piece(piece.text) for piece in part.pieces)])]
+        if is_staff and _can_be_negated(intent, part) and self._chance(NO_ORDER_SHARE):
+            words = (part.text if piece.tag else piece.text for piece in expansion.pieces("{no_order}", {}))
+            return [ExampleRequest(NONE, [Piece("".join(words))])]
         has_text = _has_text(intent, part)
         if is_staff and not has_text and self._chance(0.04):
             part = self._with_second_thought(intent, part, expansion)

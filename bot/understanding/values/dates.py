@@ -164,7 +164,8 @@ async def _implied(slot: Slot, *, is_past: bool) -> list[str]:
             due = await _stored(slot)
             return _moved(slot, due and min(due, slot.chat.calendar.now()), timedelta())
         case "now":
-            return _moved(slot, slot.chat.calendar.now(), timedelta()) if is_past else []
+            is_dated = is_past or slot.job.command.present
+            return _moved(slot, slot.chat.calendar.now(), timedelta()) if is_dated else []
     if slot.one() == "latest":
         days = [day_of(each.started_at, slot.chat.calendar) for each in await slot.chat.lms.lectures()]
         return [str(max(days))] if days else slot.give_up()
