@@ -49,9 +49,16 @@ def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
         return False
     args = message.chat.registry.commands[rival.command].args
     has_text = any(arg.name in rival.words and meaning_of(arg).sort is Sort.TEXT for arg in args)
-    if intents()[first.intent].saves != intents()[rival.intent].saves:
+    would_ask = any(
+        arg.required and rival.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in args
+    )
+    if would_ask or intents()[first.intent].saves != intents()[rival.intent].saves:
         return False
-    return not has_text and (bool(rival.words) or not intents()[rival.intent].saves)
+    fixed = intents()[rival.intent].templates[0].fixed_words
+    said = {word for name, word in rival.words.items() if name not in fixed}
+    # That a rival reports no unused words is not enough: its check may only have overlooked them.
+    takes_unused = not first.unused or not said.issubset(first.words.values())
+    return not has_text and takes_unused and (bool(said) or not intents()[rival.intent].saves)
 
 
 def _fit(message: Message, reading: Reading) -> float:

@@ -24,7 +24,7 @@ _POINTING = _TOPIC | words_of("of it this that so the too change know darueber d
 _TELLING = words_of("and then please tell let notify inform email")
 _HE_OR_SHE = words_of("he hes him his himself she shes her herself")
 _THEY = words_of("they theyre them their themselves")
-_SUBJECTS = words_of("he hes his she shes her they theyre their er")
+_SUBJECTS = words_of("he hes his she shes her er")
 _ASKING = re.compile(r"\b(?:ask|wonder|check|find out|know)", re.IGNORECASE)
 _SET_OFF = re.compile(r"""(?:^\W*|[:\n]\W*|["“„']\s*)$""")
 """Before the writer's own words, which stay as they are."""
@@ -70,4 +70,9 @@ def _names_reader(reading: Reading, words: Sequence[str]) -> bool:
     if reading.command in _TO_ONE_STUDENT and not _HE_OR_SHE.isdisjoint(words):
         return True
     before = next((words[:at] for at, word in enumerate(words) if word in _THEY), None)
-    return before is not None and not any(len(word) > 3 and word.endswith("s") for word in before)
+    is_to_several = reading.command in {"message", "announce"}
+    return (
+        is_to_several
+        and before is not None
+        and not any(len(word) > 3 and word.endswith("s") for word in before)
+    )

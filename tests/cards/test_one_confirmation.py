@@ -62,7 +62,7 @@ async def test_the_card_of_a_sentence_shows_the_new_grade_and_the_colleagues():
         await course.play(GRADED)
         before = course.rows()
         (card,) = await course.play("alan: give ada 2 points for Diary")
-        assert "Points: 2\nThis grade is now 4 / 5, by Grace" in card.text.plain
+        assert "Points: 4 → 2\nThis grade is now 4 / 5, by Grace" in card.text.plain
         assert [each.label for row in card.buttons for each in row][:2] == [
             "Save 2",
             "Cancel",

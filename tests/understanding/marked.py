@@ -24,7 +24,7 @@ def marked_sender(staff: Person, monkeypatch: pytest.MonkeyPatch) -> Say:
     async def send(
         intents: str | dict[str, float], marked: str, by: Person = staff, second: str = "", then: str = ""
     ) -> str:
-        """`second` are the words with which a second request begins, and `then` is its intent if it has another."""
+        """`second` are the first words of a second request, and `then` is its intent if that differs."""
         pieces = Expansion(MadeUpCourse(Random(0)), Random(0), is_german=False).pieces(marked, {})
         text, ends = "".join(each.text for each in pieces), accumulate(len(each.text) for each in pieces)
         spans = [Span(each.tag, end - len(each.text), end) for each, end in zip(pieces, ends, strict=True)]

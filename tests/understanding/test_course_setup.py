@@ -34,7 +34,8 @@ async def test_teams_and_ratings_are_for_the_assignment_that_the_sentence_create
 async def test_they_are_dropped_if_the_assignment_is_not_created(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say(WITH_TEAMS)
-    assert await staff.press("Cancel") == "Cancelled /newassignment. Nothing was saved."
+    reply = await staff.press("Cancel")
+    assert reply.startswith("Cancelled /newassignment. Nothing was saved. I did not act on these words: “in")
     assert (staff.state.dialog, staff.state.later) == (None, ())
 
 
@@ -177,4 +178,5 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
         await amara.say(score)
     assert "Your comment" not in await amara.say("no")
     assert "Have rated: 1 / 3" in await staff.say("/ratings")
-    assert "Send this to 2 students?" in await staff.say("remind them to rate their teammates")
+    await staff.say("remind them to rate their teammates")
+    assert "Send this to 2 students?" in await staff.press("Use these words")

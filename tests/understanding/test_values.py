@@ -338,7 +338,6 @@ SLIGHTLY_OFF = [
         Case("extend", marked, "student=dmitri")
         for marked in (
             "[student: Dmitri.]",
-            "[student: to Dmitri]",
             "[student: Dmitri] [student: S.]",
             "[student: Dmitry]",
             "[student: Dmitty]",
@@ -389,13 +388,6 @@ SLIGHTLY_OFF = [
     Case("excuse", "[assignment: hw 2] and [old: 3]", "assignment=A2 | assignment=A3"),
     Case("copyassignment", "like [title: five logs], named [title: Gossip]", "assignment=A3 title=Gossip"),
     Case("edit", "office: [old: Thursday] is [new: Friday]", "item=N1 text='Office hours move to Friday.'"),
-    Case(
-        "announce",
-        "[text: to] [section: tues lab]",
-        "section='Tuesday Lab'",
-        earlier="text='No lab'",
-        unused="to",
-    ),
     Case("announce", "send [text: No lab] to everybody please", "text='No lab'"),
     Case(
         "newassignment",

@@ -20,14 +20,16 @@ EXTENSION = "give [student: Bilal] [due: two more days] for [assignment: hw3]"
 
 @pytest.fixture
 async def staff(course: Course) -> Person:
-    return await course.sign_in("okonkwo")
+    person = await course.sign_in("okonkwo")
+    course.saved.clear()
+    return person
 
 
 async def _save(person: Person, line: str) -> None:
-    await person.say(line)
+    reply = await person.say(line)
     if person.state.dialog:
-        await person.say("yes")
-    assert person.state.dialog is None
+        reply = await person.press("Confirm") if "[Confirm]" in reply else await person.say("yes")
+    assert person.state.dialog is None, reply
 
 
 def _words(person: Person) -> dict[str, str]:
@@ -54,7 +56,7 @@ async def test_results_are_those_of_the_past_quiz(staff: Person, say: Say) -> No
 
 async def test_a_test_on_paper_is_not_the_quiz(staff: Person, say: Say) -> None:
     await _save(staff, "/withdrawassignment A4")
-    await _save(staff, '/newassignment "Lost replies" 10 +3d paper=yes')
+    await _save(staff, '/newassignment "Lost replies" 10 +3d paper=yes In class.')
     await say("extend", "[student: Bilal] gets [due: a week] for the [assignment: quiz]")
     assert _words(staff)["assignment"] == "A5"
 

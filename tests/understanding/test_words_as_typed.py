@@ -77,7 +77,7 @@ ENDINGS = ("", "", ".", "?", ". Can I get an extension?", ", or not", " - not re
 def is_accounted_for(text: str, dialog: Dialog) -> bool:
     """Staff also say wishes and values around a text. So its words may instead be on the card, as a value
     or as unused. "I want to say that" is itself an order."""
-    shown = " ".join([*dialog.words.values(), *dialog.unused])
+    shown = " ".join([*dialog.words.values(), dialog.suggested, *dialog.unused])
     return set(re.findall(r"\w+", text.removeprefix("I want to say that"))) <= set(re.findall(r"\w+", shown))
 
 
@@ -96,7 +96,7 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
             shown = await person.say(address + text)
             state = person.state
             for dialog in filter(None, (state.dialog, *state.repeatable)):
-                texts = (dialog.words.get(arg, "") for arg in SENT_TEXTS)
+                texts = (dialog.suggested, *(dialog.words.get(arg, "") for arg in SENT_TEXTS))
                 for sent in (each for each in texts if not re.fullmatch(r"(Q\d+)?", each)):
                     checked += 1
                     # "hw2:" may be an address, if the command gets that assignment.

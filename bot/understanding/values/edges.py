@@ -14,7 +14,7 @@ from bot.core.command import Command
 from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
-from bot.understanding.tags import EXCEPT, UNUSED, Span
+from bot.understanding.tags import UNUSED, Span
 from bot.understanding.values.comparisons import with_comparison
 from bot.understanding.values.items import has_title_word
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
@@ -26,7 +26,7 @@ from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
 from protos.shared.name_order import as_spoken
 from protos.shared.names_nouns import KINDS
-from protos.shared.person_names import people_called, without_possessive
+from protos.shared.person_names import people_called
 from protos.shared.words import NEGATIONS, folded
 
 SPANS_MAX = 40
@@ -55,7 +55,7 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     found = with_whole_texts(probe, found)
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
-        found[at] = _as_one_word(probe, _shrunk(probe, _grown(probe, span, found)))
+        found[at] = _as_one_word(probe, _grown(probe, span, found))
     return [limit for span in found for limit in with_comparison(source.text, span)]
 
 
@@ -286,25 +286,3 @@ def _as_one_word(probe: Probe, span: Span) -> Span:
     is_name = rest[:1].isalpha() and arg.takes(rest)
     may_go = is_name and extra in frequent_words() and extra not in _MEANINGFUL
     return replace(span, start=span.end - len(rest)) if may_go else span
-
-
-def _shrunk(probe: Probe, span: Span) -> Span:
-    """Without a frequent word beside a name: "to Ada". But "Ada's team" are more people than Ada."""
-    if probe.sort(span) not in NAMES or span.tag == EXCEPT:
-        return span
-    words = _pieces(probe, span, re.compile(r" +"))
-    if len(words) < 2 or probe.values(span):
-        return span
-    for word, rest in (
-        (words[0], replace(span, start=words[1].start)),
-        (words[-1], replace(span, end=words[-2].end)),
-    ):
-        extra, name = folded(probe.source.typed(word)), probe.source.typed(rest)
-        if word is words[-1] and without_possessive(name) != name:
-            may_go = span.slot.endswith((".student", "team"))
-        else:
-            is_plain = probe.source.typed(word).islower() or word.start == 0  # not the Mark of "Mark Lee"
-            may_go = is_plain and extra in frequent_words() and extra not in _MEANINGFUL
-        if may_go and len(probe.values(rest)) == 1:
-            return rest
-    return span

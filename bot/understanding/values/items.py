@@ -70,7 +70,13 @@ def _as_by_tutor(slot: Slot, spans: Sequence[Span]) -> list[str] | None:
     if re.search(r"[,&]| (?:and|or|und|oder) ", source.text):  # it may have several names
         return None
     ids = names.named_as_by_tutor(source.text, assignment_items(source))
-    return None if ids == [] and all(has_title_word(source, slot.typed(span)) for span in spans) else ids
+    return None if ids == [] and all(_is_named_by_group(source, slot.typed(span)) for span in spans) else ids
+
+
+def _is_named_by_group(source: Source, typed: str) -> bool:
+    """ "The counter project" is in the group Projects, although its title has no such noun."""
+    groups = (each.rules.group for each in source.course.assignments if [each.id] == titled(source, typed))
+    return has_title_word(source, typed) and bool(_kinds_in(typed) & _kinds_in(" ".join(groups)))
 
 
 def _names_work(slot: Slot) -> bool:

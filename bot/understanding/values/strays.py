@@ -9,9 +9,7 @@ from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import Span
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import NAMES, Probe
-from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job
-from bot.understanding.wording import frequent_words
 from protos.shared.words import NEGATIONS, split
 
 LIKELIER_BY = 0.25
@@ -27,11 +25,7 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
-        elif _only_says_all(job, span, clause) or _is_namesake(probe, span, others):
-            job.taken.add(span)
-        elif not _is_scrap(probe, span, clause) and not any(
-            _gives_way(probe, span, other) for other in others
-        ):
+        elif not any(_gives_way(probe, span, other) for other in others):
             kept.append(span)
     return kept
 
@@ -43,30 +37,6 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
         return None
     between = probe.source.text[before[-1].end : pronoun.start]
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
-
-
-def _is_namesake(probe: Probe, span: Span, others: Sequence[Span]) -> bool:
-    """The first name in the correction "wrong Ada, I meant Byron"."""
-    if not probe.source.words or probe.sort(span) is not Sort.PEOPLE or len(others) != 1:
-        return False
-    is_in_later_clause = re.search(r"[,.;].*\w", probe.source.text[span.end : others[0].start])
-    return bool(is_in_later_clause) and set() < probe.values(others[0]) < probe.values(span)
-
-
-def _only_says_all(job: Job, span: Span, clause: Sequence[Span]) -> bool:
-    """The "them" of "them all", if no such items were shown."""
-    arg = job.command.arg(span.slot)
-    if arg is None or span.fixed != "that" or (meaning := meaning_of(arg)).sort is not Sort.ITEM:
-        return False
-    were_shown = any(item[0] in meaning.letters for item in job.source.recent.items)
-    return not were_shown and any(each.tag == f"{span.slot}=all" for each in clause)
-
-
-def _is_scrap(probe: Probe, span: Span, clause: Sequence[Span]) -> bool:
-    """In the correction of another value, one small word does not replace a text."""
-    replaces_text = probe.sort(span) is Sort.TEXT and " " in probe.source.words.get(span.tag, "")
-    has_other_value = any(each.arg != span.arg for each in clause)
-    return replaces_text and has_other_value and probe.source.typed(span) in frequent_words()
 
 
 def _gives_way(probe: Probe, span: Span, other: Span) -> bool:

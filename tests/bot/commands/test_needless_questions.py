@@ -164,4 +164,4 @@ async def test_lost_points_are_not_the_new_grade(say):
 )
 async def test_lost_points_are_taken_from_the_present_grade(say, sentence):
     card = await say(f"grace: /grade S1 7 | {sentence}")
-    assert "Points: 4" in card and "now 7 / 12" in card
+    assert "Points: 7 → 4" in card and "now 7 / 12" in card
