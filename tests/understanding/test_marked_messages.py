@@ -251,7 +251,7 @@ async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
         ("none", "don't release the essay yet", "nothing has changed"),
         ("release", "release [item.assignment: hw3]", "has no draft grades"),
         ("change_section", "add [add: Zed Young] to [section: Red]", "Nobody in the course"),
-        ("change_week", "call [week: week 6] [title: Second thoughts]", "Title: Second thoughts"),
+        ("change_week", "call [week: week 6 Second] [title: thoughts]", "Title: Second thoughts"),
         (
             "answer",
             "answer [question.student: Emeka]: [text: Yes, both.]",

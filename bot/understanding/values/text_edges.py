@@ -18,12 +18,13 @@ from bot.understanding.tags import UNUSED, Span
 from bot.understanding.text_orders import begins_text, goes_on_with_text, orders_of, words_in
 from bot.understanding.unused import WORDS_MAX
 from bot.understanding.values.orders import goes_on_with_order, start_of_text
-from bot.understanding.values.probes import Probe
+from bot.understanding.values.probes import Probe, is_in_title
 from bot.understanding.wording import everyday_words, frequent_words, is_order_of, polite_words
 from protos.shared.names_nouns import NOUNS
 from protos.shared.words import NEGATIONS, split
 
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
+_NAMES = {Sort.WEEK: re.compile(r"(\w+ \d+):? "), Sort.ITEM: re.compile(r"([QS]\d+|[^:]+(?=:)):? ")}
 _COLON = re.compile(r":\s+")
 _FINAL_QUOTATION = re.compile(r""" ?["“„][^"“„”]+["“”][.!?]?""")
 _ASKS_BOT = re.compile(
@@ -32,7 +33,7 @@ _ASKS_BOT = re.compile(
 
 
 def with_whole_texts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
-    found = _with_first_words(probe, spans)
+    found = _with_first_words(probe, _with_short_names(probe, spans))
     if probe.source.chat.role is Role.STUDENT:
         found = _from_first_colon(probe, found)
     return _with_last_words(probe, _with_whole_clause(probe, found))
@@ -41,6 +42,22 @@ def with_whole_texts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
 def _is_long_text(probe: Probe, span: Span) -> bool:
     arg = probe.command.arg(span.tag)
     return bool(arg and arg.kind is Kind.TEXT) and probe.sort(span) is Sort.TEXT
+
+
+def _with_short_names(probe: Probe, spans: Sequence[Span]) -> list[Span]:
+    """Before a text, a name ends with its number or a colon: "call week 6 Second derivatives"."""
+    found, message = list(spans), probe.source.text
+    for at, (name, text) in enumerate(pairwise(spans)):
+        sort = probe.sort(name)
+        if sort is Sort.WEEK:
+            may_overlap = probe.sort(text) is Sort.TEXT and not message[name.end : text.start].strip()
+        else:
+            may_overlap = _is_long_text(probe, text) and not message.startswith(":", name.end)
+        if sort not in _NAMES or not may_overlap or is_in_title(probe, name):
+            continue
+        if short := _NAMES[sort].match(message, name.start, name.end):
+            found[at : at + 2] = replace(name, end=short.end(1)), replace(text, start=short.end())
+    return found
 
 
 def _with_first_words(probe: Probe, spans: Sequence[Span]) -> list[Span]:

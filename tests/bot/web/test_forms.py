@@ -174,6 +174,13 @@ def test_a_command_with_many_arguments_has_a_form_or_a_reason() -> None:
     assert lacking == set(" ".join(WITHOUT_FORM.values()).split())
 
 
+@pytest.mark.slow
+async def test_reported_speech_is_in_the_field_to_edit(room) -> None:
+    grace = await room.open("grace")
+    reply = await grace.say("tell ada that she has to bring her card")
+    assert column(reply, "text")["value"] == "she has to bring her card"
+
+
 async def test_files_stay_in_a_form_that_asks_for_their_item(room) -> None:
     grace = await with_assignment(room)
     for line in ("/tests", "/changeassignment"):
