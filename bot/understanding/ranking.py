@@ -18,8 +18,9 @@ from protos.shared.words import words_of
 CANDIDATES = 3
 RIVAL_MIN = 0.01
 FLAWED, IMPOSSIBLE = 0.2, 0.001
-"""A reading's probability counts so much if it leaves words unused or lacks its item, and if the state of its
-item rules it out."""
+"""A reading's probability counts so much if it is a read that leaves words unused or lacks its item, and if
+the state of its item rules it out. A write with such a flaw asks or shows a card, and another write in its
+place would be a worse mistake."""
 ON_OWN_WORK_MIN, ON_POINTS_MIN = 0.35, 0.03
 POINTS, TOTAL = "assignments.points", "progress.total"
 WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
@@ -45,7 +46,7 @@ async def best_reading(message: Message, whole: Guess) -> Reading | None:
 
 def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:
     """A text takes any words, so it is no sign of a better fit. And a doubt must not lead to a write."""
-    if rival.sense is not Sense.COMMAND or not rival.intent or _fit(message, rival) < 1:
+    if rival.sense is not Sense.COMMAND or not rival.intent or rival.unused or _fit(message, rival) < 1:
         return False
     args = message.chat.registry.commands[rival.command].args
     has_text = any(arg.name in rival.words and meaning_of(arg).sort is Sort.TEXT for arg in args)
@@ -68,7 +69,7 @@ def _fit(message: Message, reading: Reading) -> float:
     command = message.chat.registry.commands[reading.command]
     needed = (arg for arg in command.args if arg.required and meaning_of(arg).sort is Sort.ITEM)
     lacks_item = any(reading.words.keys().isdisjoint((arg.name, *arg.replaced_by)) for arg in needed)
-    return FLAWED if reading.unused or lacks_item else 1.0
+    return FLAWED if (reading.unused or lacks_item) and not intents()[reading.intent].saves else 1.0
 
 
 def record_asked_for(message: Message, whole: Guess) -> str:
