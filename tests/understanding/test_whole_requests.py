@@ -97,7 +97,6 @@ async def test_a_wish_that_a_command_can_take_reaches_it(course: Course) -> None
         await person.say("/cancel")
 
 
-@MISREAD
 async def test_the_work_of_one_student_is_downloaded_alone(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Bilal Hussain" in await staff.say("download bilal's hw1")

@@ -177,8 +177,9 @@ def test_a_command_with_many_arguments_has_a_form_or_a_reason() -> None:
 @pytest.mark.slow
 async def test_reported_speech_is_in_the_field_to_edit(room) -> None:
     grace = await room.open("grace")
-    reply = await grace.say("tell ada that she has to bring her card")
-    assert column(reply, "text")["value"] == "she has to bring her card"
+    reply = await grace.say("tell ada that she has to bring her card", blocks=True)
+    assert column(reply, "value")["text"] == "she has to bring her card"
+    assert [each["label"] for each in form_of(reply)["buttons"]] == ["Use these words"]
 
 
 async def test_files_stay_in_a_form_that_asks_for_their_item(room) -> None:
