@@ -246,6 +246,8 @@ class Dialog:
     """Of a row: what it overwrites. The common card says that instead of a question."""
     periods: dict[str, str] = field(default_factory=dict)
     """By argument, the words that become its date once the item is known: "later two more days"."""
+    differences: dict[str, str] = field(default_factory=dict)
+    """As in Reading."""
     suggested: str = ""
     """Words of the user's plain message, which the question for the missing text offers."""
 

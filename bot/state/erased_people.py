@@ -227,7 +227,8 @@ def _forget_in(store: BotStore, chat: str, gone: Set[str]) -> None:
         later=tuple(
             each
             for each in state.later
-            if each.username not in gone and not any(names_gone(row.values()) for row in each.rows)
+            if each.username not in gone
+            and not names_gone([each.suggested, *(word for row in each.rows for word in row.values())])
         ),
         prompts=tuple(
             replace(each, key="", call="") if names_gone([each.call]) else each for each in state.prompts

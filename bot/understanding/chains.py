@@ -13,7 +13,7 @@ from bot.understanding.guess import Guess
 from bot.understanding.intents import QUESTION, Intent, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.pronouns import untagged_pronoun
-from bot.understanding.reported_speech import only_says_to_tell
+from bot.understanding.reported_speech import only_says_to_tell, says_to_tell
 from bot.understanding.tags import EXCEPT, OLD, Span
 
 ASSIGNMENT, MESSAGE = "assignment", "message"
@@ -50,7 +50,11 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
         elif readings and (both := _as_one_change(message, readings[-1], reading)):
             readings[-1] = replace(both, part=f"{both.part} {message.words_of(part)}")
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
-            only_notifies = bool(readings) and _only_notifies(message, readings[-1], reading)
+            only_notifies = (
+                says_to_tell(message.words_of(part))
+                and bool(readings)
+                and _only_notifies(message, readings[-1], reading)
+            )
             reading = replace(reading, only_notifies=only_notifies)
             readings.append(replace(reading, probability=part.probability, part=message.words_of(part)))
             message = replace(message, recent=_recent_after(message, reading))
@@ -133,7 +137,8 @@ def _as_one_change(message: Message, first: Reading, second: Reading) -> Reading
         arg.replaced_by and arg.name in words for arg in message.chat.registry.commands[first.command].args
     ):
         return None  # one of them still has to ask for its value
-    return replace(first, words=words, unused=first.unused + second.unused)
+    differences = {**first.differences, **second.differences}
+    return replace(first, words=words, unused=first.unused + second.unused, differences=differences)
 
 
 def _for_those_listed(message: Message, part: Guess) -> Intent:

@@ -14,9 +14,11 @@ from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.messages import UNDO, Role
+from bot.core.turn.dialog_steps import awaited_text
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, intents
 from bot.understanding.message import Message
+from bot.understanding.reported_speech import with_own_words
 from bot.understanding.tags import GENERAL_TAGS, NEW, OLD, Span
 from bot.understanding.unused import addition_in
 from bot.understanding.values.readers import SAME, TARGETS, meaning_of
@@ -80,8 +82,9 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
 
 def takes_back(dialog: Dialog, message: Message, guess: Guess) -> bool:
     """Whether the message undoes the open card, or is a correction that has no value and ends with a
-    negation: "on second thought don't", "doch nicht"."""
-    if dialog.confirmed or dialog.origin:
+    negation: "on second thought don't", "doch nicht". A text that was asked for can end so too."""
+    command = message.chat.registry.commands[dialog.command]
+    if dialog.confirmed or dialog.origin or awaited_text(command, dialog):
         return False
     name, share = message.tagged.whole({UNDO, *dict(guess.request.ranked)}).ranked[0]
     if name == UNDO and guess.is_staff and not dialog.asking:
@@ -119,7 +122,7 @@ async def _changed(
         _joining_list(command, dialog, span, has_values=has_values) if span in added else span
         for span in spans
     ]
-    reading = await replace(message, known_words=known).with_values(
+    reading = await replace(message, known_words=known, differences=dialog.differences).with_values(
         Reading(Sense.ANSWER, 1.0, intent.name, command.page_title, command.name),
         guess,
         Template(command.name, {}),
@@ -127,12 +130,18 @@ async def _changed(
     )
     if reading.sense is Sense.UNCLEAR:
         return reading
+    if not dialog.asking:
+        reading = with_own_words(message.chat, reading, message.text)
     if spans:
         removed = dict.fromkeys(given.keys() - reading.words.keys(), "")
     else:  # "no, the other one"
         removed = {arg.name: "" for arg in command.args if arg.name in dialog.words and _names_something(arg)}
+        # A text that was added to includes the feedback for somebody else.
+        texts = (arg.name for arg in command.args if arg.rest and _is_text(arg))
+        removed |= {name: "" for name in texts if f"{name}={given.get(name)}" in dialog.differences}
     words = {**reading.words, **removed}
     answer = Reading(Sense.ANSWER, 1.0, words=words, unused=reading.unused, more_rows=reading.more_rows)
+    answer = replace(answer, differences=reading.differences, suggested=reading.suggested)
     replaced = _replaced_targets(command, known, reading)
     if any(span.arg in replaced and span.part != "more" for span in spans if span in added):
         answer = replace(answer, adds_rows=True)

@@ -54,6 +54,8 @@ class Message:
     recent: Recent
     known_words: Mapping[str, str] = field(default_factory=dict)
     """Those of the request that it corrects."""
+    differences: Mapping[str, str] = field(default_factory=dict)
+    """Those of that request too."""
     preferred: str = ""
     """The item to take if a name fits several."""
 
@@ -138,13 +140,23 @@ class Message:
         if not self.known_words:
             spans = with_exceptions(check, spans)
         recent = with_fitting_people(self.recent, command, self.text, spans)
-        source = Source(self.chat, self.course, self.text, recent, self.known_words, place, self.preferred)
+        source = Source(
+            self.chat,
+            self.course,
+            self.text,
+            recent,
+            self.known_words,
+            place,
+            self.preferred,
+            self.differences,
+        )
         filled = await fill(source, template, safe_spans(command, self.text, place, spans))
         if filled.refusal:
             begun = reading.intent if filled.answers else ""
             return Reading(Sense.UNCLEAR, 1.0, begun, filled.refusal, others=filled.answers)
         others = await self._for_other_items(reading, guess, template, said, filled.passed_over)
         reading = replace(reading, words=filled.rows[0], more_rows=filled.rows[1:], others=others)
+        reading = replace(reading, differences=filled.differences)
         if template.passes_message_on or command.takes_secret:
             return reading if template.passes_message_on else _without_other_words(reading)
         spans = filled.spans

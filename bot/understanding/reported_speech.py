@@ -21,7 +21,8 @@ _SUBORDINATING = words_of("whether ob dass")
 """After the German ones, the verb comes last."""
 _TOPIC = words_of("about regarding ueber")
 _POINTING = _TOPIC | words_of("of it this that so the too change know darueber davon das es bescheid")
-_TELLING = words_of("and then please tell let notify inform email")
+_NOTIFYING = words_of("tell let notify inform it this that sag informiere bescheid darueber")
+_TELLING = _NOTIFYING | words_of("and then please email")
 _HE_OR_SHE = words_of("he hes him his himself she shes her herself")
 _THEY = words_of("they theyre them their themselves")
 _SUBJECTS = words_of("he hes his she shes her er")
@@ -46,6 +47,11 @@ def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
         return reading
     first, *others = ({key: word for key, word in row.items() if key != name} for row in reading.rows)
     return replace(reading, words=first, more_rows=tuple(others), suggested="" if only_points else text)
+
+
+def says_to_tell(text: str) -> bool:
+    """Unlike "and write to Ada", which asks for a message of its own."""
+    return any(word.text in _NOTIFYING for word in split(text))
 
 
 def only_says_to_tell(text: str) -> bool:

@@ -37,9 +37,7 @@ def words_in(text: str) -> tuple[str, ...]:
 def orders_of(command: str) -> Orders:
     orders = trained_wording().orders
     own = {words_in(order) for name, order in orders if name == command}
-    first = (
-        words_in(order) for name, order in trained_wording().orders if name == command and order[:1].isalpha()
-    )
+    first = (words_in(order) for name, order in orders if name == command and order[:1].isalpha())
     names = (
         name for name, each in intents().items() if each.templates and each.templates[0].command == command
     )

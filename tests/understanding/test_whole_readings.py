@@ -257,3 +257,93 @@ async def test_the_new_settings_can_be_said(
 ) -> None:
     assert shown in await say(intent, marked)
     assert staff.course.saved == []
+
+
+BACK = "give [submission.student: Bilal] [points: 2] points back on [submission.assignment: hw1]"
+ADDITION = "add to the feedback for [submission.student: Bilal] on [submission.assignment: hw1]: [text: Neat]"
+
+
+@pytest.mark.parametrize(
+    ("order", "points"),
+    [
+        ("give [submission.student: Bilal] back [points: 2] points", "14 → 16"),
+        ("give [points: 2] points back to [submission.student: Bilal]", "14 → 16"),
+        ("take [points: 2] points back from [submission.student: Bilal]", "14 → 12"),
+    ],
+)
+async def test_points_are_given_or_taken_back(say: Say, order: str, points: str) -> None:
+    assert f"Points: {points}" in await say("grade", f"{order} on [submission.assignment: hw1]")
+
+
+@pytest.mark.parametrize(
+    ("correction", "points"),
+    [
+        ("no, [submission.student: Mei]", "9 → 11"),
+        ("[submission.student: Mei] too", "9 → 11"),
+        ("no, [points.more: 3] more", "14 → 17"),
+        ("raise it by [points.more: one]", "14 → 17"),
+    ],
+)
+async def test_a_corrected_difference_stays_one(
+    staff: Person, say: Say, correction: str, points: str
+) -> None:
+    await _save(staff, "/grade A1 mei 9")
+    await say("grade", BACK)
+    assert f"Points: {points}" in await say("correction", correction)
+
+
+async def test_a_number_that_replaces_a_difference_is_none(staff: Person, say: Say) -> None:
+    await _save(staff, "/grade A1 mei 9")
+    await say("grade", BACK)
+    await say("correction", "no, make it [points: 18]")
+    assert "Points: 9 → 18" in await say("correction", "no, [submission.student: Mei]")
+
+
+async def test_the_same_for_somebody_else_is_the_same_difference(staff: Person, say: Say) -> None:
+    await _save(staff, "/grade A1 mei 9")
+    await say("grade", BACK)
+    await staff.press("Save 16")
+    assert "Points: 9 → 11" in await say("correction", "same for [submission.student: Mei]")
+
+
+async def test_without_a_grade_to_add_to_the_points_are_asked_for(staff: Person, say: Say) -> None:
+    await say("grade", BACK)
+    await say("correction", "no, [submission.student: Mei]")
+    assert "points" not in _words(staff)
+
+
+async def test_more_days_count_from_the_date_of_the_corrected_item(say: Say) -> None:
+    await say("extend", EXTENSION)
+    assert "Sun 15 Nov" in await say("correction", "no, [assignment: Raft basics]")
+
+
+async def test_feedback_is_added_to_and_stays_with_its_student(staff: Person, say: Say) -> None:
+    await say(
+        "feedback", "comment for [submission.student: Bilal] on [submission.assignment: hw1]: [text: Fine]"
+    )
+    await staff.press("Replace the feedback")
+    assert "Replace the feedback" not in await say("feedback", ADDITION)
+    assert _words(staff)["text"] == "Fine\nNeat"
+    await say("correction", "say instead: [text: Very neat]")
+    assert _words(staff)["text"] == "Fine\nVery neat"
+    await say("correction", "no, [submission.student: Amara]")
+    assert "Fine" not in _words(staff)["text"]
+    assert _words(staff)["text"].endswith("Very neat")
+
+
+async def test_a_text_that_was_asked_for_can_end_with_a_negation(staff: Person, say: Say) -> None:
+    await say("message", "write to [students: Emeka]")
+    await say("correction", "no, it does not")
+    assert _words(staff)["text"] == "no, it does not"
+
+
+async def test_a_correction_only_suggests_reported_speech_and_yes_takes_it(staff: Person, say: Say) -> None:
+    await say("message", "tell [students: Emeka]: [text: please come to my office]")
+    assert "[Use these words]" in await say("correction", "no, tell him that [text: he has to wait]")
+    await staff.say("yes")
+    assert (_words(staff)["text"], staff.course.saved) == ("he has to wait", [])
+
+
+async def test_a_second_request_for_a_message_of_its_own_stays(staff: Person, say: Say) -> None:
+    await say("extend", f"{EXTENSION} and write to [students: Bilal]", second="and write", then="message")
+    assert "What is your message?" in await staff.press("Confirm")

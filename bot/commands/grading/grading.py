@@ -259,7 +259,7 @@ class FeedbackArgs(TypedDict):
 def _feedback_label(current: Grade, values: FeedbackArgs) -> str:
     if values["points"] is not None:
         return _overwrite_label(current)
-    if current.written_feedback and values["text"]:
+    if values["text"] and not values["text"].startswith(current.written_feedback):
         return _("Replace the feedback")
     return _("Add the feedback to {points}", points=grade_points(current))
 

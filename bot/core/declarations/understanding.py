@@ -60,10 +60,13 @@ class Reading:
     """All the words of each further target, if the command cannot take them together with `words`."""
     adds_rows: bool = False
     """The targets of this correction join those of the card: "Lab 2 as well"."""
+    differences: Mapping[str, str] = field(default_factory=dict)
+    """What was added to a stored value, by the result: "points=15" has "2". A correction that names another
+    person or item adds the same there."""
     suggested: str = ""
     """Words for the command's text that do not stand on their own. The bot asks, and offers them."""
     only_notifies: bool = False
-    """A later request that only tells the people whom the request before concerns about that."""
+    """A later request that only tells people about the one before, which concerns them."""
 
     @property
     def rows(self) -> tuple[Mapping[str, str], ...]:

@@ -123,6 +123,8 @@ class AnswerHandler:
             await self._runner.advance(dialog, error)
         elif cancels(line) and (asked.people or not (isinstance(asked, SecretArg) or asked.takes(line))):
             await self._runner.cancel(dialog)
+        elif confirms(line, command) and (suggested := steps.suggestion_for(dialog, asked)):
+            await self._runner.answer(dialog, asked, suggested)
         else:
             await self._runner.answer(dialog, asked, line)
 

@@ -277,9 +277,8 @@ class PlainMessages:
         if (last := recent.request) is None:
             return await self.read(line)
         command = self._registry.commands[last.command]
-        ended = replace(
-            self.starter.new_dialog(command, last.intent), words=dict(last.rows[-1]), confirmed=True
-        )
+        ended = steps.with_notes(self.starter.new_dialog(command, last.intent), last)
+        ended = replace(ended, words=dict(last.rows[-1]), confirmed=True)
         reading = await self.read(line, ended)
         if reading is None or reading.sense not in {Sense.ANSWER, *_CORRECTIONS}:
             return reading
@@ -304,6 +303,8 @@ class PlainMessages:
             more_rows=tuple(rows[1:]),
             unused=reading.unused,
             rest=reading.rest,
+            differences=reading.differences,
+            suggested=reading.suggested,
         )
 
     async def _corrected_rows(self, dialog: Dialog, rows: Rows, line: str, reading: Reading) -> Rows:
@@ -316,7 +317,7 @@ class PlainMessages:
     async def _change(self, dialog: Dialog, correction: Reading, line: str) -> None:
         """Changes the values that the line names. The new request has a card, even if it was typed."""
         command = self._registry.commands[dialog.command]
-        dialog = steps.with_unused(dialog, correction.unused)
+        dialog = steps.with_notes(steps.with_unused(dialog, correction.unused), correction)
         if dialog.batch or ((correction.more_rows or correction.adds_rows) and not command.collects):
             if rows := await self._corrected_rows(dialog, steps.rows_of(command, dialog), line, correction):
                 first = steps.with_rows(command, steps.next_row(dialog, None), rows)

@@ -130,7 +130,7 @@ class CommandStarter:
         dialog = self.new_dialog(command, reading.intent if reading else "", suffix)
         dialog = replace(dialog, message=message, unused=given.unused)
         if reading is not None:
-            dialog = steps.with_rows(command, replace(dialog, suggested=reading.suggested), reading.rows)
+            dialog = steps.with_rows(command, steps.with_notes(dialog, reading), reading.rows)
         if command.has_given(InPlaceOption, given.words):
             self._conversation.replaces = self._incoming.pressed_on
         await self._answers.fill(command, dialog, given.words)

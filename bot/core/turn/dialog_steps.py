@@ -192,7 +192,7 @@ def with_rows(command: Command, dialog: Dialog, rows: Sequence[Mapping[str, str]
 
 def next_row(before: Dialog, batch: Batch | None) -> Dialog:
     """A new request of the same command, with the same files and no words."""
-    row = instead_of(before, before.command, {})
+    row = replace(instead_of(before, before.command, {}), differences=before.differences)
     return replace(row, intent=before.intent or INSTEAD, unused=before.unused, effects=None, batch=batch)
 
 
@@ -239,9 +239,15 @@ def fill(dialog: Dialog, arg: Arg, word: str, secrets: dict[str, str], message: 
     return replace(filled, texts=(TextPart(message, len(kept)),)) if arg.rest else filled
 
 
+def with_notes(dialog: Dialog, reading: Reading) -> Dialog:
+    """Keeps what later questions and corrections need to know about the reading."""
+    differences = {**dialog.differences, **reading.differences}
+    return replace(dialog, suggested=reading.suggested or dialog.suggested, differences=differences)
+
+
 def with_reading(command: Command, dialog: Dialog, reading: Reading, message: str) -> Dialog:
     """Sets the valid values of the reading. The others count as unused."""
-    dialog = replace(with_unused(dialog, reading.unused), suggested=reading.suggested or dialog.suggested)
+    dialog = with_notes(with_unused(dialog, reading.unused), reading)
     for arg in command.args:
         if arg.name in reading.words:
             try:

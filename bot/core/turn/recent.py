@@ -184,7 +184,8 @@ def _request_of(command: Command, dialog: Dialog) -> Reading | None:
     if is_private or command.collects or command.begun_by_question:
         return None
     first, *more = steps.rows_of(command, dialog)
-    return Reading(Sense.COMMAND, 1.0, dialog.intent, command=command.name, words=first, more_rows=(*more,))
+    request = Reading(Sense.COMMAND, 1.0, dialog.intent, command=command.name, words=first)
+    return replace(request, more_rows=(*more,), differences=dialog.differences)
 
 
 def _of_place(registry: Registry, name: str, request: object, result: object) -> Sight:

@@ -16,7 +16,10 @@ _AMOUNTS = frozenset({Sort.MARKS, Sort.NUMBER, Sort.SIGNED_POINTS})
 _NEAR_CHARACTERS = 30
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _DIFFERENCE = re.compile(r"[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|weniger)\b", re.IGNORECASE)
-_POINTS_ADDED = re.compile(rf"\+ ?\d|\S+ (?:{POINTS} )?(?:back|zurück)\b(?! to\b)", re.IGNORECASE)
+_PLUS = re.compile(r"¦\+ ?\d|(?:^| )\+¦")
+_BACK = re.compile(rf"¦\S+ (?:{POINTS} )?(?:back|zurück)\b(?! to \d)|\bback ¦\S+ {POINTS}", re.IGNORECASE)
+"""In both, "¦" is where the amount begins."""
+_TAKING = re.compile(r"\b(?:take|nimm)\b", re.IGNORECASE)
 
 
 def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
@@ -32,8 +35,10 @@ def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         if sort in _AMOUNTS and span.part in {"more", "less"}:
             tag = span.arg if _TO.search(before) and not _DIFFERENCE.match(words) else tag
         elif sort is Sort.MARKS and not span.part and not _TO.search(before):
-            is_added = _POINTS_ADDED.match(words) or f" {before}".endswith(" +")
-            tag = f"{span.arg}.more" if is_added else tag
+            if _BACK.search(f"{before}¦{words}"):
+                tag = f"{span.arg}.{'less' if _TAKING.search(before) else 'more'}"
+            elif _PLUS.search(f"{before}¦{words}"):
+                tag = f"{span.arg}.more"
         elif sort is Sort.DATE and span.part == "after" and BY_AMOUNT.search(before):
             tag = span.arg
         found.append(replace(span, tag=tag))

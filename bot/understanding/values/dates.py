@@ -86,6 +86,10 @@ def _moved(slot: Slot, start: datetime | None, period: timedelta | None) -> list
     return [calendar.canonical(start.astimezone(calendar.course_zone) + period)]
 
 
+async def add_seconds(slot: Slot, difference: str) -> list[str]:
+    return slot.as_sum(_moved(slot, await _stored(slot), timedelta(seconds=float(difference))), difference)
+
+
 async def read_date(slot: Slot) -> list[str]:
     now = slot.chat.calendar.now()
     is_past = slot.arg.takes("-7d") and not slot.arg.takes("+7d")
@@ -113,9 +117,11 @@ async def read_date(slot: Slot) -> list[str]:
         start = now if is_past else await _start_of_period(slot, is_earlier=is_earlier)
         if start is None and _awaits_item(slot):
             return [f"{PERIOD}{'earlier' if is_earlier else 'later'} {' '.join(said)}"]
-        moved = _moved(slot, start, -period if is_past or is_earlier else period)
+        period = -period if is_past or is_earlier else period
+        moved = _moved(slot, start, period)
         if not (moved and (loose.time or loose.part_of_day)):
-            return moved
+            is_difference = moved and not is_past and start == await _stored(slot)
+            return slot.as_sum(moved, str(period.total_seconds())) if is_difference else moved
         loose = replace(loose, day=moved[0].split()[0])
     return [_past(slot, loose) if is_past else await _coming(slot, loose, is_earlier=is_earlier)]
 

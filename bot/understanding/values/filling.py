@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 from bot.client import LmsError, Submission
 from bot.core.bad_values import BadValue
@@ -61,6 +61,8 @@ class Filled:
     """The likely answers to the refusal, as in `Job`."""
     passed_over: tuple[str, ...] = ()
     """The other items that fit a name."""
+    differences: Mapping[str, str] = field(default_factory=dict)
+    """As in Reading."""
 
 
 async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Filled:
@@ -102,6 +104,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         tuple(job.matched),
         tuple(job.answers),
         tuple(dict.fromkeys(job.passed_over)),
+        job.differences,
     )
 
 
@@ -173,15 +176,17 @@ async def _rows_with(slot: Slot) -> list[Row]:
     may_shrink = READERS[slot.meaning.sort].subtracts and (
         job.tagged(EXCEPT) or (slot.earlier and job.tagged(OLD))
     )
-    if not (slot.spans or may_shrink or slot.meaning.is_last_question):
+    is_carried_over = not slot.spans and slot.earlier_difference and slot.has_other_target
+    add = READERS[slot.meaning.sort].add if is_carried_over else None
+    if not (slot.spans or add or may_shrink or slot.meaning.is_last_question):
         return [dict(slot.row)]
     try:
-        words = await _words(slot)
+        words = await (add(slot, slot.earlier_difference) if add else _words(slot))
     except (BadValue, LmsError) as error:
         log.info("an argument got no value", argument=name, error=type(error).__name__)
         slot.give_up()
         words = slot.unclear() if slot.meaning.sort in TARGETS else []
-    others = {key: word for key, word in slot.row.items() if key != name or not slot.spans}
+    others = {key: word for key, word in slot.row.items() if key != name or not (slot.spans or add)}
     return [others | {name: word} for word in dict.fromkeys(words) if word] or [others]
 
 

@@ -9,13 +9,14 @@ from bot import arguments
 from bot.arguments.assignment_rules import typed_criterion
 from bot.client import Assignment, Thread
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.meanings import Unit
+from bot.core.declarations.meanings import Sort, Unit
 from bot.core.phrases import plain_points
 from bot.understanding.stored_grades import stored_grade, stored_points
 from bot.understanding.values.dates import days_since
 from bot.understanding.values.items import work_parts
 from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import (
+    BY_AMOUNT,
     POINTS,
     in_figures,
     read_megabytes,
@@ -27,6 +28,7 @@ from bot.understanding.values.number_words import (
 )
 from bot.understanding.values.slot import Slot, records
 from protos.shared.person_names import people_like
+from protos.shared.words import NEGATIONS, split
 
 SHARES = {"full": "100%", "half": "50%"}
 _SIGN = re.compile(r"\b(?:(?P<plus>bonus)|(?P<minus>deduction|abzug)) (?:of|von) $", re.IGNORECASE)
@@ -51,6 +53,33 @@ def _changed(slot: Slot, start: Decimal | None) -> list[str]:
     return [written(start + more - less)]
 
 
+async def _stored(slot: Slot) -> Decimal | None:
+    if slot.meaning.sort is Sort.MARKS:
+        return read_number(await stored_points(slot.chat, slot.subject))
+    return read_number(await slot.stored() or slot.arg.none_word)
+
+
+async def add_amount(slot: Slot, difference: str) -> list[str]:
+    stored = await _stored(slot)
+    if stored is None or stored + Decimal(difference) < 0:
+        return slot.give_up()
+    return slot.as_sum([written(stored + Decimal(difference))], difference)
+
+
+async def _by_difference(slot: Slot) -> list[str]:
+    """It counts from the stored value. In a correction it counts from the card, unless it replaces the
+    card's own difference: "no, 3 more", unlike "raise it by one"."""
+    text, stored = slot.job.source.text, await _stored(slot)
+    on_card = read_number(slot.earlier.partition("/")[0])
+    is_anew = not slot.earlier or (slot.has_other_target and stored is not None)
+    if stored is None or not (is_anew or slot.earlier_difference):
+        return _changed(slot, on_card)
+    is_negated = any(word.text in NEGATIONS for word in split(text))
+    goes_on = not (is_anew or is_negated) and BY_AMOUNT.search(text[: slot.spans[0].start])
+    words = _changed(slot, on_card if goes_on else stored)
+    return slot.as_sum(words, str(Decimal(words[0]) - stored)) if words else []
+
+
 async def read_count(slot: Slot) -> list[str]:
     replaces_file = any(
         slot.arg.name in arg.replaced_by for arg in slot.job.command.args if isinstance(arg, FilesArg)
@@ -60,7 +89,7 @@ async def read_count(slot: Slot) -> list[str]:
     if slot.has("student") or slot.one() == "latest":
         return await _post(slot)
     if slot.has("more", "less") and not slot.has(""):
-        return _changed(slot, read_number(await slot.current() or slot.arg.none_word))
+        return await _by_difference(slot)
     if slot.has("since"):
         return days_since(slot, slot.one("since"))
     if slot.has("over"):
@@ -150,8 +179,7 @@ async def read_marks(slot: Slot) -> list[str]:
         maximums = [100 * line.points for line in assignment.rules.rubric] or [assignment.maximum]
         points = ",".join(plain_points(round(maximum * percent / 100)) for maximum in maximums)
     if not slot.has("", "number", "word"):
-        stored = await stored_points(slot.chat, slot.subject)
-        points = "".join(_changed(slot, read_number(slot.earlier.partition("/")[0] or stored)))
+        points = "".join(await _by_difference(slot))
     if points and slot.has("bonus"):
         earned, slash, maximum = points.partition("/")
         bonus = read_number(slot.one("bonus"))

@@ -27,6 +27,8 @@ class Reader:
     """The fixed values that it resolves. Any other is the argument's word."""
     subtracts: bool = False
     """It reads `except`, even if the argument has no span."""
+    add: Callable[[Slot, str], Awaitable[list[str]]] | None = None
+    """Adds a difference that `read` has noted to the stored value of the slot's target."""
 
     def reads(self, span: Span) -> bool:
         return span.part.partition(".")[0] in {"", SAME, REMOVE, *self.parts.split()}
@@ -50,10 +52,12 @@ READERS: Mapping[Sort, Reader] = {
     Sort.TEAMS: Reader(teams.read_teams, "student next size assignment team swap", subtracts=True),
     Sort.TOPIC: Reader(weeks.read_topic),
     Sort.TERM: Reader(weeks.read_term, "position", "latest"),
-    Sort.TEXT: Reader(texts.read_text, " ".join(("more", "number", "position", *items.DESCRIPTIONS))),
+    Sort.TEXT: Reader(
+        texts.read_text, " ".join(("more", "number", "position", *items.DESCRIPTIONS)), add=texts.add_feedback
+    ),
     Sort.WORD: Reader(texts.read_word, "word"),
     Sort.LIST: Reader(texts.read_list, "more remove word range"),
-    Sort.NUMBER: Reader(numbers.read_count, "more less over since student", "latest"),
+    Sort.NUMBER: Reader(numbers.read_count, "more less over since student", "latest", add=numbers.add_amount),
     Sort.OFFERED: Reader(texts.read_offered, "", "that"),
     Sort.LIMIT: Reader(conditions.read_limit, "word letter"),
     Sort.SCORE: Reader(conditions.read_supposed_score, "word"),
@@ -62,9 +66,9 @@ READERS: Mapping[Sort, Reader] = {
     Sort.FACTOR: Reader(numbers.read_factor, "extra"),
     Sort.GRADE: Reader(numbers.read_grade),
     Sort.SCALE: Reader(texts.read_word),
-    Sort.MARKS: Reader(numbers.read_marks, "more less bonus word name number"),
+    Sort.MARKS: Reader(numbers.read_marks, "more less bonus word name number", add=numbers.add_amount),
     Sort.SIGNED_POINTS: Reader(numbers.read_signed_points, "more less sign"),
-    Sort.DATE: Reader(dates.read_date, "direction more after word", "latest"),
+    Sort.DATE: Reader(dates.read_date, "direction more after word", "latest", add=dates.add_seconds),
     Sort.DAYS: Reader(dates.read_days),
     Sort.TIME: Reader(dates.read_time_of_day),
     Sort.HOURS: Reader(dates.read_hours, "from until"),

@@ -34,6 +34,12 @@ class Source:
     """The characters of this request, if the text has several."""
     preferred: str = ""
     """The item to take if a name fits several."""
+    differences: Mapping[str, str] = field(default_factory=dict)
+    """Those of the request that is corrected, as in Reading."""
+
+    def difference(self, name: str) -> str:
+        """What the corrected request has added to the stored value. Empty if it has named the new one."""
+        return self.differences.get(f"{name}={self.words.get(name)}", "")
 
     def typed(self, span: Span) -> str:
         return self.text[span.start : span.end].strip()
@@ -61,6 +67,8 @@ class Job:
     """The texts in which the words of a description were found."""
     passed_over: list[str] = field(default_factory=list)
     """The other items that fit a name, if the course has decided for one."""
+    differences: dict[str, str] = field(default_factory=dict)
+    """As in Reading."""
     refusal: str = ""
     """Says why the command cannot express the request."""
     answers: list[Reading] = field(default_factory=list)
@@ -125,6 +133,22 @@ class Slot:
     def earlier(self) -> str:
         """Its value in the request that is corrected."""
         return self.job.source.words.get(self.arg.name, "")
+
+    @property
+    def earlier_difference(self) -> str:
+        return self.job.source.difference(self.arg.name)
+
+    @property
+    def has_other_target(self) -> bool:
+        """Whether the correction names another item or other people than its request."""
+        words, (first, *others) = self.job.source.words, self.job.command.args
+        targets = (arg.name for arg in (first, *(arg for arg in others if arg.people)) if arg is not self.arg)
+        return any(name in words and self.row.get(name) != words[name] for name in targets)
+
+    def as_sum(self, words: list[str], difference: str) -> list[str]:
+        """Notes that these values are the stored one plus the difference, and returns them."""
+        self.job.differences.update((f"{self.arg.name}={word}", difference) for word in words)
+        return words
 
     @property
     def subject(self) -> str:
