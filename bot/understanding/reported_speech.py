@@ -49,7 +49,8 @@ def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
     return replace(reading, words=first, more_rows=tuple(others), suggested="" if only_points else text)
 
 
-def says_to_tell(text: str) -> bool:
+@Replaceable
+def says_to_tell(chat: Chat, text: str) -> bool:
     """Unlike "and write to Ada", which asks for a message of its own."""
     return any(word.text in _NOTIFYING for word in split(text))
 

@@ -12,7 +12,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import LmsClient, NewUser, new_term
-from bot.core.chat_state import ChatState, Dialog, Session, Settings
+from bot.core.chat_state import ChatState, Dialog, LaterRequest, Session, Settings
 from bot.core.messages import Role
 from bot.state.erased_people import ErasedPeople
 from bot.state.store import BotStore, Notified
@@ -74,7 +74,8 @@ async def test_with_a_session_of_an_instructor_only_the_erased_are_forgotten(
     client: LmsClient, store: BotStore, tmp_path: Path
 ) -> None:
     extension = Dialog("extend", "request", "grace", 0.0, {"student": HER})
-    store.save("grace", ChatState(await signed_in(client, "grace"), dialog=extension))
+    later = LaterRequest("grace", "announce", "announce", ({},), (), "", suggested=f"about {HER}")
+    store.save("grace", ChatState(await signed_in(client, "grace"), dialog=extension, later=(later,)))
     store.keep_on_reply("grace", "1", f"extend A1 {HER}")
     await use_and_erase(client, store, tmp_path)
     await ErasedPeople(client, store, tmp_path / "history").check_briefly()

@@ -18,7 +18,7 @@ from bot.core.dispatch.plain_messages import (
 )
 from bot.core.messages import Button
 from bot.core.turn.conversation import ChatConversation
-from bot.understanding.reported_speech import with_own_words
+from bot.understanding.reported_speech import says_to_tell, with_own_words
 from bot.understanding.stored_grades import stored_points
 
 
@@ -32,6 +32,12 @@ async def _ask_for_the_points(chat: Chat, work: str) -> str:
 def _take_the_text_as_it_is(chat: Chat, reading: Reading, message: str) -> Reading:
     """A script's next line confirms the card."""
     return reading
+
+
+@scripts.instead_of(says_to_tell)
+def _keep_the_second_request(chat: Chat, text: str) -> bool:
+    """A script's next line is the text of its message."""
+    return False
 
 
 @scripts.instead_of(may_correct_card)
