@@ -30,7 +30,6 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
             follows_list = bool(readings) and readings[-1].command in LISTS_OF_STUDENTS
             intent = _for_those_listed(message, part) if follows_list else part.intent
             created = created_by(readings[0], message.chat.registry.commands) if readings else ""
-            intent = _for_new_assignment(message, part, intent) if created else intent
             command = message.chat.registry.commands[intent.templates[0].command]
             own = message.tagged.spans(part.request, intent.name)
             if readings:
@@ -92,19 +91,6 @@ def _names_no_other(command: Command, reading: Reading, own: Sequence[Span]) -> 
 def _about(reading: Reading, assignment: str) -> Reading:
     first, *others = ({**row, ASSIGNMENT: assignment} for row in reading.rows)
     return replace(reading, words=first, more_rows=tuple(others))
-
-
-def _for_new_assignment(message: Message, part: Guess, intent: Intent) -> Intent:
-    """A request without any value cannot say what to save. If the next likely one only shows the state of
-    the new assignment, its reply has the buttons."""
-    if not intent.saves or message.tagged.spans(part.request, intent.name):
-        return intent
-    for name, share in part.request.ranked[1:2]:
-        other, commands = intents()[name], message.chat.registry.commands
-        shows = other.templates and not other.saves and needs_assignment(commands[other.templates[0].command])
-        if shows and share >= OFFERED_MIN:
-            return other
-    return intent
 
 
 def _only_notifies(message: Message, first: Reading, second: Reading) -> bool:

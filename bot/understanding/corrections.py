@@ -55,7 +55,7 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
         instead = "ask" if message.chat.role is Role.STUDENT else ""
         return Reading(Sense.WRONG_COMMAND, guess.probability, QUESTION, "", instead, {"to": "tutor"})
     may_be_text = command.collects or (dialog.confirmed and not guess.is_staff)
-    floor = FLOOR if may_be_text else STAFF_FLOOR
+    floor = FLOOR if may_be_text else STAFF_FLOOR if spans else LIKELY
     corrects = guess.intent.name == CORRECTION and guess.probability >= floor
     is_at_card = not (dialog.confirmed or asked or command.collects)
     if is_at_card and guess.is_staff and spans and not guess.intent.saves:
@@ -100,9 +100,10 @@ def _is_part_of_work(command: Command, dialog: Dialog, message: Message, spans: 
     """An answer to a task can sound just like a correction: "The last one." So a sentence leaves a student's
     draft only if it names an assignment. No list is shown there, in which a position could count."""
     asked = command.arg(dialog.asking)
-    takes_work = command.collects and not dialog.confirmed and not (asked and _names_something(asked))
-    if not takes_work or message.chat.role is not Role.STUDENT:
+    if not command.collects or dialog.confirmed or message.chat.role is not Role.STUDENT:
         return False
+    if asked and _names_something(asked):  # the tagger would cut a further paragraph's first words
+        return bool(spans) and all((arg := command.arg(span.arg)) and _is_text(arg) for span in spans)
     names = (message.text[span.start : span.end] for span in spans if span.tag == "assignment")
     if any(map(message.assignments_like, names)):
         return False

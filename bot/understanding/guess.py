@@ -11,8 +11,8 @@ FLOOR = 0.8
 """A student's less likely command is only offered. `python -m tests.understanding.floor` calibrates it."""
 STAFF_FLOOR = 0.35
 """Staff have no tutor whose answer they would miss, and a wrong card saves nothing."""
-LEADING_MIN, LEAD = 0.15, 2
-"""Below that, their command needs this probability. If it saves, also so many times that of the next one."""
+TALK_MIN = 0.25
+"""If a message asks for nothing with this probability, a command that saves is only offered."""
 PERSONAL_MIN = 0.25
 """With this probability a message may be personal, or have a password. So the user is asked before it is
 stored as a question for the tutor."""
@@ -45,23 +45,13 @@ class Guess:
     def is_likely_command(self) -> bool:
         is_harmless = self.family != CANCEL and not self.may_have_password
         is_command = bool(self.intent.templates) and self.family != QUESTION
+        if self.intent.saves and self.probability_of(NONE) >= TALK_MIN:
+            return False
         return is_command and self.probability >= (STAFF_FLOOR if is_harmless else FLOOR)
 
     @property
     def starts_command(self) -> bool:
         return self.is_likely_command and (self.is_staff or self.is_sure)
-
-    @property
-    def leading_command(self) -> Intent | None:
-        """For staff: the command that only the guess "no request" beats, and that has no close rival."""
-        ranked = [each for each in self.request.ranked if family(each[0]) != NONE]
-        if not (self.is_staff and ranked) or self.may_have_password:
-            return None
-        (name, share), *others = ranked
-        intent, rival = intents()[name], others[0][1] if others else 0.0
-        if not intent.templates or family(name) in {QUESTION, CANCEL}:
-            return None
-        return intent if share >= max(LEADING_MIN, LEAD * rival if intent.saves else 0) else None
 
     @property
     def may_have_password(self) -> bool:

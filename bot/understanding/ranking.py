@@ -13,21 +13,18 @@ from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
 from bot.understanding.values.timely_work import is_impossible
-from protos.shared.words import words_of
 
 CANDIDATES = 3
 RIVAL_MIN = 0.01
-FLAWED, IMPOSSIBLE = 0.2, 0.001
+FLAWED, IMPOSSIBLE = 0.1, 0.001
 """A reading's probability counts so much if it is a read that leaves words unused or lacks its item, and if
 the state of its item rules it out. A write with such a flaw asks or shows a card, and another write in its
 place would be a worse mistake."""
-ON_OWN_WORK_MIN, ON_POINTS_MIN = 0.35, 0.03
+ON_OWN_WORK_MIN = 0.5
 POINTS, TOTAL = "assignments.points", "progress.total"
 WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
 _GRADES = ("grades", "progress")
-_ON_OWN_WORK = words_of(
-    "assignments.due grades grades.graded progress.needed progress.supposed submissions.arrived"
-)
+_RECORDS = (*_GRADES, "assignments", "submissions")
 
 
 async def best_reading(message: Message, whole: Guess) -> Reading | None:
@@ -72,30 +69,29 @@ def _fit(message: Message, reading: Reading) -> float:
     return FLAWED if (reading.unused or lacks_item) and not intents()[reading.intent].saves else 1.0
 
 
-def record_asked_for(message: Message, whole: Guess) -> str:
-    """The intent that shows a student's own points, weights or grades, if the message asks for them.
+async def own_record(message: Message, whole: Guess) -> Reading | None:
+    """Shows a student's own work, points, weights or grades, if the message asks for them.
 
     The floor protects questions about the subject and the syllabus, but the course has stored these facts.
     """
     if whole.is_staff or whole.is_sure or whole.may_be_personal or whole.may_have_password:
-        return ""
-    name = whole.intent.name
-    if whole.family in _GRADES and whole.probability_of(*_GRADES) >= FLOOR:
-        return name
-    if name in _ON_OWN_WORK and whole.probability >= ON_OWN_WORK_MIN:
-        is_tagged = any(len(ids) == 1 for ids in message.assignments_named(whole, name))
-        return name if is_tagged or _names_work(message) else ""
-    return _points_or_weights(message, whole) if name in {WEIGHTS, COURSE_RULES} else ""
+        return None
+    if whole.intent.name == WEIGHTS:
+        return await _points_or_weights(message, whole)
+    if whole.family not in _RECORDS or whole.probability_of(*_RECORDS) < ON_OWN_WORK_MIN:
+        return None
+    is_on_grades = whole.probability_of(*_GRADES) >= FLOOR
+    is_tagged = any(len(ids) == 1 for ids in message.assignments_named(whole, whole.intent.name))
+    return await message.reading(whole) if is_on_grades or is_tagged or _names_work(message) else None
 
 
-def _points_or_weights(message: Message, whole: Guess) -> str:
+async def _points_or_weights(message: Message, whole: Guess) -> Reading | None:
     """Only the course knows whether "the project" is one of its assignments or groups, or in the syllabus."""
-    is_asked = whole.intent.name == WEIGHTS
-    if (is_asked or dict(whole.request.ranked).get(POINTS, 0) >= ON_POINTS_MIN) and _names_work(message):
-        return POINTS
+    if _names_work(message):
+        return await message.reading(whole, POINTS)
     matches = message.course.words.matches(message.tagged.inputs.words)
     names_group = any(NameKind.GROUP in each for each in matches)
-    return TOTAL if names_group and (is_asked or whole.probability_of(*_GRADES) >= ON_POINTS_MIN) else ""
+    return await message.reading(whole, TOTAL, ()) if names_group else None
 
 
 def _names_work(message: Message) -> bool:

@@ -14,8 +14,6 @@ from bot.chat import Chat
 from bot.client import Register
 from bot.core.chat_state import Dialog
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.inputs import Kind
-from bot.core.declarations.meanings import Sort
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.errors import unless_failed
@@ -39,20 +37,21 @@ from bot.understanding.passwords import (
     may_be_secret,
     tells_password,
 )
-from bot.understanding.ranking import COURSE_RULES, best_reading, record_asked_for
+from bot.understanding.ranking import COURSE_RULES, best_reading, own_record
 from bot.understanding.study import answer_to_choice, new_attempt, practice_without, study_request
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tagger.model import Tagged, load_tagger
-from bot.understanding.text_orders import goes_on_with_text, text_openings
+from bot.understanding.tags import ORDER
+from bot.understanding.text_orders import text_openings
 from bot.understanding.values import Source
 from bot.understanding.values.items import titled
 from bot.understanding.values.quotations import is_quoted
-from bot.understanding.values.readers import meaning_of
-from bot.understanding.wording import everyday_words, example_words, frequent_words
+from bot.understanding.wording import everyday_words, example_words, frequent_words, wording_of
 from protos.shared.typed_text import has_code
-from protos.shared.words import NEGATIONS
+from protos.shared.words import split
 
 MATERIALS, ASSIGNMENTS, UNDO = "materials", "assignments", "undo"
+PERSONAL, ANONYMOUS = "ask_instructor.personal", "ask_instructor.private"
 LABEL_WORDS_MAX = 8
 DISPUTE_MIN = 0.01
 """Terms of the subject make a dispute look like a question, and a needless offer is only a button."""
@@ -65,9 +64,9 @@ OTHER_ROLE_MIN = 0.9
 ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
 CAPTION_MIN = 0.25
 """Among the commands for files, this is enough for one whose assignment the caption names."""
-SEARCH_MIN, MATERIAL_QUESTION_MAX = 0.7, 0.25
 WITHOUT_SUBJECT_MIN, WITHOUT_SUBJECT_OFFERED_MIN = 0.5, 0.02
 """A student's message that has no term of the subject starts its command, or offers it, from here on."""
+_ANONYMOUSLY = re.compile(r"(?<!not )(?<!nicht )\banonym", re.IGNORECASE)
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """Looks like the answer to a question of a quiz or a dialog that is no longer open."""
 
@@ -121,10 +120,7 @@ class Reader:
             return chosen
         if _LATE_ANSWER.fullmatch(line):
             return None
-        are_texts = (
-            is_quoted(line, each.request.start) or _is_text(message, whole, each) for each in parts[1:]
-        )
-        if all(are_texts) or _are_one(message, parts, whole):
+        if all(is_quoted(line, each.request.start) for each in parts[1:]) or _are_one(message, parts, whole):
             parts = []
         whole = _adjusted(message, whole, allowed)
         if is_staff and chat.incoming.files and not open_dialog and (meant := _as_caption(message, allowed)):
@@ -307,7 +303,29 @@ def _adjusted(message: Message, whole: Guess, allowed: Iterable[str]) -> Guess:
         whole.family != QUESTION and not (whole.is_staff or begins_as_request) and is_unlearned(message.text)
     ):
         ranked = [(name, share / 2) for name, share in ranked]
+    elif whole.family == NONE and not whole.is_staff:
+        ranked = _as_read(message, allowed) or ranked
+    elif whole.intent.name == PERSONAL and _orders_anonymity(message, whole):
+        ranked = [(ANONYMOUS, whole.probability), *ranked[1:]]
     return replace(whole, request=replace(whole.request, ranked=ranked))
+
+
+def _as_read(message: Message, allowed: Iterable[str]) -> list[tuple[str, float]]:
+    """Talk about something else has words of its own. It is no rival to a read with this very wording."""
+    guess = Guess(message.tagged.whole({name for name in allowed if family(name) != NONE}), is_staff=False)
+    if not guess.starts_command or guess.intent.saves:
+        return []
+    words = {word.text for word in message.tagged.inputs.words if word.text.isalpha()}
+    spans = message.tagged.spans(guess.request, guess.intent.name)
+    values = {word.text for span in spans for word in split(message.text[span.start : span.end])}
+    is_usual = any(words - values <= example | frequent_words() for example in wording_of(guess.intent.name))
+    return list(guess.request.ranked) if is_usual and not frequent_words() >= words - values else []
+
+
+def _orders_anonymity(message: Message, whole: Guess) -> bool:
+    """The words of an order reach nobody, so this wish would be lost without a word."""
+    orders = (span for span in message.tagged.spans(whole.request, PERSONAL) if span.tag == ORDER)
+    return any(_ANONYMOUSLY.search(message.text, span.start, span.end) for span in orders)
 
 
 async def _new_request(
@@ -327,10 +345,8 @@ async def _new_request(
         is_on_own_work = message.chat.role is Role.STUDENT and whole.intent.name == "submissions.arrived"
         if is_on_own_work and all(offer.command != "submit" for offer in offers):
             offers += await new_attempt(message, whole)
-    elif dialog is None and (
-        name := record_asked_for(message, whole) or _leading_with_values(message, whole)
-    ):
-        reading, offers = await message.reading(whole, name), await message.offers(whole, besides=name)
+    elif dialog is None and (reading := await own_record(message, whole)):
+        offers = await message.offers(whole, besides=reading.intent)
     else:
         return await _unsure(message, whole, parts)
     if reading and reading.sense is Sense.UNCLEAR:
@@ -343,19 +359,6 @@ async def _new_request(
     if not whole.is_staff or whole.probability_of(QUESTION) >= OFFERED_MIN:
         offers += [question for question in await message.question(whole) if question.intent]
     return replace(reading, others=[*reading.others, *offers])
-
-
-def _is_text(message: Message, whole: Guess, part: Guess) -> bool:
-    """Whether an unsure request only goes on with the text before it, and has no value outside that."""
-    if part.is_sure or not whole.starts_command or not goes_on_with_text(message.words_of(part)):
-        return False
-    command = message.chat.registry.commands[whole.intent.templates[0].command]
-    texts = {arg.name for arg in command.args if arg.kind is Kind.TEXT}
-    spans = message.tagged.spans(whole.request, whole.intent.name)
-    before = [span.tag for span in spans if span.start < part.request.start]
-    in_text = {at for span in spans if span.tag in texts for at in range(span.start, span.end)}
-    values = (span for span in message.tagged.spans(part.request, part.intent.name) if span.tag not in texts)
-    return not texts.isdisjoint(before[-1:]) and all(span.start in in_text for span in values)
 
 
 def _are_one(message: Message, parts: Sequence[Guess], whole: Guess) -> bool:
@@ -386,19 +389,9 @@ def _is_clear(message: Message, whole: Guess, dialog: Dialog | None) -> bool:
     if message.chat.line_below and not whole.intent.saves:
         # Weak signs of distress make a request less sure, and would be stored with a question for the tutor.
         return whole.is_likely_command
-    if dialog is None and (_is_request_without_subject(message, whole) or _asks_for_material(message, whole)):
+    if dialog is None and _is_request_without_subject(message, whole):
         return True
     return whole.starts_command and not _asks_about_missing_work(message, whole)
-
-
-def _asks_for_material(message: Message, whole: Guess) -> bool:
-    """If it is hardly a question, a likely request is sure enough with a title, or with words to look for."""
-    if whole.family != MATERIALS or whole.probability_of(QUESTION) > MATERIAL_QUESTION_MAX:
-        return False
-    spans = message.tagged.spans(whole.request, whole.intent.name)
-    if any(id_of(message.text[span.start : span.end], message.course.materials) for span in spans):
-        return whole.is_likely_command
-    return bool(spans) and whole.probability >= SEARCH_MIN
 
 
 def _is_request_without_subject(message: Message, whole: Guess) -> bool:
@@ -424,20 +417,6 @@ async def _offer_without_subject(message: Message, whole: Guess) -> list[Reading
         return []
     reading = await message.reading(whole, name)
     return [reading] if reading and reading.intent and reading.sense is Sense.COMMAND else []
-
-
-def _leading_with_values(message: Message, whole: Guess) -> str:
-    """An unsure command is begun if the message surely has a value for it. Any words could be a text."""
-    intent = whole.leading_command
-    if intent is None:
-        return ""
-    command = message.chat.registry.commands[intent.templates[0].command]
-    spans = message.tagged.spans(whole.request, intent.name)
-    opening = (word.text for word in message.tagged.inputs.words if spans and word.end <= spans[0].start)
-    if intent.saves and whole.family == NONE and not NEGATIONS.isdisjoint(opening):
-        return ""  # "don't excuse Ada" has the values of its opposite
-    args = (command.arg(span.arg) for span in spans if span.probability >= FLOOR)
-    return intent.name if any(arg and meaning_of(arg).sort is not Sort.TEXT for arg in args) else ""
 
 
 def _asks_about_missing_work(message: Message, whole: Guess) -> bool:

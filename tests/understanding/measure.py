@@ -17,7 +17,8 @@ from bot.understanding.intents import QUESTION, family, intents
 from tests.understanding.course import Course, Person
 
 MISREAD = pytest.mark.xfail(reason="a known failure: the tagger misreads it", strict=True)
-"""Marks a sentence of a test that the shipped model misreads. Never add an example that resembles it."""
+"""Marks a sentence of a test that the shipped model misreads. Never add an example that resembles it.
+MISREAD.md beside this file says what happens instead, and why."""
 TEXT_SURPLUS_MAX = 12
 """Characters around the expected text, in what goes to students."""
 _NOT_GUESSED = ("assignment", "student", "due")

@@ -118,10 +118,8 @@ async def test_each_offered_minimum_is_its_own_request(course: Course) -> None:
     [
         ("require half of the quizzes points for the essay", "minimum Quizzes: 50% for A6"),
         ("students need at least 45% on the essay to pass", "minimum A6: 45%"),
-        pytest.param(
-            "require half of the homework points for the essay", "minimum Homework: 50% for A6", marks=MISREAD
-        ),
-        pytest.param("students need at least 45% on homework 3 to pass", "minimum A3: 45%", marks=MISREAD),
+        ("require half of the homework points for the essay", "minimum Homework: 50% for A6"),
+        ("students need at least 45% on homework 3 to pass", "minimum A3: 45%"),
     ],
 )
 async def test_a_minimum_is_read_whole(course: Course, message: str, rule: str) -> None:

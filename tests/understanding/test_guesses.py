@@ -45,7 +45,6 @@ async def test_below_the_floor_the_command_is_a_button(
 ) -> None:
     monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
     monkeypatch.setattr("bot.understanding.guess.STAFF_FLOOR", 1.1)
-    monkeypatch.setattr("bot.understanding.guess.LEADING_MIN", 1.1)
     monkeypatch.setattr("bot.understanding.reader.WITHOUT_SUBJECT_MIN", 1.1)
     monkeypatch.setattr("bot.understanding.ranking.FLOOR", 1.1)
     amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")

@@ -184,11 +184,14 @@ async def test_the_card_of_a_new_assignment_comes_at_once_and_takes_instructions
     assert staff.state.dialog.words["instructions"] == "Upload two pages."
 
 
-async def test_an_unsure_command_begins_if_it_leads_and_has_a_value(staff: Person) -> None:
-    leading, text = {NONE: 0.7, "excuse": 0.2}, "spare [students: bilal] [assignment: hw2]"
-    assert "What do you mean?" in await say(staff, ({"excuse": 0.3, "extend": 0.2}, text))
-    assert "What do you mean?" in await say(staff, (leading, "spare me the details"))
-    assert "Excuse Bilal" in await say(staff, (leading, text))
+async def test_a_write_that_may_be_talk_is_only_offered(staff: Person) -> None:
+    text = "spare [students: bilal] [assignment: hw2]"
+    for shares in {"excuse": 0.3, "extend": 0.2}, {NONE: 0.7, "excuse": 0.2}, {"excuse": 0.6, NONE: 0.3}:
+        assert "What do you mean?" in await say(staff, (shares, text))
+        assert staff.state.dialog is None
+    assert "Excuse Bilal" in await staff.press("Excuse")
+    await staff.say("/cancel")
+    assert "Excuse Bilal" in await say(staff, ({"excuse": 0.6, NONE: 0.1}, text))
 
 
 async def test_a_card_says_what_its_values_do(staff: Person) -> None:

@@ -10,6 +10,7 @@ from bot.core.declarations.understanding import Reading, Sense
 from bot.core.messages import Incoming
 from bot.understanding.intents import intents
 from tests.understanding.course import Course
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -98,6 +99,7 @@ async def test_a_time_zone_is_found_by_its_city(course: Course) -> None:
     assert amara.state.settings.time_zone == "Europe/Berlin"
 
 
+@MISREAD
 async def test_a_city_alone_means_the_time_zone(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert "Africa/Nairobi" in await amara.say("change my settings, I am in Nairobi")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.understanding.course import Course, Person
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -150,7 +151,10 @@ async def test_undoing_the_kind_of_the_last_change_undoes_it(
     assert (await _do(staff, message)).startswith("Undo your last change?")
 
 
-@pytest.mark.parametrize("message", ["undo the zeros", "undo Carmen's extension", "grant an extension"])
+@pytest.mark.parametrize(
+    "message",
+    [pytest.param("undo the zeros", marks=MISREAD), "undo Carmen's extension", "grant an extension"],
+)
 async def test_another_request_leaves_the_last_change_alone(course: Course, message: str) -> None:
     staff = await course.sign_in("okonkwo")
     await _do(staff, "/extend A3 amara 2026-11-25")

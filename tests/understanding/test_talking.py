@@ -248,10 +248,10 @@ async def test_the_start_of_a_text_is_kept_and_changes_neither_student_nor_point
 @pytest.mark.parametrize(
     ("address", "text"),
     [
-        pytest.param("give S4 12 points,", "Amara, your partner, did more", marks=MISREAD),
-        pytest.param("give S4 12 points,", "hw2: do better there", marks=MISREAD),
+        ("give S4 12 points,", "Amara, your partner, did more"),
+        ("give S4 12 points,", "hw2: do better there"),
         pytest.param("give dmitri 12 points,", "Friday: come and see me", marks=MISREAD),
-        pytest.param("give dmitri 12 for hw1,", "3 of 4, the last is missing", marks=MISREAD),
+        ("give dmitri 12 for hw1,", "3 of 4, the last is missing"),
     ],
 )
 async def test_feedback_can_begin_like_a_value(course: Course, address: str, text: str) -> None:

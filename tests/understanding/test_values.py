@@ -329,9 +329,7 @@ SLIGHTLY_OFF = [
     Case("grade", "[submission: S1] from [points: 16] to [points: 15]", "submission=S1 points=15"),
     Case("grade", "[submission: S1] bekommt eine [points: 1,7]", "submission=S1", unused="1,7"),
     Case("grade", "[submission: S1] bekommt eine [points: 5] von 20", "submission=S1 points=5/20"),
-    Case("excuse", "[students: Amara] from the [old: essay]", "assignment=A6 students=amara"),
     Case("excuse", "[students: Amara], not the [old: essay]", "students=amara"),
-    Case("extend", "[due: 48 hours] on [due: hw 2]", "assignment=A2 due='2026-11-12 18:00'"),
     Case("assignments", "in [when: December]", "when='2026-12-01 - 2026-12-31'"),
     Case("assignments", "[when: before the weekend]", "when='2026-11-03 - 2026-11-06'"),
     *(
@@ -376,18 +374,10 @@ SLIGHTLY_OFF = [
     Case("grade", "[submission: S4] [points: a 14,5.]", "submission=S4 points=14,5"),
     Case("grade", "[submission: S4] [points: 14] out of [points: 20]", "submission=S4 points=14/20"),
     Case("grade", "[submission: S4] [points: 50] %", "submission=S4 points=10"),
-    Case(
-        "grade",
-        "hw1 [submission.student: Amara] [points: 9] Bilal [points: 6,5 Carmen 5]",
-        "submission=S1 points=9 | submission=S2 points=6,5 | submission=S3 points=5",
-    ),
     Case("takeattendance", "[day: yesterday's lecture]", "day=2026-11-02"),
-    Case("takeattendance", "[excused: Mei] was ill on 29 October", "excused=mei day='29 october'"),
     Case("takeattendance", "[excused: Mei] sat 2 exams, so excuse her", "excused=mei"),
     Case("extend", "and [due: noon]", "due='2026-11-20 12:00'", earlier="due='2026-11-20 16:00'"),
     Case("excuse", "[assignment: hw 2] and [old: 3]", "assignment=A2 | assignment=A3"),
-    Case("copyassignment", "like [title: five logs], named [title: Gossip]", "assignment=A3 title=Gossip"),
-    Case("edit", "office: [old: Thursday] is [new: Friday]", "item=N1 text='Office hours move to Friday.'"),
     Case("announce", "send [text: No lab] to everybody please", "text='No lab'"),
     Case(
         "newassignment",

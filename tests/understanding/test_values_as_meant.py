@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.understanding.course import Course, Person
+from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -114,7 +115,7 @@ async def test_a_caption_that_contradicts_the_file_leaves_the_choice_to_the_stud
         ("accept late work for A2 for 2 additional days", "17 Nov"),
         ("postpone the cut-off of A2 for 2 days", "17 Nov"),
         ("verspätete Abgaben für A2 für 2 zusätzliche Tage annehmen", "17 Nov"),
-        ("grant an extension of the cutoff of A2 for 2 days", "17 Nov"),
+        pytest.param("grant an extension of the cutoff of A2 for 2 days", "17 Nov", marks=MISREAD),
         ("the cutoff of A2 should be delayed for 2 days", "17 Nov"),
         ("accept late work for A2 for 2 days extra", "17 Nov"),
         ("extend the cutoff for A2, but only for 2 days", "17 Nov"),

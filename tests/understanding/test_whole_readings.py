@@ -86,7 +86,7 @@ async def test_a_better_fit_never_turns_a_read_into_a_write(staff: Person, say: 
     [
         ({"progress.total": 0.6, "grades": 0.4}, "what does it all add up to", "progress"),
         (
-            {"tutor.course_rules": 0.95, "assignments.points": 0.05},
+            {"tutor.weights": 0.95, "assignments.points": 0.05},
             "is the logs project a big one",
             "assignments",
         ),

@@ -209,7 +209,10 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     assert "feedback" not in staff.state.dialog.words
 
 
-@pytest.mark.parametrize("feedback", [pytest.param("and add tests", marks=MISREAD), "then show your results"])
+@pytest.mark.parametrize(
+    "feedback",
+    [pytest.param("and add tests", marks=MISREAD), pytest.param("then show your results", marks=MISREAD)],
+)
 async def test_feedback_may_look_like_a_request(course: Course, feedback: str) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say(f"give dmitri 12 for hw1, {feedback}")
@@ -237,7 +240,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     ("message", "command"),
     [
         pytest.param("hw1 summary", "stats", marks=MISREAD),
-        pytest.param("could I add one more week to the course", "week", marks=MISREAD),
+        ("could I add one more week to the course", "week"),
         ("all my assignments", "assignments"),
         ("show the progress of the class", "progress"),
         ("Ask the class: Which is older, Raft or Paxos?", "poll"),
@@ -262,7 +265,7 @@ async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> 
     "message",
     [
         "the quiz says I'm wrong but the primary does answer the client",
-        pytest.param("how is a majority of 3 wrong? that cost me two points", marks=MISREAD),
+        "how is a majority of 3 wrong? that cost me two points",
     ],
 )
 async def test_a_dispute_in_the_terms_of_the_subject_is_offered_a_regrade(

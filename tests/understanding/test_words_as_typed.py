@@ -76,7 +76,10 @@ ENDINGS = ("", "", ".", "?", ". Can I get an extension?", ", or not", " - not re
 
 def is_accounted_for(text: str, dialog: Dialog) -> bool:
     """Staff also say wishes and values around a text. So its words may instead be on the card, as a value
-    or as unused. "I want to say that" is itself an order."""
+    or as unused. "I want to say that" is itself an order, and so is "is wrong" between a comment's old and
+    new text."""
+    if dialog.command == "deductions" and "comment" in dialog.words:
+        text = text.replace(" is wrong", "")
     shown = " ".join([*dialog.words.values(), dialog.suggested, *dialog.unused])
     return set(re.findall(r"\w+", text.removeprefix("I want to say that"))) <= set(re.findall(r"\w+", shown))
 

@@ -270,6 +270,8 @@ def _presence(word: str) -> Presence:
 )
 async def attendance(chat: Chat, values: AttendanceArgs) -> Reply:
     lecture, student = values["day"] or "", values["student"] or ""
+    if chat.role is Role.STUDENT and values["counts"] is None and not values["move"]:
+        lecture = ""  # their own record has every day
     if item := student or lecture:
         people.require_instructor(chat, item, "/attendance")
     if student and values["state"]:

@@ -21,7 +21,7 @@ from bot.client import Quiz
 from bot.core.context import MADE_AT
 from bot.core.declarations.understanding import Sense
 from bot.core.dispatch.distress import ESSAY_CHARACTERS_MIN
-from bot.core.dispatch.plain_messages import SURE
+from bot.core.dispatch.plain_messages import VERY_SURE
 from bot.core.parsing.vocabulary import begins_as_question
 from protos.limits import LAST_MESSAGE_MS
 from protos.shared.typed_text import ends_with_question_mark
@@ -90,4 +90,6 @@ async def _is_request(chat: Chat, text: str) -> bool:
         return True
     understanding = chat.registry.understanding
     reading = await understanding.read(chat, text) if understanding else None
-    return bool(reading and reading.sense in {Sense.COMMAND, Sense.REMARK} and reading.probability >= SURE)
+    if reading is None or reading.sense not in {Sense.COMMAND, Sense.REMARK}:
+        return False
+    return reading.probability >= VERY_SURE  # a short answer can sound like a request, and would be lost

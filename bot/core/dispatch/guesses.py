@@ -34,6 +34,8 @@ LOOKS_LIKE_PASSWORD = N_(
     "That looks like a password, so I did not keep it. If it was a question, send it again with a question "
     "mark."
 )
+BELOW_ANSWER_MIN = 0.95
+"""Below a person's message, a statement must so surely be a request: "Thursday works for me." is none."""
 _REPLY_INTENT = "reply"
 _POST = "post"
 _ASK_TUTOR = Reading(Sense.QUESTION, 1.0, "tutor", command="ask", words={"to": "tutor"})
@@ -136,7 +138,10 @@ class Guesses:
             return reading
         if reading.sense is Sense.REMARK and not self._conversation.is_reply_likely:
             return reading
-        if is_for_tutor(self._conversation, line) or reading.sense not in {Sense.QUESTION, Sense.UNCLEAR}:
+        is_doubtful = reading.sense is Sense.COMMAND and reading.probability < BELOW_ANSWER_MIN
+        is_doubtful = is_doubtful and self._conversation.is_reply_likely and line.endswith(".")
+        is_request = reading.sense not in {Sense.QUESTION, Sense.UNCLEAR} and not is_doubtful
+        if is_for_tutor(self._conversation, line) or is_request:
             return replace(reading, others=[*reading.others, *replies])
         return replace(replies[0], others=[each for each in (reading, *reading.others) if each.command])
 

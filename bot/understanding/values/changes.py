@@ -1,4 +1,4 @@
-"""Decides by the words around an amount whether it is the new value or a difference."""
+"""Decides by the words around an amount or a date whether it is the old or the new value, or a difference."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.declarations.meanings import Sort
-from bot.understanding.tags import Span
+from bot.understanding.tags import OLD, Span
 from bot.understanding.values.number_words import BY_AMOUNT, POINTS
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
@@ -19,6 +19,12 @@ _DIFFERENCE = re.compile(r"[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|wenig
 _PLUS = re.compile(r"¦\+ ?\d|(?:^| )\+¦")
 _BACK = re.compile(rf"¦\S+ (?:{POINTS} )?(?:back|zurück)\b(?! to \d)|\bback ¦\S+ {POINTS}", re.IGNORECASE)
 """In both, "¦" is where the amount begins."""
+_BONUS = re.compile(r"\S+ bonus", re.IGNORECASE)
+_FROM = re.compile(r"\b(?:from|von) $", re.IGNORECASE)
+_FOR = re.compile(r"\b(?:for|für) $", re.IGNORECASE)
+_OPEN_UNTIL = re.compile(
+    r"(?<!not )(?<!n't )\b(?:be|stays?|remains?|is) open (?:until|till?) $", re.IGNORECASE
+)
 _TAKING = re.compile(r"\b(?:take|nimm)\b", re.IGNORECASE)
 
 
@@ -32,14 +38,26 @@ def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         tag = span.tag
         if sort is Sort.MARKS and probe.source.typed(span) == "+":
             continue
-        if sort in _AMOUNTS and span.part in {"more", "less"}:
+        has_successor = any(each.tag == tag and each.start > span.start for each in spans)
+        if (
+            sort in {*_AMOUNTS, Sort.DATE}
+            and has_successor
+            and _FROM.search(before)
+            and not probe.command.aside
+        ):
+            tag = tag if span.part else OLD
+        elif sort is Sort.MARKS and span.part == "more" and _BONUS.match(words):
+            tag = f"{span.arg}.bonus"
+        elif tag == "opens" and _OPEN_UNTIL.search(before) and probe.command.arg("due"):
+            tag = "due"
+        elif sort in _AMOUNTS and span.part in {"more", "less"}:
             tag = span.arg if _TO.search(before) and not _DIFFERENCE.match(words) else tag
         elif sort is Sort.MARKS and not span.part and not _TO.search(before):
             if _BACK.search(f"{before}¦{words}"):
                 tag = f"{span.arg}.{'less' if _TAKING.search(before) else 'more'}"
             elif _PLUS.search(f"{before}¦{words}"):
                 tag = f"{span.arg}.more"
-        elif sort is Sort.DATE and span.part == "after" and BY_AMOUNT.search(before):
-            tag = span.arg
+        elif sort is Sort.DATE and span.part == "after" and (BY_AMOUNT.search(before) or _FOR.search(before)):
+            tag = span.arg  # the reader of dates decides whether the days are added
         found.append(replace(span, tag=tag))
     return found

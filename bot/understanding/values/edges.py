@@ -18,7 +18,7 @@ from bot.understanding.tags import UNUSED, Span
 from bot.understanding.values.comparisons import with_comparison
 from bot.understanding.values.items import has_title_word
 from bot.understanding.values.loose_dates import LooseDate, read_stretch
-from bot.understanding.values.number_words import NUMBER, POINTS, read_number, read_period
+from bot.understanding.values.number_words import read_number, read_period
 from bot.understanding.values.probes import CHARACTERS_MAX, NAMES, SCORES, Probe, is_in_title
 from bot.understanding.values.quotations import with_whole_quotations
 from bot.understanding.values.slot import Source
@@ -26,8 +26,7 @@ from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
 from protos.shared.name_order import as_spoken
 from protos.shared.names_nouns import KINDS
-from protos.shared.person_names import people_called
-from protos.shared.words import NEGATIONS, folded
+from protos.shared.words import folded
 
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""
@@ -35,11 +34,6 @@ WORDS_ADDED_MAX = 4
 SCALE_WORDS_ADDED_MAX = 12
 _SEPARATOR = re.compile(r"[,;]? (?:and|und|&) |[,;] ")
 _CHOICE_SEPARATOR = re.compile(r", (?:(?:and|or|und|oder) )?")
-_ROW = re.compile(
-    r"[\s,;]*(?:and |und )?(?P<name>[^\W\d][^\d\n,;:=]{1,40}?)(?: [-–] |[ \t:=.]+)"
-    rf"(?P<score>{NUMBER}(?:/\d+| ?%)?)(?: ?{POINTS})?(?![.,]?\d)"
-)
-_MEANINGFUL = NEGATIONS.union(KINDS, ("but", "last", "next", "all", "alle"))
 _REST_OF_DATE = re.compile(r" from (?:next |this )?(?P<day>\w+)\b(?! to )|(?: [A-Z]\w+){1,2} time\b")
 _QUOTES = '"“”„'
 
@@ -51,11 +45,11 @@ def with_fitted_edges(source: Source, command: Command, spans: Sequence[Span]) -
     found = [span for span in trimmed if span.start < span.end]
     if len(found) > SPANS_MAX:
         return found
-    found = _joined(probe, _with_whole_dates(probe, _with_rows(probe, found)))
+    found = _joined(probe, _with_whole_dates(probe, found))
     found = with_whole_texts(probe, found)
     found = [piece for span in found for piece in _divided(probe, span, found)]
     for at, span in enumerate(found):
-        found[at] = _as_one_word(probe, _grown(probe, span, found))
+        found[at] = _grown(probe, span, found)
     return [limit for span in found for limit in with_comparison(source.text, span)]
 
 
@@ -98,23 +92,6 @@ def _with_one_scale(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     return sorted([*others, whole], key=lambda span: span.start)
 
 
-def _with_rows(probe: Probe, spans: list[Span]) -> list[Span]:
-    """Reads "Ada 29 Ben 26 Mei 35" by its form, from the first student on."""
-    first = next((span for span in spans if span.part == "student" and not span.fixed), None)
-    points = next((span for span in spans if probe.sort(span) is Sort.MARKS and not span.part), None)
-    if first is None or points is None:
-        return spans
-    names = {user.username: user.display_name for user in probe.source.course.users}
-    text, end = probe.source.free_text(()), first.start
-    cells: list[Span] = []
-    while (row := _ROW.match(text, end)) and people_called(row["name"], names).is_sure:
-        cells += Span(first.tag, *row.span("name")), Span(points.tag, *row.span("score"))
-        end = row.end()
-    if len(cells) < 4 or any(span.start < end < span.end for span in spans):
-        return spans
-    return [*spans[: spans.index(first)], *cells, *(span for span in spans if span.start >= end)]
-
-
 def _with_whole_dates(probe: Probe, spans: list[Span]) -> list[Span]:
     """Without its end, "a week from Friday" or "5pm London time" would be another time."""
     found: list[Span] = []
@@ -144,18 +121,7 @@ def _joined(probe: Probe, spans: Sequence[Span]) -> list[Span]:
             found[-1] = replace(found[-1], end=span.end)
         else:
             found.append(span)
-        while len(found) > 1 and (title := _whole_title(probe, found[-2], found[-1])):
-            found[-2:] = [title]
     return found
-
-
-def _whole_title(probe: Probe, first: Span, second: Span) -> Span | None:
-    """Words in an unknown language look like a person, also within a title."""
-    for person, item in ((first, second), (second, first)):
-        whole = replace(item, start=first.start, end=second.end)
-        if probe.sort(person) is Sort.PEOPLE and is_in_title(probe, whole) and not probe.values(person):
-            return whole
-    return None
 
 
 def _are_one(probe: Probe, first: Span, second: Span, spans: Sequence[Span]) -> bool:
@@ -181,9 +147,6 @@ def _are_one_value(probe: Probe, first: Span, second: Span, gap: str) -> bool:
     sort, whole = probe.sort(first), replace(first, end=second.end)
     if sort is Sort.SIGNED_POINTS:  # "half a"
         return not gap and read_number(probe.source.typed(whole)) is not None
-    if sort is Sort.WORD:  # "as ada" are not two names
-        arg = probe.command.arg(first.tag)
-        return bool(arg and arg.takes("anybody")) and _as_one_word(probe, whole).start == second.start
     return gap != "," and bool(probe.values(whole))
 
 
@@ -275,14 +238,3 @@ def _wider(free: str, span: Span, sort: Sort | None) -> list[Span]:
     if (found := before.search(free, earliest, span.start)) and may_add(found) and found[1].lower() != "in":
         starts.append(found.start())  # "hand it in [two days] later" does not count from now
     return [replace(span, start=start, end=end) for start in starts for end in ends][1:]
-
-
-def _as_one_word(probe: Probe, span: Span) -> Span:
-    """Without a frequent word before a value that cannot have two: "as ada"."""
-    arg, typed = probe.command.arg(span.tag), probe.source.typed(span)
-    if arg is None or probe.sort(span) is not Sort.WORD or arg.takes(typed):
-        return span
-    extra, _space, rest = typed.partition(" ")
-    is_name = rest[:1].isalpha() and arg.takes(rest)
-    may_go = is_name and extra in frequent_words() and extra not in _MEANINGFUL
-    return replace(span, start=span.end - len(rest)) if may_go else span

@@ -23,17 +23,17 @@ from bot.understanding.values.implied import (
     add_exam,
     add_latest_work,
     commented_assignment,
+    named_asker,
     named_assignment,
     shown_assignment,
 )
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.people import keep_in_one_list, keep_top
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
-from bot.understanding.values.second_look import add_described_text, reconsidered
+from bot.understanding.values.second_look import reconsidered
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.values.strays import without_strays
 from bot.understanding.values.texts import edited_text, message_of
-from bot.understanding.values.weeks import drop_needless_hold
 from protos.limits import CHOSEN_STUDENTS_MAX
 from protos.shared.logs import Logger
 
@@ -70,6 +70,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     command = source.chat.registry.commands[template.command]
     if any(meaning_of(arg).takes_withdrawn for arg in command.args if arg.is_word):
         source = replace(source, course=source.course.with_withdrawn or source.course)
+    spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
     spans += named_assignment(source, template, spans)
     originals = {
@@ -89,12 +90,10 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     for row in rows:
         add_latest_work(job, row)
         await add_admission(job, row)
-        await add_described_text(job, row)
         keep_in_one_list(job, row)
         await keep_top(job, row)
         await _edit_text(job, row)
         await _drop_implied(job, row)
-        await drop_needless_hold(job, row)
     return Filled(
         tuple(_together(job, rows)),
         tuple(dict.fromkeys(originals[span] for span in job.unused if span.arg != EXCEPT)),

@@ -1,7 +1,8 @@
-"""The assignment of a request in which no span names one, and the admission or result that it asks about."""
+"""The item of a request in which no span names one, and the admission or result that it asks about."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from itertools import pairwise
 from operator import eq
@@ -18,6 +19,7 @@ from bot.core.messages import Role
 from bot.understanding.intents import Template
 from bot.understanding.tags import GENERAL_TAGS, Span
 from bot.understanding.unused import COMMON_INTENTS
+from bot.understanding.values.catalog import ITEMS_READ
 from bot.understanding.values.items import assignment_items, has_title_word, titled
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
@@ -167,3 +169,17 @@ def add_latest_work(job: Job, row: Row) -> None:
     if all(span.fixed == "that" or source.typed(span).lower() in nouns for span in job.spans):
         row["latest"] = "quiz" if nouns & QUIZZES else "homework" if nouns else "any"
         job.failed.difference_update(job.spans)
+
+
+async def named_asker(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
+    """A span for the pseudonym of a thread's author. The tagger knows only the course's real names."""
+    arg = next((arg for arg in command.args if arg.required and meaning_of(arg).letters == "Q"), None)
+    if arg is None or source.words or source.chat.role is Role.STUDENT:
+        return []
+    if any(span.arg == arg.name for span in spans):
+        return []
+    threads = await unless_failed(source.chat.lms.threads(ITEMS_READ)) or ()
+    names = {thread.asker_name for thread in threads if " " in thread.asker_name}
+    free = source.free_text(spans)
+    found = [each for name in names if (each := re.search(re.escape(name), free, re.IGNORECASE))]
+    return [Span(f"{arg.name}.student", *found[0].span())] if len(found) == 1 else []

@@ -114,8 +114,8 @@ async def _described(slot: Slot) -> list[str]:
         typed = slot.typed(said[0])
         if not ids or len(called(typed, {entry.id: entry.text for entry in found})) > 1:
             return [typed]  # the command says that there is none, or asks which
-    if not (ids or slot.meaning.unclear_word):
-        slot.give_up(span for span in slot.spans if not span.fixed)
+    if not slot.meaning.unclear_word:
+        slot.give_up(span for span in slot.spans if not span.fixed and (not ids or span.part == "topic"))
     return slot.unclear()
 
 

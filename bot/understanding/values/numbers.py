@@ -31,7 +31,6 @@ from protos.shared.person_names import people_like
 from protos.shared.words import NEGATIONS, split
 
 SHARES = {"full": "100%", "half": "50%"}
-_SIGN = re.compile(r"\b(?:(?P<plus>bonus)|(?P<minus>deduction|abzug)) (?:of|von) $", re.IGNORECASE)
 _GERMAN_MARK = re.compile(r"\b(?:einer?|ner?|note) (?:glatten? )?[1-6](?:[.,][037])?$")
 _WITH_UNIT = re.compile(rf"\D*[\d.,]+ ?(?:{POINTS}|[%/])")
 
@@ -47,7 +46,10 @@ def _amount(slot: Slot, typed: str) -> Decimal | None:
 
 
 def _changed(slot: Slot, start: Decimal | None) -> list[str]:
-    more, less = (_amount(slot, slot.one(part)) if slot.has(part) else Decimal() for part in ("more", "less"))
+    more, less = (
+        _amount(slot, slot.one(part).lstrip("+ ")) if slot.has(part) else Decimal()
+        for part in ("more", "less")
+    )
     if start is None or more is None or less is None or start + more < less:
         return slot.give_up()
     return [written(start + more - less)]
@@ -148,17 +150,11 @@ async def read_grade(slot: Slot) -> list[str]:
     return [*map(as_grade, slot.words(""))]
 
 
-def _sign_before(slot: Slot) -> str:
-    """ "A bonus of 2" is +2."""
-    found = _SIGN.search(slot.job.source.text, 0, slot.spans[0].start) if slot.has("") else None
-    return (found and found.lastgroup) or ""
-
-
 async def read_signed_points(slot: Slot) -> list[str]:
     """A number without a sign keeps that of the present value."""
     current = re.fullmatch(r"(.*?)([-+]?)([\d.]+)", await slot.current())
     name, sign, amount = current.groups() if current and "," not in current[1] else ("", "", "")
-    sign = {"minus": "-", "plus": "+"}.get(slot.one("sign") or _sign_before(slot), sign)
+    sign = {"minus": "-", "plus": "+"}.get(slot.one("sign"), sign)
     typed = "half a" if slot.one().lower() == "half" else slot.one()  # a comment has no share of anything
     number = read_number(typed) if re.fullmatch(r"[^\W\d]+(?: a)?", typed) else None
     said = in_figures(slot.one()) if number is None else written(number)

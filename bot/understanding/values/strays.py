@@ -14,6 +14,7 @@ from protos.shared.words import NEGATIONS, split
 
 LIKELIER_BY = 0.25
 """Of two dates or numbers for one argument, one counts alone if its tag is so much likelier."""
+_UNTIL = ("until ", "till ", "bis ")
 
 
 def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
@@ -53,14 +54,18 @@ def _gives_way(probe: Probe, span: Span, other: Span) -> bool:
         return False  # a day and its time
     if sort is Sort.DATE and (_is_in_reason(probe, span, other) or _is_in_reason(probe, other, span)):
         return own != real and other.start < span.start
+    (_start, end), (start, _end) = sorted([(span.start, span.end), (other.start, other.end)])
+    if probe.source.text[end:start].strip(" ,") in {"or", "oder"}:
+        return False  # the writer has to choose
     return own != real and other.probability >= span.probability + LIKELIER_BY
 
 
 def _is_in_reason(probe: Probe, later: Span, first: Span) -> bool:
-    """Whether a correction goes on with a clause of its own: "make it Thursday, he works Wednesdays"."""
+    """Whether the request goes on with a clause of its own: "make it Thursday, he works Wednesdays"."""
     rest, _comma, clause = probe.source.text[first.end : later.start].partition(",")
+    is_end = probe.source.text[: first.start].lower().endswith(_UNTIL)
     is_clause = len(clause.split()) > 1 and "," not in clause
-    if not (probe.source.words and is_clause and probe.values(first)):
+    if not (is_clause and probe.values(first) and (probe.source.words or is_end)):
         return False
     own_clause = probe.source.text[: first.start].rpartition(",")[2] + rest  # "not Monday, make it Friday"
     return all(word.text == "no" or word.text not in {*NEGATIONS, "cant"} for word in split(own_clause))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import timedelta
 
@@ -26,6 +26,7 @@ from bot.understanding.values.slot import Slot, records
 _REPLACING = ("below", "max", "share")
 """The options of a rule that replaces a score."""
 _SET_RULES, _CREATE = "set_weights", "newassignment"
+_PASSING = re.compile(r"\b(?:pass(?:ed|ing)?|bestehen|bestanden)\b", re.IGNORECASE)
 _USUAL_MINIMUMS = ("40%", "50%", "60%")
 
 
@@ -149,11 +150,14 @@ async def _is_resit(slot: Slot, source: str) -> bool:
 
 
 def _implied_kind(slot: Slot) -> str:
-    """Only an admission has an exam, and only a replacement has a source or its options."""
+    """Only an admission has an exam, only a replacement has a source or its options, and only a minimum is
+    about passing."""
     if slot.has("exam"):
         is_count = any(in_figures(each).isdecimal() for each in slot.words("number"))
         return str((RuleKind.PASSED if is_count else RuleKind.MINIMUM).value)
-    return f"{RuleKind.REPLACE.value} lower" if slot.has("source", *_REPLACING) else ""
+    if slot.has("source", *_REPLACING):
+        return f"{RuleKind.REPLACE.value} lower"
+    return str(RuleKind.MINIMUM.value) if _PASSING.search(slot.job.source.free_text(slot.spans)) else ""
 
 
 def _with_possible_parts(slot: Slot) -> Slot:
@@ -170,10 +174,18 @@ def _with_possible_parts(slot: Slot) -> Slot:
             part = "number"
         elif part == "source" and has_no_source and not slot.has("name"):
             part = "name"
+        elif part == "name" and has_no_source and _follows_work(slot, span, spans):
+            part = "exam"
         if part != span.part:
             slot.job.taken.add(span)
         spans.append(span if part == span.part else replace(span, tag=f"{span.arg}.{part}"))
     return replace(slot, spans=spans)
+
+
+def _follows_work(slot: Slot, span: Span, before: Sequence[Span]) -> bool:
+    """The exam in "half of the quiz points for the final"."""
+    is_after_for = re.search(r"\b(?:for|für) (?:\w{3} )?$", slot.job.source.text[: span.start])
+    return bool(is_after_for) and any(each.part == "name" for each in before) and not slot.has("exam")
 
 
 def _share(typed: str) -> str:

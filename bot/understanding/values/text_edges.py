@@ -25,7 +25,6 @@ from protos.shared.words import NEGATIONS, split
 
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
 _NAMES = {Sort.WEEK: re.compile(r"(\w+ \d+):? "), Sort.ITEM: re.compile(r"([QS]\d+|[^:]+(?=:)):? ")}
-_COLON = re.compile(r":\s+")
 _FINAL_QUOTATION = re.compile(r""" ?["“„][^"“„”]+["“”][.!?]?""")
 _ASKS_BOT = re.compile(
     r"\b(?:can|could|would|will|kannst|könntest|können|würdest) (?:you|u|we|du|sie)\b", re.I
@@ -34,8 +33,6 @@ _ASKS_BOT = re.compile(
 
 def with_whole_texts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     found = _with_first_words(probe, _with_short_names(probe, spans))
-    if probe.source.chat.role is Role.STUDENT:
-        found = _from_first_colon(probe, found)
     return _with_last_words(probe, _with_whole_clause(probe, found))
 
 
@@ -68,7 +65,7 @@ def _with_first_words(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         is_quotation = _FINAL_QUOTATION.fullmatch(source.text, max(span.start - 1, 0), place.stop)
         if not _is_long_text(probe, span) or is_quotation or (found and found[-1].tag == span.tag):
             found.append(span)
-        elif _ends_with_spare_number(probe, found, span):
+        elif _ends_with_spare_value(probe, found, span):
             found[-1] = replace(span, start=found[-1].start)
         else:
             start = found[-1].end if found else place.start
@@ -103,12 +100,17 @@ def _with_unused_starts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     return found
 
 
-def _ends_with_spare_number(probe: Probe, before: Sequence[Span], text: Span) -> bool:
+def _ends_with_spare_value(probe: Probe, before: Sequence[Span], text: Span) -> bool:
     """The 3 in "12 points for Ada, 3 of the proofs are wrong", and in "answer Q1 3 pages are enough".
     A number is also spare if it cannot be the value that it was taken for."""
-    if not before or not re.fullmatch(r"-?\d+", probe.source.typed(before[-1])):
+    if not before:
         return False
     message, last = probe.source.text, before[-1]
+    if not re.fullmatch(r"-?\d+", probe.source.typed(last)):
+        # "Ada" in "12 points for S4, Ada, your partner, did more"
+        is_given = any(span.tag == last.arg for span in before[:-1])
+        is_next_to_text = message[last.end : text.start] in {", ", ": "}
+        return probe.command.grades and is_given and is_next_to_text and message[: last.start].endswith(", ")
     arg, rest = probe.command.arg(last.arg), message[last.end : text.start]
     begins_clause = not re.search(r"\w\s*$", message[: last.start])
     if begins_clause and arg and arg.people and (last.part or not probe.values(last)):
@@ -126,19 +128,6 @@ def _ends_with_spare_number(probe: Probe, before: Sequence[Span], text: Span) ->
     return is_second_score and not last.part and gap.endswith((", ", ". ")) and runs_into_text
 
 
-def _from_first_colon(probe: Probe, spans: list[Span]) -> list[Span]:
-    """All that follows "for hw2:" is a student's work, whatever it says."""
-    text = next((span for span in spans if _is_long_text(probe, span)), None)
-    item = next((span for span in spans if probe.sort(span) is Sort.ITEM and probe.values(span)), None)
-    colon = _COLON.search(probe.source.text, item.end, text.start) if text and item else None
-    if not (text and colon) or probe.source.text[text.start - 1] in '"“„':
-        return spans
-    if any(probe.sort(span) is Sort.DATE and colon.end() <= span.start < text.start for span in spans):
-        return spans  # "more time for hw2: until Friday, I am ill"
-    before = [span for span in spans if span.end <= colon.end()]
-    return [*before, replace(text, start=colon.end()), *spans[spans.index(text) + 1 :]]
-
-
 def _with_whole_clause(probe: Probe, spans: list[Span]) -> list[Span]:
     """A long text that breaks off goes on to the end of its clause, also over a second title."""
     texts = [span for span in spans if probe.sort(span) is Sort.TEXT]
@@ -146,7 +135,9 @@ def _with_whole_clause(probe: Probe, spans: list[Span]) -> list[Span]:
     text = next((span for span in reversed(texts) if span.tag in long), None)
     if text is None or not probe.source.text[text.end - 1].isalnum():
         return spans
-    given = {span.tag for span in texts if span.end <= text.start}
+    # A second score at the end belongs to the text: "12 points, the answer is actually 14".
+    scores = [span for span in spans if probe.sort(span) is Sort.MARKS and spans[-2:-1] == [text]]
+    given = {span.tag for span in (*texts, *scores) if span.end <= text.start}
     others = [span for span in spans if span.start < text.end or span.tag not in given]
     rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
     ends_early = split(probe.source.typed(text))[-1].text in frequent_words()  # "summarize the"

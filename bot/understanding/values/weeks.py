@@ -7,15 +7,13 @@ from pathlib import PurePosixPath
 from bot.arguments.days import day_of
 from bot.arguments.weeks import week_in, week_named, week_of
 from bot.client import Term, Week
-from bot.commands.materials.outline import read_outline
 from bot.commands.materials.overview import current_week
-from bot.commands.materials.weeks import NOT_YET
 from bot.core.errors import unless_failed
 from bot.understanding.tags import EXCEPT, Span
 from bot.understanding.values.loose_dates import read_stretch
 from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import in_figures, read_number, read_position
-from bot.understanding.values.slot import Job, Row, Slot
+from bot.understanding.values.slot import Slot
 from protos.shared.names_nouns import KINDS
 
 
@@ -71,19 +69,6 @@ async def read_weeks(slot: Slot) -> list[str]:
             found = [week for week in found if week not in left_out]
             slot.job.taken.add(span)
     return found or slot.unclear()
-
-
-async def drop_needless_hold(job: Job, row: Row) -> None:
-    """The tagger cannot know whether "put week 2 back" holds a week back or returns it. One that is hidden
-    and has no time cannot be held back, so the command asks when to publish it."""
-    if job.command.name != "publishweek" or row.get("when") != NOT_YET or job.source.words:
-        return
-    present = await job.present(row)
-    if present and not present.words["when"]:
-        outline = await read_outline(job.source.chat)
-        items = outline.week(outline.number_of(row["week"])).items
-        if items and not any(each.is_published for each in items):
-            del row["when"]
 
 
 async def read_topic(slot: Slot) -> list[str]:

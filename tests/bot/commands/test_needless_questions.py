@@ -10,7 +10,6 @@ import pytest_asyncio
 from bot.core.messages import Incoming
 from tests.bot.commands.chatting import labels
 from tests.cards.course import Course
-from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -154,14 +153,7 @@ async def test_a_difference_beyond_the_maximum_is_asked_about(say):
     assert "How many points" in await say("grace: /grade S1 7 | give Linus 6 more points on Leap")
 
 
-async def test_lost_points_are_not_the_new_grade(say):
-    reply = await say("grace: /grade S1 7 | Linus lost 3 points on Leap")
-    assert "How many points" in reply and "“lost 3”" in reply
-
-
-@pytest.mark.parametrize(
-    "sentence", ["take 3 points off Linus's Leap", pytest.param("Linus lost 3 points on Leap", marks=MISREAD)]
-)
+@pytest.mark.parametrize("sentence", ["take 3 points off Linus's Leap", "Linus lost 3 points on Leap"])
 async def test_lost_points_are_taken_from_the_present_grade(say, sentence):
     card = await say(f"grace: /grade S1 7 | {sentence}")
     assert "Points: 7 → 4" in card and "now 7 / 12" in card

@@ -4,6 +4,7 @@ import pytest
 
 from bot.commands.polls.choices import parse_choices, split_sentence, typed_choices
 from tests.understanding.course import demo_course
+from tests.understanding.measure import MISREAD
 
 
 @pytest.mark.parametrize(
@@ -39,7 +40,7 @@ def test_only_a_list_after_the_question_becomes_its_choices(rest: str, choices: 
         ("Starte eine Umfrage: Alles klar?", ["Alles klar?"]),
         ("start a quick poll: If one fails, who leads?", ["If one fails, who leads?"]),
         ("Ask the class: has anybody found my keys?", []),
-        ("Frage: Was ist älter, Raft oder Paxos?", []),
+        pytest.param("Frage: Was ist älter, Raft oder Paxos?", [], marks=MISREAD),
         ("close the poll: time is up", []),
         ("start a poll:", []),
     ],

@@ -154,7 +154,6 @@ SENTENCES = {
     "reword 'no steam' to 'Ada's oven, and release 2 cups.'": "After: Ada's oven, and release 2 cups. (style",
     "merge 'base case is wrong' into 'no base case'": MERGED,
     "reword 'no steam' to Add some water": "After: Add some water (style −1)",
-    "delete the steam deduction": "Delete this comment of Loaves? No steam",
     "show the deductions of Loaves": "Loaves has 3 comments",
     "„no base case“ soll nur noch 1,5 Punkte kosten": "(proof −1.5)",
     "wer hat den Abzug no steam": "1 grade of Loaves has",
@@ -185,7 +184,8 @@ async def test_sentences_name_a_comment_by_its_words(course: Course) -> None:
     ("sentence", "shown"),
     [
         pytest.param("merge base case is wrong into no base case", MERGED, marks=MISREAD),
-        ("make no base case cost half a point", "(proof −0.5)"),
+        pytest.param("delete the steam deduction", "Delete this comment of Loaves? No steam", marks=MISREAD),
+        pytest.param("make no base case cost half a point", "(proof −0.5)", marks=MISREAD),
     ],
 )
 async def test_sentences_name_a_comment_without_quotes(course: Course, sentence: str, shown: str) -> None:

@@ -21,7 +21,7 @@ from tests.cards.course import FILES, mid_term
 pytestmark = pytest.mark.slow
 
 FIRST, SECOND = "Part one of my essay.", "And secondly, two majorities always share one server."
-MORE_TIME = "I need more time to be sure, but majorities overlap"
+MORE_TIME = "I need more time, please, but majorities overlap"
 NEW_SESSION = "/logout | /login ada | correct horse"
 USE, NOTE = "Use it for the quiz", "had not said whether"
 
