@@ -120,7 +120,8 @@ def may_be_work(chat: Chat, reading: Reading) -> bool:
     if reading.sense is Sense.COMMAND:
         text = chat.incoming.text.strip()
         is_verbatim = text.startswith("`") and text.endswith("`")
-        return is_verbatim or not is_short(text) or reading.command in LETTER_COMMANDS
+        is_doubtful = reading.probability < VERY_SURE or reading.command in LETTER_COMMANDS
+        return is_verbatim or not is_short(text) or is_doubtful
     return reading.sense in {Sense.QUESTION, Sense.UNCLEAR}
 
 

@@ -11,7 +11,6 @@ from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.room import set_assignment
 from tests.bot.web.test_forms import column, form_of
 from tests.bot.web.test_places import place
-from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
 
@@ -151,7 +150,6 @@ async def test_a_past_term_shows_its_own_rules_and_changes_none(room) -> None:
     assert (await rows_of(grace))["Late days"]["details"] == ["5 days"]
 
 
-@MISREAD
 async def test_my_settings_are_those_of_the_chat_for_staff_too(room) -> None:
     grace = await room.open("grace")
     await grace.say("settings")
