@@ -117,6 +117,8 @@ async def _changed(
     command = message.chat.registry.commands[dialog.command]
     given = {name: word for name, word in dialog.words.items() if name != dialog.asking}
     known = _as_options(command, given, spans)
+    if dialog.confirmed and command.grades and {"submission", "points"} <= {span.arg for span in spans}:
+        known.pop("feedback", None)  # "and Ben 10" is a grade of its own, unlike "the same for Ben"
     added = [] if dialog.confirmed or command.collects else _added_targets(command, message.text, spans)
     has_values = any(command.arg(span.arg) for span in spans if span not in added)
     spans = [

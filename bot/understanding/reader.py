@@ -48,7 +48,7 @@ from bot.understanding.values.items import titled
 from bot.understanding.values.quotations import is_quoted
 from bot.understanding.wording import everyday_words, example_words, frequent_words, wording_of
 from protos.shared.typed_text import has_code
-from protos.shared.words import split
+from protos.shared.words import NEGATIONS, split
 
 MATERIALS, ASSIGNMENTS, UNDO = "materials", "assignments", "undo"
 PERSONAL, ANONYMOUS = "ask_instructor.personal", "ask_instructor.private"
@@ -66,7 +66,6 @@ CAPTION_MIN = 0.25
 """Among the commands for files, this is enough for one whose assignment the caption names."""
 WITHOUT_SUBJECT_MIN, WITHOUT_SUBJECT_OFFERED_MIN = 0.5, 0.02
 """A student's message that has no term of the subject starts its command, or offers it, from here on."""
-_ANONYMOUSLY = re.compile(r"(?<!not )(?<!nicht )\banonym", re.IGNORECASE)
 _LATE_ANSWER = re.compile(r"[-+\d.,/ ]+|[a-j]([ ,]+[a-j])*\)?", re.IGNORECASE)
 """Looks like the answer to a question of a quiz or a dialog that is no longer open."""
 
@@ -325,7 +324,8 @@ def _as_read(message: Message, allowed: Iterable[str]) -> list[tuple[str, float]
 def _orders_anonymity(message: Message, whole: Guess) -> bool:
     """The words of an order reach nobody, so this wish would be lost without a word."""
     orders = (span for span in message.tagged.spans(whole.request, PERSONAL) if span.tag == ORDER)
-    return any(_ANONYMOUSLY.search(message.text, span.start, span.end) for span in orders)
+    words = {word.text for span in orders for word in split(message.text[span.start : span.end])}
+    return NEGATIONS.isdisjoint(words) and any(word.startswith("anonym") for word in words)
 
 
 async def _new_request(

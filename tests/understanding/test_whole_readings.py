@@ -356,3 +356,42 @@ async def test_a_script_is_still_asked_for_the_text_of_its_second_request(
     monkeypatch.setattr(Incoming, "may_be_program", True)
     await say("extend", f"{EXTENSION} and tell [students: Bilal]", second="and tell", then="message")
     assert "What is your message?" in await staff.say("yes")
+
+
+async def test_a_second_id_is_no_feedback(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say("12 points for S1, S2, good work")
+    assert staff.state.dialog.words["feedback"] == "good work"
+
+
+async def test_a_range_of_days_does_not_lose_its_first(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    assert "9 nov" in (await staff.say("mark Mei excused from 9 November to 12 November")).lower()
+
+
+@pytest.mark.parametrize(
+    ("message", "points"),
+    [
+        ("half a point more for bilal on hw1", "14.5"),
+        ("half a point less for bilal on hw1", "13.5"),
+        ("half a point for bilal on hw1", "0.5"),
+        ("half marks for bilal on hw1", "10"),
+    ],
+)
+async def test_half_a_point_is_not_half_of_the_points(course: Course, message: str, points: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say(message)
+    assert staff.state.dialog.words["points"] == points
+
+
+@pytest.mark.parametrize(
+    ("follow_up", "feedback"), [("and dmitri 10", ""), ("same for dmitri", "good effort")]
+)
+async def test_the_next_grade_has_no_feedback_of_the_last(
+    course: Course, follow_up: str, feedback: str
+) -> None:
+    staff = await course.sign_in("okonkwo")
+    await staff.say("bilal hw1 9 good effort")
+    await staff.say("yes")
+    assert "Dmitri" in await staff.say(follow_up)
+    assert staff.state.dialog.words.get("feedback", "") == feedback

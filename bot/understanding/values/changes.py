@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
+from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import OLD, Span
 from bot.understanding.values.number_words import BY_AMOUNT, POINTS
@@ -19,6 +20,9 @@ _DIFFERENCE = re.compile(r"[-+]|\S+ (?:\w+ )?(?:more|extra|less|fewer|mehr|wenig
 _PLUS = re.compile(r"¦\+ ?\d|(?:^| )\+¦")
 _BACK = re.compile(rf"¦\S+ (?:{POINTS} )?(?:back|zurück)\b(?! to \d)|\bback ¦\S+ {POINTS}", re.IGNORECASE)
 """In both, "¦" is where the amount begins."""
+_HALF_POINT = re.compile(
+    r"(?P<amount>half a) (?:point|mark)\b(?: (?:(?P<more>more|extra)|(?P<less>less|off)))?", re.IGNORECASE
+)
 _BONUS = re.compile(r"\S+ bonus", re.IGNORECASE)
 _FROM = re.compile(r"\b(?:from|von) $", re.IGNORECASE)
 _FOR = re.compile(r"\b(?:for|für) $", re.IGNORECASE)
@@ -31,6 +35,7 @@ _TAKING = re.compile(r"\b(?:take|nimm)\b", re.IGNORECASE)
 def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     """ "Raise it to 5" names the new number. "2 points back", "+2" and "by 2 days" are differences."""
     text, found = probe.source.text, list[Span]()
+    spans = _with_half_point(probe, spans)
     for span in spans:
         arg = probe.command.arg(span.arg)
         sort = meaning_of(arg).sort if arg and not span.fixed else None
@@ -38,7 +43,8 @@ def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         tag = span.tag
         if sort is Sort.MARKS and probe.source.typed(span) == "+":
             continue
-        has_successor = any(each.tag == tag and each.start > span.start for each in spans)
+        is_range = arg is not None and arg.kind is Kind.DAY  # "absent from Monday to Wednesday"
+        has_successor = not is_range and any(each.tag == tag and each.start > span.start for each in spans)
         if (
             sort in {*_AMOUNTS, Sort.DATE}
             and has_successor
@@ -61,3 +67,16 @@ def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
             tag = span.arg  # the reader of dates decides whether the days are added
         found.append(replace(span, tag=tag))
     return found
+
+
+def _with_half_point(probe: Probe, spans: Sequence[Span]) -> Sequence[Span]:
+    """Joins the words of "half a point", which is never half of the points."""
+    for first in spans:
+        arg, found = probe.command.arg(first.arg), _HALF_POINT.match(probe.source.text, first.start)
+        if arg and found and meaning_of(arg).sort is Sort.MARKS:
+            pieces = [span for span in spans if span.arg == arg.name and span.start in range(*found.span())]
+            said = {found.lastgroup, *(span.part for span in pieces)}
+            tag = next((f"{arg.name}.{part}" for part in ("more", "less") if part in said), f"{arg.name}=0.5")
+            amount = Span(tag, *found.span("amount"))
+            return [amount if span == first else span for span in spans if span not in pieces[1:]]
+    return spans

@@ -162,7 +162,8 @@ def _implied_kind(slot: Slot) -> str:
 
 def _with_possible_parts(slot: Slot) -> Slot:
     """Moves words to the part that they can be. "Half" is no work, and only a replacement has a source."""
-    spans, kinds = [], {span.fixed for span in slot.spans if span.part == "kind"}
+    spans: list[Span] = []
+    kinds = {span.fixed for span in slot.spans if span.part == "kind"}
     has_no_source = kinds and kinds <= {each.value for each in RuleKind if each is not RuleKind.REPLACE}
     is_share = any(_share(slot.typed(span)).endswith("%") for span in slot.spans)
     for span in slot.spans:
@@ -185,7 +186,7 @@ def _with_possible_parts(slot: Slot) -> Slot:
 def _follows_work(slot: Slot, span: Span, before: Sequence[Span]) -> bool:
     """The exam in "half of the quiz points for the final"."""
     is_after_for = re.search(r"\b(?:for|für) (?:\w{3} )?$", slot.job.source.text[: span.start])
-    return bool(is_after_for) and any(each.part == "name" for each in before) and not slot.has("exam")
+    return bool(is_after_for) and [each.part for each in before[-1:]] == ["name"] and not slot.has("exam")
 
 
 def _share(typed: str) -> str:

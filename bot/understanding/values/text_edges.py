@@ -108,7 +108,7 @@ def _ends_with_spare_value(probe: Probe, before: Sequence[Span], text: Span) -> 
     message, last = probe.source.text, before[-1]
     if not re.fullmatch(r"-?\d+", probe.source.typed(last)):
         # "Ada" in "12 points for S4, Ada, your partner, did more"
-        is_given = any(span.tag == last.arg for span in before[:-1])
+        is_given = _is_said_twice(last, before[:-1])
         is_next_to_text = message[last.end : text.start] in {", ", ": "}
         return probe.command.grades and is_given and is_next_to_text and message[: last.start].endswith(", ")
     arg, rest = probe.command.arg(last.arg), message[last.end : text.start]
@@ -126,6 +126,11 @@ def _ends_with_spare_value(probe: Probe, before: Sequence[Span], text: Span) -> 
     is_second_score = probe.sort(last) is Sort.MARKS and any(span.tag == last.tag for span in before[:-1])
     runs_into_text = all(word.text.isalpha() for word in split(rest))
     return is_second_score and not last.part and gap.endswith((", ", ". ")) and runs_into_text
+
+
+def _is_said_twice(last: Span, before: Sequence[Span]) -> bool:
+    """Whether it describes work that an id has named, or is a second score. A second id is a target."""
+    return any(span.tag == last.arg for span in before) and (bool(last.part) or last.tag == "points")
 
 
 def _with_whole_clause(probe: Probe, spans: list[Span]) -> list[Span]:
