@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 from bot.chat import Chat
 from bot.client import ListSlice, SearchHit
 from bot.core.command import Command
+from bot.core.dates import elapsed
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Recent, Sense
 from bot.core.errors import unless_failed
@@ -188,7 +189,7 @@ class Message:
             return []
         now, found = self.chat.calendar.now(), []
         fitting = (each for each in self.course.assignments if each.id in ids)
-        for each in sorted(fitting, key=lambda each: abs(each.due - now))[:OFFERS_MAX]:
+        for each in sorted(fitting, key=lambda each: abs(elapsed(each.due, now)))[:OFFERS_MAX]:
             other = await replace(self, preferred=each.id).with_values(reading, guess, template, spans)
             if other.sense is Sense.COMMAND:
                 found.append(replace(other, label=_("For {subject}", subject=shorten(each.title))))
