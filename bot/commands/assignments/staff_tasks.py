@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any
 
 from bot.arguments.sections import chosen_sections, only_sections
@@ -11,8 +11,6 @@ from bot.chat import Chat
 from bot.client import Assignment, Forum, Grade, ListSlice, LmsError, Regrade, Submission, Window
 from bot.commands.assignments import sent_earlier
 from bot.commands.invitations.requests import waiting_requests
-from bot.commands.questions.personal_threads import thread_button
-from bot.commands.questions.thread_lists import read_waiting
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.context import SECTIONS
@@ -91,18 +89,6 @@ async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:
     count = await _count(chat.lms.get_part(Regrade, _FIRST, pending=True, assignment_id=assignment_id))
     line = ngettext("{count} regrade request", "{count} regrade requests", count)
     return [Task(count, line, menu_button("regrades"))] if count else []
-
-
-async def opening_directly(chat: Chat, task: Task, forum: Forum) -> Task:
-    """A task that would open a list of one item opens that item."""
-    opener = task.button
-    if opener.data == "inbox" and forum.unanswered == 1:
-        for thread in (await read_waiting(chat, _FIRST)).items:
-            opener = thread_button(thread.id)
-    elif opener.data == "regrades" and task.count == 1:
-        for request in (await chat.lms.get_part(Regrade, _FIRST, pending=True)).items:
-            opener = button(task.line, "gradenext", f"request={request.id}")
-    return replace(task, button=opener)
 
 
 async def join_tasks(chat: Chat) -> list[Task]:

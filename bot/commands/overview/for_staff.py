@@ -9,12 +9,25 @@ from datetime import datetime, timedelta
 from bot.arguments.sections import chosen_sections, describe_sections, only_sections
 from bot.arguments.weeks import week_name
 from bot.chat import Chat
-from bot.client import Assignment, Event, Forum, ListSlice, Progress, PublicationState, Scheduled, User, Week
+from bot.client import (
+    Assignment,
+    Event,
+    Forum,
+    ListSlice,
+    Progress,
+    PublicationState,
+    Regrade,
+    Scheduled,
+    User,
+    Week,
+)
 from bot.commands.announcements.news import LATELY
-from bot.commands.assignments.staff_tasks import join_tasks, opening_directly, staff_tasks, task_list
+from bot.commands.assignments.staff_tasks import Task, join_tasks, staff_tasks, task_list
 from bot.commands.course.terms import latest_term_name
 from bot.commands.overview.hints import hints_for
 from bot.commands.overview.layout import overview_reply
+from bot.commands.questions.personal_threads import thread_button
+from bot.commands.questions.thread_lists import read_waiting
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.context import SECTIONS
@@ -61,7 +74,7 @@ async def _teaching(chat: Chat) -> Screen:
     students = (await chat.lms.get_part(Progress, ListSlice(0, 1))).total
     incomplete = [each for each in assignments if each.submissions < students]
     with only_sections(sections):
-        tasks = [await opening_directly(chat, each, forum) for each in tasks]
+        tasks = [await _opening_directly(chat, each, forum) for each in tasks]
         outstanding = {each.id: await _outstanding(chat, each) for each in _nearest(chat, incomplete)}
     overdue = (outstanding.get(each.id) for each in assignments if each.past_due)
     has_published = any(each.is_published for each in assignments)
@@ -211,3 +224,15 @@ async def _administering(chat: Chat) -> Screen:
     )
     places = (Place(menu_button("users")), Place(button(_("Servers"), "status")), Place(menu_button("audit")))
     return Screen(reply, (*places, Place(menu_button("course"))), chat.calendar.now() + FRESH)
+
+
+async def _opening_directly(chat: Chat, task: Task, forum: Forum) -> Task:
+    """A task that would open a list of one item opens that item."""
+    opener, first = task.button, ListSlice(0, 1)
+    if opener.data == "inbox" and forum.unanswered == 1:
+        for thread in (await read_waiting(chat, first)).items:
+            opener = thread_button(thread.id)
+    elif opener.data == "regrades" and task.count == 1:
+        for request in (await chat.lms.get_part(Regrade, first, pending=True)).items:
+            opener = button(task.line, "gradenext", f"request={request.id}")
+    return replace(task, button=opener)
