@@ -28,7 +28,7 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import Confirmation, NoCard
+from bot.core.declarations.confirmation import Card, Confirmation, NoCard
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.errors import BadArgument
@@ -108,7 +108,8 @@ async def preview_decision(chat: Chat, values: DecideArgs) -> Reply | NoCard:
     shown = await preview_extension(
         chat, {"assignment": request.assignment_id, "student": thread.student, "due": due}
     )
-    return replace(shown, buttons=((another_date_button(thread),),))
+    reply = shown.reply if isinstance(shown, Card) else shown
+    return replace(reply, buttons=((another_date_button(thread),),))
 
 
 @router.command(
