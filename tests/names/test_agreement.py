@@ -162,3 +162,15 @@ async def test_lists_and_sentences_find_what_arguments_find(course: Course, seed
                 wrong.append(f"{line}: {reply}")
             await grace.say("/cancel")
     assert not wrong, "\n".join(wrong)
+
+
+@pytest.mark.parametrize("class_size", [60])
+@pytest.mark.parametrize(("typed", "name"), [("कमल शर्मा", "कमल शर्मा"), ("山田太郎", "山田 太郎")])
+async def test_a_sentence_keeps_the_vowel_signs_of_a_name_and_needs_no_space_in_it(
+    course: Course, typed: str, name: str
+) -> None:
+    grace = await course.sign_in("grace")
+    for title in ("分布式", "отчет", "निबंध"):
+        await grace.say(f"give {typed} an extension for {title} until friday")
+        assert grace.state.dialog.words.get("student") == USERNAMES[name], title
+        await grace.say("/cancel")

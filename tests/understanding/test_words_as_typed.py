@@ -164,3 +164,11 @@ def test_the_words_after_an_order_belong_to_the_text(
 )
 def test_an_order_may_begin_like_a_text(order: str, corrects: bool) -> None:
     assert start_of_text("announce", order, follows_value=False, corrects=corrects) == len(order)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("question", ["is part 2 wrong or not", "do you want a break or not"])
+async def test_a_poll_keeps_a_lone_choice_in_its_question(course: Course, question: str) -> None:
+    person = await course.sign_in("okonkwo")
+    await person.say(f"poll: {question}")
+    assert person.state.dialog.words["question"] == question

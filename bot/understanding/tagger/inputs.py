@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import accumulate
@@ -51,6 +52,15 @@ def spelling(text: str, word: Word) -> str:
     if not word.text[0].isalpha():
         return word.text[:32].replace("\n", "|").encode(errors="replace").decode()
     return text[word.start : word.end][:32].lower().replace("’", "'")
+
+
+def is_within_word(words: Sequence[Word], at: int) -> bool:
+    """Whether this one goes on with the written word before it. `split` divides a word at each combining
+    mark, such as a vowel sign of Devanagari."""
+    if not at or words[at - 1].end != words[at].start:
+        return False
+    before, own = (unicodedata.category(word.text[0])[0] for word in words[at - 1 : at + 1])
+    return (before, own) in {("L", "M"), ("M", "M"), ("M", "L")}
 
 
 def inputs_for(text: str, situation: Situation, tokenizer: Tokenizer, commands: Mapping[str, int]) -> Inputs:

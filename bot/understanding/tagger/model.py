@@ -14,7 +14,7 @@ import numpy as np
 
 from bot.understanding.encoder import Encoder, Floats, read_encoder, softmax
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, family
-from bot.understanding.tagger.inputs import Inputs, Situation, inputs_for
+from bot.understanding.tagger.inputs import Inputs, Situation, inputs_for, is_within_word
 from bot.understanding.tagger.phrases import Phrases, phrases_file
 from bot.understanding.tags import Request, Span
 
@@ -95,6 +95,7 @@ class Tagged:
             self.labels.begins_of.get(intent),
         )
         shares, begins = softmax(of_tags[:, tags]), of_tags[:, own] if own else outputs[:, BEGINS_SPAN]
+        begins = np.where([is_within_word(words, at) for at in places], -np.inf, begins)
         return [
             Span(
                 self.labels.tags[tags[tag]],

@@ -25,6 +25,7 @@ from bot.understanding.values.implied import (
     commented_assignment,
     named_asker,
     named_assignment,
+    named_person,
     shown_assignment,
 )
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
@@ -72,6 +73,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
         source = replace(source, course=source.course.with_withdrawn or source.course)
     spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
+    spans += named_person(source, command, spans)
     spans += named_assignment(source, template, spans)
     originals = {
         replace(span, tag=tag): span

@@ -1,4 +1,4 @@
-"""The item of a request in which no span names one, and the admission or result that it asks about."""
+"""The item or person of a request that no span names, and the admission or result that it asks about."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from bot.understanding.wording import everyday_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Name, Spelling, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS, QUIZZES, WORK
-from protos.shared.words import NEGATIONS, split, words_of
+from protos.shared.words import NEGATIONS, folded, split, words_of
 
 WORDS_MAX = 200
 _ALL = words_of("all every everything alle alles")
@@ -82,6 +82,18 @@ def named_assignment(source: Source, template: Template, spans: Sequence[Span]) 
     is_part = arg.people or any(span.arg == arg.name for span in spans)
     span = Span(f"{arg.name}.assignment" if is_part else arg.name, words[0].start, words[-1].end)
     return [span] if Probe(source, command).values(span) == ids else []
+
+
+def named_person(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
+    """A span for a full name without its spaces, as Chinese and Japanese names are typed. The tagger is only
+    told of the single words of names."""
+    arg = next((arg for arg in command.args if arg.required and arg.people), None)
+    if arg is None or source.words or any(span.arg == arg.name for span in spans):
+        return []
+    names = (user.display_name for user in source.course.users if " " in user.display_name)
+    joined = {folded(name.replace(" ", "")) for name in names}
+    words = split(source.free_text(spans))[:WORDS_MAX]
+    return [Span(arg.name, word.start, word.end) for word in words if word.text in joined]
 
 
 async def shown_assignment(job: Job) -> Row:
