@@ -16,6 +16,10 @@ TALK_MIN = 0.25
 PERSONAL_MIN = 0.25
 """With this probability a message may be personal, or have a password. So the user is asked before it is
 stored as a question for the tutor."""
+OPPOSITE_MIN = 0.05
+"""The tagger confuses releasing grades with hiding them, and a notification cannot be called back. So if
+hiding has this probability, both are only offered."""
+RELEASE, HIDE = "release", "hidegrades"
 FOR_INSTRUCTORS, REGRADE, CANCEL, SECRET = "ask_instructor", "regrade", "cancel", "secret"
 
 
@@ -46,6 +50,8 @@ class Guess:
         is_harmless = self.family != CANCEL and not self.may_have_password
         is_command = bool(self.intent.templates) and self.family != QUESTION
         if self.intent.saves and self.probability_of(NONE) >= TALK_MIN:
+            return False
+        if self.family == RELEASE and self.probability_of(HIDE) >= OPPOSITE_MIN:
             return False
         return is_command and self.probability >= (STAFF_FLOOR if is_harmless else FLOOR)
 

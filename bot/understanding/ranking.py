@@ -3,10 +3,12 @@ nor what state they are in."""
 
 from __future__ import annotations
 
+from bot.client import Grade
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
+from bot.core.errors import unless_failed
 from bot.understanding.course_words import NameKind
-from bot.understanding.guess import FLOOR, Guess
+from bot.understanding.guess import FLOOR, REGRADE, Guess
 from bot.understanding.intents import NONE, QUESTION, family, intents
 from bot.understanding.message import Message
 from bot.understanding.values.implied import assignments_named_in
@@ -70,12 +72,14 @@ def _fit(message: Message, reading: Reading) -> float:
 
 
 async def own_record(message: Message, whole: Guess) -> Reading | None:
-    """Shows a student's own work, points, weights or grades, if the message asks for them.
+    """Shows a student's own work, points, weights or grades, if the message asks for them or disputes one.
 
     The floor protects questions about the subject and the syllabus, but the course has stored these facts.
     """
-    if whole.is_staff or whole.is_sure or whole.may_be_personal or whole.may_have_password:
+    if whole.is_staff or whole.is_sure or whole.may_have_password:
         return None
+    if whole.may_be_personal:
+        return await _complaint(message, whole)
     if whole.intent.name == WEIGHTS:
         return await _points_or_weights(message, whole)
     if whole.family not in _RECORDS or whole.probability_of(*_RECORDS) < ON_OWN_WORK_MIN:
@@ -83,6 +87,15 @@ async def own_record(message: Message, whole: Guess) -> Reading | None:
     is_on_grades = whole.probability_of(*_GRADES) >= FLOOR
     is_tagged = any(len(ids) == 1 for ids in message.assignments_named(whole, whole.intent.name))
     return await message.reading(whole) if is_on_grades or is_tagged or _names_work(message) else None
+
+
+async def _complaint(message: Message, whole: Guess) -> Reading | None:
+    """The card for a regrade, if the student has a grade. Otherwise the bot would ask whom the message is
+    for, and the tutor is one tap away from that question and from the card alike."""
+    if whole.family != REGRADE or whole.probability < ON_OWN_WORK_MIN:
+        return None
+    has_grade = await unless_failed(message.chat.lms.get_all(Grade))
+    return await message.reading(whole) if has_grade else None
 
 
 async def _points_or_weights(message: Message, whole: Guess) -> Reading | None:

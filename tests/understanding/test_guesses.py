@@ -60,6 +60,19 @@ async def test_below_the_floor_the_command_is_a_button(
     assert course.saved == []
 
 
+async def test_below_the_floor_a_complaint_gets_its_card_if_the_student_has_a_grade(
+    course: Course, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
+    complaint = "I think the TA misread my answer"
+    card = await (await course.sign_in("amara")).say(complaint)
+    assert card.startswith("Request a regrade?")
+    assert complaint in card
+    assert "[Ask the tutor]" in card
+    assert (await (await course.sign_in("dmitri")).say(complaint)).startswith("Who is this for?")
+    assert course.asked == []
+
+
 @pytest.mark.parametrize(
     "message",
     [
@@ -266,3 +279,12 @@ async def test_a_request_for_more_time_is_decided_in_words(course: Course) -> No
     assert okonkwo.state.dialog.command == "decide"
     await okonkwo.say("/cancel")
     assert (await okonkwo.say("reject amara's extension request")).startswith("Decline this request?")
+
+
+@pytest.mark.parametrize("message", ["withdraw the grades of hw1", "mute the hw1 grades"])
+async def test_grades_get_no_card_for_their_release_if_the_opposite_may_be_meant(
+    course: Course, message: str
+) -> None:
+    reply = await (await course.sign_in("okonkwo")).say(message)
+    assert reply.startswith("What do you mean?")
+    assert "[Confirm]" not in reply
