@@ -41,7 +41,7 @@ _BELOW = re.compile(
 )
 _FILLERS = re.compile(
     r"\b(?:from|to|or|and|above|higher|more|up|at|least|over|below|under|less|lower|than|percent|otherwise|else"
-    r"|ab|bis|oder|und|mehr|über|unter|weniger|als|prozent|sonst)\b",
+    r"|ab|bis|oder|und|mehr|über|unter|darunter|weniger|als|prozent|sonst)\b",
     re.IGNORECASE,
 )
 _NAME = re.compile(r"[^\W\d_]+(?:[ /][^\W\d_]{2,})*(?:[+*]|-)?")

@@ -16,12 +16,13 @@ from bot.core.declarations.understanding import Reading, Sense
 from bot.core.messages import UNDO, Role
 from bot.core.turn.dialog_steps import awaited_text
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
-from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, intents
+from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, Template, family, intents
 from bot.understanding.message import Message
 from bot.understanding.reported_speech import with_own_words
 from bot.understanding.tags import GENERAL_TAGS, NEW, OLD, Span
 from bot.understanding.unused import addition_in
 from bot.understanding.values.readers import SAME, TARGETS, meaning_of
+from bot.understanding.values.row_lists import listed_weights
 from bot.understanding.wording import frequent_words
 from protos.shared.scripts import word_count
 from protos.shared.words import LINKING_WORDS, split
@@ -51,6 +52,9 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     is_number = asked and not any(map(str.isalpha, message.text))  # the command reads "8+1" and "17/20"
     if intent is None or is_number or _is_part_of_work(command, dialog, message, spans):
         return None
+    is_recognized = guess.is_sure and guess.family in {CORRECTION, family(intent.name)}
+    listed = [] if is_recognized else listed_weights(asked, message.text)
+    spans = listed or spans
     if guess.intent.name == f"{CORRECTION}.command" and guess.is_sure:
         instead = "ask" if message.chat.role is Role.STUDENT else ""
         return Reading(Sense.WRONG_COMMAND, guess.probability, QUESTION, "", instead, {"to": "tutor"})
@@ -61,7 +65,7 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     if is_at_card and guess.is_staff and spans and not guess.intent.saves:
         corrects = corrects or guess.probability_of(CORRECTION) >= AT_CARD_MIN
     is_meant = corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))
-    if not (is_meant or (is_at_card and _may_correct_card(command, guess, spans))):
+    if not (is_meant or listed or (is_at_card and _may_correct_card(command, guess, spans))):
         return _without_values(command, guess) if is_at_card else None
     if dialog.confirmed and (narrowed := await _narrowed(dialog, message, guess, spans)):
         return narrowed

@@ -178,3 +178,41 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
     assert "Have rated: 1 / 3" in await staff.say("/ratings")
     await staff.say("remind them to rate their teammates")
     assert "Send this to 2 students?" in await staff.press("Use these words")
+
+
+@pytest.mark.parametrize(
+    ("messages", "groups"),
+    [
+        (
+            ["grading is homework 40%, quizzes 25%, final 35%"],
+            'homework 40: A1 A2 A3 A6\nquizzes 25: A4 A5\n"final" 35:',
+        ),
+        (["grading: final 35%, quizzes 65%"], '"final" 35:\nquizzes 65: A4 A5'),
+        (
+            ["weights: Homework 1 and the essay together 70%, quizzes 30%"],
+            '"Homework 1 and the essay" 70: A1 A6\nquizzes 30: A4 A5',
+        ),
+        (
+            ["set the weights", "Homework 1 10, Homework 2 30, essay 60"],
+            '"Homework 1" 10: A1\n"Homework 2" 30: A2\nessay 60: A6',
+        ),
+    ],
+)
+async def test_a_list_of_weights_gives_groups(course: Course, messages: list[str], groups: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    replies = [await staff.say(message) for message in messages]
+    assert "Calculate the course total like this?" in replies[-1]
+    assert "did not use" not in replies[-1]
+    assert staff.state.dialog.words["groups"] == groups
+
+
+async def test_weights_that_add_up_to_100_replace_the_other_groups(course: Course) -> None:
+    staff = await _with_total(course)
+    await staff.say("weights: homework 70%, essay 30%")
+    assert staff.state.dialog.words["groups"] == "Homework 70: A1 A2 A3\nessay 30: A6"
+
+
+async def test_a_new_group_without_a_weight_is_named(course: Course) -> None:
+    staff = await course.sign_in("okonkwo")
+    reply = await staff.say("weights: homework, quizzes 40%, essay 60%")
+    assert "which name and weight belong together at “homework”" in reply

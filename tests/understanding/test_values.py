@@ -295,6 +295,29 @@ TEXTS_AND_ROWS = [
         "rubric=style:2,proof:5",
         earlier="rubric=style:2,proof:3",
     ),
+    *(
+        Case("letters", f"[scale.name: A-] [scale.number: 90], {rest}", "scale='A- 90; B- 80; F 0'")
+        for rest in (
+            "[scale.name: B][scale.name: -] [scale.number: 80], [scale.name: F]",
+            "[scale.name: B-] from [scale.number: 80], [scale.name: F below]",
+            "[scale.name: B-] [scale.number: 80], [scale.name: F] from [scale.name: 0]",
+            "[scale.name: B-] [scale.number: 80], [scale.name: F 0]",
+            "[scale.name: B-] [scale.number: 80-89], [scale.name: F]",
+            "[scale.name: B-] [scale.number: 80], [scale.name: F] below [scale.number: 80]",
+            "[scale.name: B-] ab [scale.number: 80], [scale.name: F] [scale.name: darunter]",
+        )
+    ),
+    Case(
+        "weights",
+        "[groups.name: hw] [groups.number: 70%] and [groups.assignment: essay] [groups.number: 30%]",
+        "groups='Homework 70: A1 A2 A3\nEssay 30: A6'",
+    ),
+    Case(
+        "weights",
+        "[groups.name: essay] [groups.number: 40%], drop the [groups.drop=1: lowest] [groups.name: hw]",
+        "groups='Homework 60 drop 1: A1 A2 A3\nEssay 40: A6'",
+    ),
+    Case("letters", "the last letter should be [scale.name: E]", "scale='A 90; B 80; C 70; E 0'"),
     Case("letters", "[scale.name: b] [scale.number: 82%]", "scale='A 90; B 82; C 70; F 0'"),
     Case(
         "weights",

@@ -17,20 +17,23 @@ _NOT_IN_XML = re.compile(r"[\ud800-\udfff\ufffe\uffff]")
 
 
 def write_workbook(title: str, rows: Iterable[Sequence[str | float | None]]) -> bytes:
-    """Texts stay texts, also if they look like formulas."""
+    """Texts stay texts, also if they look like formulas. Numbers get their shortest digits, because openpyxl
+    would write 94.15 as 94.15000000000001."""
     from openpyxl import Workbook  # noqa: PLC0415
     from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
 
-    def text_cell(text: str) -> object:
+    def cell_of(value: str | float) -> object:
+        is_text = isinstance(value, str)
+        text = str(value) if is_text else str(value).removesuffix(".0")
         cell = WriteOnlyCell(sheet, _NOT_IN_XML.sub("", without_control_characters(text)))
-        cell.data_type = "s"
+        cell.data_type = "s" if is_text else "n"
         return cell
 
     workbook = Workbook(write_only=True)
     sheet = workbook.create_sheet(title)
     sheet.freeze_panes = "A2"
     for row in rows:
-        sheet.append([text_cell(value) if isinstance(value, str) else value for value in row])
+        sheet.append([None if value is None else cell_of(value) for value in row])
     content = io.BytesIO()
     workbook.save(content)
     return content.getvalue()

@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta
+from itertools import pairwise
 
 from bot.arguments import late_penalties
 from bot.arguments.grade_groups import group_rows
+from bot.arguments.letter_scales import LETTER_ROWS
+from bot.arguments.titles import items_called
 from bot.arguments.total_rules import Names, parse_rules, rule_text
 from bot.client import RuleKind, RuleWork
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from bot.core.parsing.parser import quote
+from bot.core.phrases import shorten
 from bot.understanding.intents import intents
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.items import assignments_in, titled
@@ -22,17 +26,29 @@ from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import POINTS, in_figures, read_number, read_period, written
 from bot.understanding.values.numbers import SHARES, as_grade
 from bot.understanding.values.slot import Slot, records
+from protos.shared.name_search import Fit
 
 _REPLACING = ("below", "max", "share")
 """The options of a rule that replaces a score."""
 _SET_RULES, _CREATE = "set_weights", "newassignment"
 _PASSING = re.compile(r"\b(?:pass(?:ed|ing)?|bestehen|bestanden)\b", re.IGNORECASE)
 _USUAL_MINIMUMS = ("40%", "50%", "60%")
+_LOWEST_LETTER = re.compile(
+    r"\b(?:(?:last|lowest|bottom|worst) (?:letter|grade)|(?:letzte|unterste|schlechteste) note)\b",
+    re.IGNORECASE,
+)
+_AND = re.compile(r" (?:and|und|&|\+) (?:(?:the|der|die|das) )?", re.IGNORECASE)
 
 
 def _number(typed: str) -> str:
     number = read_number(in_figures(typed).removesuffix("%"))
     return typed if number is None else written(number)
+
+
+def _lower_end(typed: str) -> str:
+    """Of a range such as "90-100", or the only number."""
+    ends = [_number(each) for each in re.split(r"(?<=[\d%]) ?[-–] ?(?=\d)", typed)]
+    return min(ends, key=lambda end: read_number(end) or 0)
 
 
 def _known(typed: str, names: Iterable[str]) -> str:
@@ -82,9 +98,12 @@ async def read_named_numbers(slot: Slot) -> list[str]:
             return slot.give_up()
         name = slot.typed(record["name"][0])
         name = _known(as_grade(name) if name[0].isalpha() else name, table)
-        said[name] = _number(slot.word(record["number"][0])) if "number" in record else "0"
+        number = slot.word(record["number"][0]) if "number" in record else "0"
+        said[name] = _lower_end(number) if rows is LETTER_ROWS else _number(number)
     if len(said) > 1 and not slot.earlier and (said.keys().isdisjoint(table) or "0" in said.values()):
         table = {}
+    elif rows is LETTER_ROWS and "0" in said.values() and _LOWEST_LETTER.search(slot.job.source.text):
+        table = {name: number for name, number in table.items() if number != "0"}
     for span in (*slot.job.tagged(EXCEPT), *slot.job.tagged(OLD)):
         if table.pop(_known(as_grade(slot.typed(span)), table), None):
             slot.job.taken.add(span)
@@ -95,8 +114,41 @@ async def read_named_numbers(slot: Slot) -> list[str]:
     return [rows.write(list((table | said).items()))]
 
 
+def _work_called(slot: Slot, name: str) -> list[str]:
+    """The assignments that fit the name of a group, or a part of "Homework 1 and the quiz"."""
+    parts = [name] if items_called(name, slot.course.assignments, Fit.ALL_WORDS) else _AND.split(name)
+    noun = parts[0].rstrip("0123456789")  # "Lab 1 and 2"
+    found = (titled(slot.job.source, noun + part if part.isdecimal() else part) for part in parts)
+    return list(dict.fromkeys(each for ids in found for each in ids))
+
+
+def _said_of_groups(spans: Iterable[Span]) -> list[dict[str, list[Span]]]:
+    """In "exams 60%, drop the lowest homework", the drop belongs to the name after it."""
+    said = records(spans, lists=("assignment",))
+    for before, after in pairwise(said):
+        if after.keys() == {"name"} and list(before)[-1] == "drop" and "name" in before:
+            after["drop"] = before.pop("drop")
+    return said
+
+
+def _is_whole_total(slot: Slot, said: Sequence[Mapping[str, Sequence[Span]]]) -> bool:
+    shares = (row["number"][0] for row in said if "number" in row and "extra" not in row)
+    weights = [read_number(_number(slot.word(span))) or 0 for span in shares]
+    return len(weights) > 1 and sum(weights) == 100
+
+
+def _refuse_half_row(slot: Slot, span: Span) -> list[str]:
+    slot.job.refusal = _(
+        "I cannot tell which name and weight belong together at “{words}”. Say it again with both for each "
+        "group, such as: weights: homework 40%, exams 60%",
+        words=shorten(slot.typed(span)),
+    )
+    return slot.give_up()
+
+
 async def read_groups(slot: Slot) -> list[str]:
-    """What is not named stays. A new group gets the free assignments that its name fits."""
+    """What is not named stays, unless the named weights are the whole 100. A new group gets the free
+    assignments that its name fits."""
     rows, start = group_rows(slot.course.assignments), await slot.current()
     columns = ("name", "number", "assignment", "drop", "extra")
     groups = {cells[0]: dict(zip(columns, cells, strict=True)) for cells in rows.read(start)}
@@ -113,13 +165,24 @@ async def read_groups(slot: Slot) -> list[str]:
         elif len(ids) == 1:
             take_out(ids)
             slot.job.taken.add(span)
-    for record in records(slot.take(*columns), lists=("assignment",)):
+    said = _said_of_groups(slot.take(*columns))
+    if _is_whole_total(slot, said):
+        named = {_known(slot.typed(row["name"][0]), groups) for row in said if "name" in row}
+        for name, group in list(groups.items()):
+            if not (name in named or group["extra"] or group["number"] == "0"):
+                del groups[name]
+    for record in said:
+        if len(said) > 1 and record.keys() == {"number"}:
+            return _refuse_half_row(slot, record["number"][0])
         fits = [await assignments_in(slot, span) for span in record.pop("assignment", ())]
         if "name" not in record or any(len(ids) != 1 for ids in fits):
             return slot.give_up()
-        name, ids = _known(slot.typed(record.pop("name")[0]), groups), [each for (each,) in fits]
+        (named_by,) = record.pop("name")
+        name, ids = _known(slot.typed(named_by), groups), [each for (each,) in fits]
+        if len(said) > 1 and name not in groups and "number" not in record:
+            return _refuse_half_row(slot, named_by)
         if name not in groups and not ids:
-            ids = fitting[name] = titled(slot.job.source, name)
+            ids = fitting[name] = _work_called(slot, name)
             # "Labs" takes its work from a new group with a wider name, such as "assignments".
             closed = (key for key in groups if not set(ids) < set(fitting.get(key, ())))
             placed = " ".join(groups[key]["assignment"] for key in closed).split()

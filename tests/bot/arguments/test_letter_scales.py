@@ -17,6 +17,7 @@ GERMAN = {"1,0": 9_500, "1,3": 9_000, "5,0": 0}
     [
         ("A 93, A- 90, B+ 87.5, F", LETTERS),
         ("A 93 A- 90 B+ 87,5 F", LETTERS),
+        ("A ab 93, A- ab 90, B+ ab 87,5, F darunter", LETTERS),
         ("A93,A-90,B+87.5,F", LETTERS),
         ("F 0; B+ 87.5; A− 90; A 93", LETTERS),
         ("A: 93–100%\nA–: 90–92.9%\nB+: 87.5–89.9%\nF: below 87.5%", LETTERS),

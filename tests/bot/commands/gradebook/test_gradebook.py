@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 import zipfile
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, datetime
+from io import BytesIO
+from zipfile import ZipFile
 
 import openpyxl
 import pytest
@@ -526,6 +529,12 @@ def test_no_text_breaks_the_reader_or_names_who_is_not_there(body: str, header: 
         assert str(refused)
     else:
         assert all(each.student in {"ada", "linus"} for each in found.grades)
+
+
+def test_a_cell_of_the_workbook_has_the_digits_that_the_gradebook_shows() -> None:
+    with ZipFile(BytesIO(write_workbook("Gradebook", [[94.15, 90.0, None, 7]]))) as workbook:
+        sheet = workbook.read("xl/worksheets/sheet1.xml").decode()
+    assert re.findall('t="n"><v>(.*?)</v>', sheet) == ["94.15", "90", "7"]
 
 
 def test_the_workbook_has_numbers_and_can_be_imported_again() -> None:
