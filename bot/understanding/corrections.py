@@ -13,6 +13,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense
+from bot.core.i18n import _
 from bot.core.messages import UNDO, Role
 from bot.core.turn.dialog_steps import awaited_text
 from bot.understanding.guess import CANCEL, FLOOR, STAFF_FLOOR, Guess
@@ -31,7 +32,7 @@ LIKELY = 0.5
 SENTENCE_WORDS_MIN = 3
 AT_CARD_MIN = 0.3
 """Below an open card, so likely a correction beats a request to show something."""
-STUDENTS = "students"
+STUDENTS, EDIT = "students", "edit"
 LISTS_OF_STUDENTS = {STUDENTS: {}, "outstanding": {"state": "outstanding"}, "behind": {"behind": "yes"}}
 """For each command, the conditions with which /students lists the same people."""
 _IN_EVERY_LIST = frozenset({"assignment", "section", "search"})
@@ -67,8 +68,8 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     is_meant = corrects or (not dialog.confirmed and _answers(command, asked, message, guess, spans))
     if not (is_meant or listed or (is_at_card and _may_correct_card(command, guess, spans))):
         return _without_values(command, guess) if is_at_card else None
-    if dialog.confirmed and (narrowed := await _narrowed(dialog, message, guess, spans)):
-        return narrowed
+    if dialog.confirmed and (other := await _by_other_command(dialog, intent, message, guess, spans)):
+        return other
     spans = _for_question(command, asked, spans) if asked else spans
     is_wrong_answer = asked and _is_only_later_value(dialog, message.text, spans)
     reading = None if is_wrong_answer else await _changed(dialog, intent, message, guess, spans)
@@ -82,6 +83,28 @@ async def correction_of(dialog: Dialog, message: Message, guess: Guess) -> Readi
     has_other_target = any(arg.name in changed and _names_something(arg) for arg in command.args)
     is_second_request = has_other_target and not (is_meant or guess.family == CORRECTION)
     return None if is_second_request else reading
+
+
+async def _by_other_command(
+    dialog: Dialog, intent: Intent, message: Message, guess: Guess, spans: Sequence[Span]
+) -> Reading | None:
+    """An announcement that has been sent is edited, and not sent again. Words after an import are about what
+    it has saved: they change nothing in it, so the core reads them as a new request."""
+    if not message.recent.is_saved:
+        return await _narrowed(dialog, message, guess, spans)
+    args = message.chat.registry.commands[dialog.command].args
+    if any(meaning_of(arg).sort is Sort.COLUMNS for arg in args if arg.is_word):
+        return Reading(Sense.ANSWER, 1.0)
+    sent = [each for each in message.recent.items if each.startswith("N")]
+    if dialog.command != "announce" or len(sent) != 1 or any(span.tag not in {OLD, NEW} for span in spans):
+        return None
+    changed = await _changed(dialog, intent, message, guess, spans)
+    if changed is None or changed.words.get("text") in {None, "", dialog.words.get("text")}:
+        return None
+    words = {"item": sent[0], "text": changed.words["text"]}
+    return Reading(
+        Sense.COMMAND, guess.probability, EDIT, _(intents()[EDIT].label), EDIT, words, changed.unused
+    )
 
 
 def takes_back(dialog: Dialog, message: Message, guess: Guess) -> bool:

@@ -36,6 +36,7 @@ from bot.understanding.values.items import assignment_items
 from bot.understanding.values.names import items_like
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
+from bot.understanding.waiting_requests import for_waiting_request
 from bot.understanding.wording import frequent_words, is_known
 from protos.shared.words import split
 
@@ -94,6 +95,8 @@ class Message:
                 intent.name, self.text, range(guess.request.start, guess.request.end), spans
             )
         reading = await self.with_values(reading, guess, template, spans)
+        if not name:
+            reading = await for_waiting_request(Source(chat, self.course, self.text), reading, spans)
         return with_own_words(chat, reading, self.words_of(guess)) if reading.command else reading
 
     async def offers(self, *guesses: Guess, besides: str = "") -> list[Reading]:

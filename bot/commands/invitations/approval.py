@@ -32,6 +32,7 @@ from bot.core.blocks import Listing
 from bot.core.declarations.arg_kinds import PeopleArg, TextArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
+from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
@@ -157,6 +158,7 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         N_("Which request, such as J17? Without one, all clear ones. list shows all."),
         parse=_request_or_list,
         required=False,
+        meaning=Meaning(Sort.ITEM, letters="J", unclear_word=LIST),
     ),
     arguments.yes_no_option("new", N_("yes makes a new account for the request.")),
     PeopleArg(

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from functools import cache
-from zoneinfo import available_timezones
+from zoneinfo import ZoneInfo, available_timezones
 
 from bot import arguments
 from bot.arguments.days import BY, day_of
@@ -349,16 +349,24 @@ async def read_hours(slot: Slot) -> list[str]:
 
 @cache
 def _cities() -> dict[str, str]:
-    return {
-        name.rpartition("/")[2]: name for name in sorted(available_timezones(), reverse=True) if "/" in name
-    }
+    """By time zone. Several zones can end in one name."""
+    return {name: name.rpartition("/")[2] for name in sorted(available_timezones()) if "/" in name}
+
+
+def _clock_of(zone: str, now: datetime) -> tuple[timedelta | None, ...]:
+    """Its offsets in the coming year."""
+    return tuple((now + days * _DAY).astimezone(ZoneInfo(zone)).utcoffset() for days in range(366))
 
 
 async def read_zone(slot: Slot) -> list[str]:
+    """If the zones of one name have different clocks, the command lists them and asks."""
     typed = slot.one()
     if offset := re.fullmatch(r"(?:UTC|GMT) ?([+-]\d\d?)(?::00)?", typed.upper()):
         return [f"Etc/GMT{-int(offset[1]):+}"]  # these names have the opposite sign
     # Spain is not Port of Spain.
-    cities = {name: city for city, name in _cities().items() if city[0].lower() == typed[:1].lower()}
+    cities = {name: city for name, city in _cities().items() if city[0].lower() == typed[:1].lower()}
     found = [] if slot.arg.takes(typed) or len(typed) < 4 else names_like(typed, cities)
-    return found if len(found) == 1 else [typed]
+    if len({cities[name] for name in found}) != 1:
+        return [typed]
+    clocks = {_clock_of(name, slot.chat.calendar.now()) for name in found}
+    return [max(found) if len(clocks) == 1 else cities[found[0]]]

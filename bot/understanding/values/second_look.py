@@ -9,11 +9,13 @@ from itertools import pairwise
 from bot.commands.materials.captions import main_files
 from bot.commands.polls.choices import choices_inside
 from bot.core.command import Command
+from bot.core.date_reader import WEEKDAYS
 from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.messages import Role
-from bot.understanding.tags import OLD, UNUSED, Span
+from bot.understanding.tags import NEW, OLD, UNUSED, Span
 from bot.understanding.values.changes import with_changes
+from bot.understanding.values.loose_dates import read_time
 from bot.understanding.values.names import series_like
 from bot.understanding.values.number_words import read_period, start_of_all
 from bot.understanding.values.probes import Probe
@@ -21,10 +23,12 @@ from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
 from protos.shared.name_search import Fit, fit
 from protos.shared.names_nouns import PLURALS
-from protos.shared.words import NEGATIONS, folded, split
+from protos.shared.words import LINKING_WORDS, NEGATIONS, folded, split, words_of
 
 WORDS_MAX = 60
 """A longer message gets no second look."""
+INSTRUCTIONS = "instructions"
+_LISTING = words_of("and also plus then another und auch sowie dann")
 
 
 def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Span]:
@@ -32,10 +36,11 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     # The command's own name sets no switch: "publish it" is not about the FAQ.
     spans = [span for span in spans if span.fixed != "yes" or folded(source.typed(span)) != command.name]
     spans = [_as_whole_kind(probe, span) for span in with_changes(probe, spans)]
+    spans = _with_day_and_time_apart(source, spans)
     if source.words or len(split(source.text)) > WORDS_MAX:
         return spans
     spans = _with_team_names(probe, _without_shared_title(probe, _with_whole_lists(source, spans)))
-    spans = _without_existing_titles(probe, _with_removals(probe, spans))
+    spans = _with_task(probe, _without_existing_titles(probe, _with_removals(probe, spans)))
     spans = _with_whole_question(probe, _with_reworded(probe, spans))
     spans = [_as_day(probe, span, spans) for span in spans]
     return [_as_switch(probe, _as_series(probe, span)) for span in spans]
@@ -91,6 +96,40 @@ def _without_existing_titles(probe: Probe, spans: list[Span]) -> list[Span]:
     titles = [span for span in spans if span.tag == "title"]
     old = [span for span in titles if folded(probe.source.typed(span)) in existing]
     return [replace(span, tag=UNUSED) if span in old else span for span in spans] if old != titles else spans
+
+
+def _with_task(probe: Probe, spans: list[Span]) -> list[Span]:
+    """A further assignment is listed with the first, is named like it, or has values of its own. Any other
+    title is a part of the task: "add Lab 2, 10 points, write a parser"."""
+    titles, text = [span for span in spans if span.tag == "title"], probe.source.text
+    tags = [span.tag for span in spans if span not in titles]
+    if len(titles) != 2 or not probe.command.arg(INSTRUCTIONS) or len(set(tags)) < len(tags):
+        return spans
+    first, second = ({word.text for word in split(probe.source.typed(span))} for span in titles)
+    before = max(span.end for span in spans if span.start < titles[1].start)
+    lead = re.split(r"[,;:.\n]", text[before : titles[1].start])[-1].lstrip()
+    words = {word.text for word in split(lead)}
+    if first & second or words & _LISTING or not words - LINKING_WORDS:
+        return spans
+    task = Span(UNUSED if INSTRUCTIONS in tags else INSTRUCTIONS, titles[1].start - len(lead), titles[1].end)
+    return [task if span == titles[1] else span for span in spans]
+
+
+def _with_day_and_time_apart(source: Source, spans: list[Span]) -> list[Span]:
+    """In "I meant Thursday at 2pm", each replaces its like in the text."""
+    if any(span.tag == OLD for span in spans):
+        return spans
+    found: list[Span] = []
+    for span in spans:
+        parts = re.fullmatch(r"(\w+),? (?:at |um )?(.+)", source.text[span.start : span.end])
+        if span.tag == NEW and parts and parts[1].lower() in WEEKDAYS and read_time(parts[2]):
+            found += (
+                replace(span, start=span.start + parts.start(n), end=span.start + parts.end(n))
+                for n in (1, 2)
+            )
+        else:
+            found.append(span)
+    return found
 
 
 def _with_reworded(probe: Probe, spans: list[Span]) -> list[Span]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from bot.core.declarations.meanings import Sort
 from bot.understanding.tags import Span
@@ -26,6 +27,8 @@ def without_strays(job: Job, clause: Sequence[Span]) -> list[Span]:
             recent = job.source.recent
             if probe.sort(name) is Sort.ITEM or probe.values(name).issuperset(recent.people):
                 job.taken.add(span)
+        elif span.fixed == "that" and any(_is_all_of(probe, span, other) for other in clause):
+            job.taken.add(span)
         elif not any(_gives_way(probe, span, other) for other in others):
             kept.append(span)
     return kept
@@ -38,6 +41,17 @@ def _antecedent(probe: Probe, pronoun: Span, others: Sequence[Span]) -> Span | N
         return None
     between = probe.source.text[before[-1].end : pronoun.start]
     return before[-1] if re.search(r"\w.*[,.;:]|[.;:]", between) or len(between.split()) > 3 else None
+
+
+def _is_all_of(probe: Probe, pronoun: Span, other: Span) -> bool:
+    """ "Them all" is one value, and not two."""
+    (_start, end), (start, _end) = sorted([(pronoun.start, pronoun.end), (other.start, other.end)])
+    is_beside = probe.source.text[end:start].strip() in {"", "of"}
+    return (
+        other.tag == f"{pronoun.slot}=all"
+        and is_beside
+        and probe.sort(replace(pronoun, tag=pronoun.slot)) is Sort.ITEM
+    )
 
 
 def _gives_way(probe: Probe, span: Span, other: Span) -> bool:
