@@ -11,6 +11,7 @@ from bot.core.command import Command
 from bot.core.dates import elapsed
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Recent, Sense
+from bot.core.dialogs.access import needs_teaching
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Role
@@ -94,9 +95,10 @@ class Message:
             spans = with_shown_list(
                 intent.name, self.text, range(guess.request.start, guess.request.end), spans
             )
-        reading = await self.with_values(reading, guess, template, spans)
-        if not name:
-            reading = await for_waiting_request(Source(chat, self.course, self.text), reading, spans)
+        if not needs_teaching(command, chat.roles):  # its refusal offers /teach, whatever the values
+            reading = await self.with_values(reading, guess, template, spans)
+            if not name:
+                reading = await for_waiting_request(Source(chat, self.course, self.text), reading, spans)
         return with_own_words(chat, reading, self.words_of(guess)) if reading.command else reading
 
     async def offers(self, *guesses: Guess, besides: str = "") -> list[Reading]:

@@ -14,8 +14,9 @@ from bot.chat import Chat
 from bot.client import Register
 from bot.core.chat_state import Dialog
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.roles import STUDENTS
+from bot.core.declarations.roles import ADMINISTRATORS, STUDENTS
 from bot.core.declarations.understanding import Reading, Recent, Sense
+from bot.core.dispatch.plain_messages import NO_UNDO, may_be_table
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
@@ -29,6 +30,7 @@ from bot.understanding.guess import CANCEL, FLOOR, FOR_INSTRUCTORS, REGRADE, SEC
 from bot.understanding.hidden_requests import may_create_assignment, with_hidden_request
 from bot.understanding.intents import CORRECTION, NONE, QUESTION, family, intents
 from bot.understanding.message import OFFERED_MIN, Message
+from bot.understanding.moved_material import CHANGE_WEEK, UPLOAD, moved_material
 from bot.understanding.named_group import group_after, with_named_group
 from bot.understanding.passwords import (
     is_password,
@@ -44,11 +46,12 @@ from bot.understanding.tagger.model import Tagged, load_tagger
 from bot.understanding.tags import ORDER
 from bot.understanding.text_orders import text_openings
 from bot.understanding.values import Source
+from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.items import titled
 from bot.understanding.values.quotations import is_quoted
 from bot.understanding.wording import everyday_words, example_words, frequent_words, wording_of
 from protos.shared.typed_text import has_code
-from protos.shared.words import NEGATIONS, split
+from protos.shared.words import LINKING_WORDS, NEGATIONS, split
 
 MATERIALS, ASSIGNMENTS, UNDO = "materials", "assignments", "undo"
 PERSONAL, ANONYMOUS = "ask_instructor.personal", "ask_instructor.private"
@@ -61,6 +64,10 @@ REVIVING_MIN = 0.9
 """A less likely correction does not bring back the values of a cancelled card."""
 CHANGE_ASSIGNMENT = "changeassignment"
 OTHER_ROLE_MIN = 0.9
+TEACHING_MIN = 0.6
+"""An administrator who does not teach has few commands, and can get the others with one tap."""
+SUBMIT, SUBMISSIONS, IMPORT_GRADES = "submit", "submissions", "importgrades"
+TAKING_BACK_MIN = HAND_IN_MIN = 0.6
 ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
 CAPTION_MIN = 0.25
 """Among the commands for files, this is enough for one whose assignment the caption names."""
@@ -104,16 +111,15 @@ class Reader:
         if open_dialog:
             allowed.discard(UNDO)  # "go back" is about that dialog, which has saved nothing yet
         elif is_staff:
-            allowed |= _meant_for_administrator(tagged, allowed)
+            allowed |= _meant_for_other_role(tagged, allowed, chat.roles)
         whole = Guess(tagged.whole(allowed), is_staff)
         parts = [Guess(request, is_staff) for request in tagged.requests(allowed)]
         if any(map(tells_password, parts)) or await is_password(message, whole, open_dialog):
             return Reading(Sense.SECRET, 1.0)
         if whole.family == CORRECTION and whole.probability < REVIVING_MIN and _was_given_up(chat, dialog):
             return await self.read(chat, line)
-        may_correct = open_dialog or (situation.last_command and not _LATE_ANSWER.fullmatch(line))
-        if dialog and may_correct and (correction := await self._correction(dialog, message, whole)):
-            return correction
+        if following := await self._after_last(dialog, message, whole, allowed):
+            return following
         chosen = await answer_to_choice(message, whole) if dialog is None else None
         if open_dialog is None and (chosen := chosen or await practice_without(message, whole)):
             return chosen
@@ -122,14 +128,32 @@ class Reader:
         if all(is_quoted(line, each.request.start) for each in parts[1:]) or _are_one(message, parts, whole):
             parts = []
         whole = _adjusted(message, whole, allowed)
-        if is_staff and chat.incoming.files and not open_dialog and (meant := _as_caption(message, allowed)):
-            whole, parts = meant, []
+        if chat.incoming.files and not open_dialog:
+            meant = _as_caption(message, allowed) if is_staff else _as_hand_in(message, whole, allowed)
+            whole, parts = (meant, []) if meant else (whole, parts)
         reading = await _new_request(message, whole, parts, open_dialog)
         reading = reading and _for_replaced_sheet(message, reading, allowed)
+        reading = reading and _without_cut_title(message, whole, reading)
         reading = reading and await _for_coming_excuse(message, whole, reading)
         if reading and UNDO in allowed:
             reading = _for_last_change(message, whole, reading)
         return await self._checked(message, whole, reading, allowed)
+
+    async def _after_last(
+        self, dialog: Dialog | None, message: Message, whole: Guess, allowed: Set[str]
+    ) -> Reading | None:
+        """Reads a message that changes the open dialog, or something that is saved already."""
+        if dialog and not dialog.confirmed:
+            return await self._correction(dialog, message, whole)
+        if CHANGE_WEEK in allowed and (moved := await moved_material(message, whole)):
+            return moved
+        if not whole.is_staff and (taken_back := await _after_hand_in(message, allowed)):
+            return taken_back
+        if dialog is None or not command_before(dialog) or _LATE_ANSWER.fullmatch(message.text):
+            return None
+        return await self._correction(dialog, message, whole) or await self._after_remark(
+            dialog, message, whole
+        )
 
     async def _correction(self, dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
         """If the last request cannot take the words, they may be a new one: "make it three days later"."""
@@ -146,6 +170,19 @@ class Reader:
             return correction
         new = await self._read(message.chat, message.text, None)
         return new if new and new.sense is Sense.COMMAND and new.words and not new.unused else correction
+
+    async def _after_remark(self, dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
+        """In "wrong file, take it down", the first words make a request look like a correction."""
+        remark, _comma, request = message.text.partition(",")
+        if not (whole.is_staff and whole.family == CORRECTION and request.strip()) or whole.is_sure:
+            return None
+        if message.tagged.spans(whole.request, f"/{dialog.command}"):
+            return None
+        new = await self._read(message.chat, request.strip(), None)
+        if new is None or new.sense is not Sense.COMMAND or new.probability < FLOOR or not new.words:
+            return None
+        is_rival = whole.probability_of(family(new.intent)) >= OFFERED_MIN
+        return replace(new, unused=(remark, *new.unused)) if is_rival else None
 
     async def _answer_as_sentence(self, dialog: Dialog, message: Message, whole: Guess) -> Reading | None:
         """The tagger does not know what was asked. So an answer that it is unsure of is completed to a first
@@ -208,12 +245,29 @@ async def _opened_assignment(chat: Chat, line: str, dialog: Dialog | None) -> st
     return next((assignment.id for assignment in course.assignments if [assignment.id] == meant), "")
 
 
-def _meant_for_administrator(tagged: Tagged, allowed: Set[str]) -> set[str]:
-    """The administrators' intent that the message surely has, if any. Its refusal says whom to ask, whereas
-    the closest of the user's own commands would only mislead."""
-    others = {name for name, intent in intents().items() if intent.roles == {Role.ADMINISTRATOR}} - allowed
+def _meant_for_other_role(tagged: Tagged, allowed: Set[str], roles: Set[Role]) -> set[str]:
+    """The intent of the other staff role that the message has, if any. Its refusal says whom to ask, or
+    offers /teach, whereas the closest of the user's own commands would only mislead."""
+    role, floor = (
+        (Role.INSTRUCTOR, TEACHING_MIN) if roles == ADMINISTRATORS else (Role.ADMINISTRATOR, OTHER_ROLE_MIN)
+    )
+    others = {
+        name for name, intent in intents().items() if intent.roles == {role} and intent.templates
+    } - allowed
     name, share = tagged.whole({*allowed, *others}).ranked[0]
-    return {name} if name in others and share >= OTHER_ROLE_MIN else set()
+    return {name} if name in others and share >= floor else set()
+
+
+async def _after_hand_in(message: Message, allowed: Set[str]) -> Reading | None:
+    """Students have no /undo. One who wants to take back their work learns how to replace it."""
+    is_below_receipt = message.recent.is_saved and SUBMISSIONS in message.recent.buttons
+    if not is_below_receipt or message.chat.incoming.files:
+        return None
+    guess = Guess(message.tagged.whole({*allowed, UNDO}), is_staff=False)
+    if guess.family != UNDO or guess.probability < TAKING_BACK_MIN or guess.may_be_personal:
+        return None
+    others = [*await new_attempt(message, guess), *await message.question(guess)]
+    return Reading(Sense.REMARK, guess.probability, UNDO, str(NO_UNDO), others=others)
 
 
 def _was_given_up(chat: Chat, dialog: Dialog | None) -> bool:
@@ -241,7 +295,36 @@ def _as_caption(message: Message, allowed: Set[str]) -> Guess | None:
             others = (each for each in guess.request.ranked if each[0] != name)
             ranked = [(name, max(share, STAFF_FLOOR)), *others]
             return replace(guess, request=replace(guess.request, ranked=ranked))
+    if not guess.is_sure and _may_be_grades(message):
+        # Without a table, "final exam scores" is a question about the rules of the course.
+        rival = Guess(
+            message.tagged.whole({NONE, *(name for name in with_files if family(name) != QUESTION)}),
+            is_staff=True,
+        )
+        if rival.family == IMPORT_GRADES and rival.probability > 1 / 2:
+            return rival
     return guess if guess.is_sure else None
+
+
+def _may_be_grades(message: Message) -> bool:
+    incoming = message.chat.incoming
+    named = assignments_named_in(Source(message.chat, message.course, message.text))
+    return bool(named) and may_be_table(incoming.files) and not incoming.ends_with_question_mark
+
+
+def _as_hand_in(message: Message, whole: Guess, allowed: Set[str]) -> Guess | None:
+    """Nobody sends a file to be shown a list. So where a student's caption names their assignment, only
+    questions and other writes compete with a hand-in."""
+    if SUBMIT not in allowed or whole.is_sure or message.chat.incoming.ends_with_question_mark:
+        return None
+    rivals = {name for name in allowed if intents()[name].saves or family(name) in {NONE, QUESTION}}
+    guess = Guess(message.tagged.whole(rivals), is_staff=False)
+    if guess.intent.name != SUBMIT or guess.probability < HAND_IN_MIN or guess.may_be_personal:
+        return None
+    if [*map(len, message.assignments_named(guess, SUBMIT))] != [1]:
+        return None
+    ranked = [(SUBMIT, max(guess.probability, FLOOR)), *guess.request.ranked[1:]]
+    return replace(guess, request=replace(guess.request, ranked=ranked))
 
 
 def _for_replaced_sheet(message: Message, reading: Reading, allowed: Set[str]) -> Reading:
@@ -263,6 +346,23 @@ def _for_replaced_sheet(message: Message, reading: Reading, allowed: Set[str]) -
         label=_(intents()[CHANGE_ASSIGNMENT].label),
         words={"assignment": assignments[0], "field": "files", "value": "new"},
     )
+
+
+def _without_cut_title(message: Message, whole: Guess, reading: Reading) -> Reading:
+    """An unsure title that is half of a usual term, as in "lecture notes", is none. The file has a name."""
+    if reading.intent != UPLOAD or reading.more_rows or reading.later_parts:
+        return reading
+    for span in message.tagged.spans(whole.request, UPLOAD):
+        term = [word.text for word in split(message.text[span.start :])[:2]]
+        is_half = (
+            len(term) == 2 and reading.words.get(span.tag, "") == term[0] and term[1] not in LINKING_WORDS
+        )
+        is_usual = is_half and any(" ".join(term) in example for example in intents()[UPLOAD].examples)
+        if span.tag == "title" and span.probability < FLOOR and is_usual:
+            return replace(
+                reading, words={arg: word for arg, word in reading.words.items() if arg != span.tag}
+            )
+    return reading
 
 
 async def _for_coming_excuse(message: Message, whole: Guess, reading: Reading) -> Reading | None:

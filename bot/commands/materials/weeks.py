@@ -7,13 +7,20 @@ from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.weeks import MORNING, NOW, week_name, week_word
+from bot.arguments.weeks import MORNING, NOW, week_name, week_named, week_word
 from bot.chat import Chat
-from bot.client import Event, NewWeekPublication, Scheduled, Week
+from bot.client import Event, Material, NewMaterialVersion, NewWeekChange, NewWeekPublication, Scheduled, Week
 from bot.client.weeks import week_id
 from bot.commands.materials import router
 from bot.commands.materials.materials import UPLOADS_MAX
-from bot.commands.materials.outline import Outline, OutlineGroup, read_outline, set_week_title, why_stopped
+from bot.commands.materials.outline import (
+    Outline,
+    OutlineGroup,
+    read_outline,
+    set_week_title,
+    store_guessed_weeks,
+    why_stopped,
+)
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
 from bot.commands.materials.week_files import Addition, add_files, files_button, preview_files
 from bot.commands.routing import Notice, menu_button
@@ -30,9 +37,12 @@ from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_PUBLISH
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
 from bot.core.messages import FileRef, Reply
+from bot.core.previews.effects import unconfirmed
+from bot.core.previews.write_reports import outside_undo
 from bot.core.richtext import lines
 from bot.replies import PAGE, as_current_state, button, card, paginate, saved_card
 from bot.replies.publication import unpublish_buttons
+from bot.settings.materials import content_of
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
 
@@ -49,6 +59,7 @@ _SEND = N_("Please send the files of the week, such as PDFs, slides or videos.")
 class WeekArgs(Prepared):
     page: int | None
     add: bool | None
+    material: str | None
     week: str | None
     title: str | None
     files: tuple[FileRef, ...]
@@ -57,6 +68,8 @@ class WeekArgs(Prepared):
 async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
     if values["files"]:
         return await preview_files(chat, values["week"], values["files"])
+    if values["material"] and values["week"]:
+        return NoCard(Addition((await read_outline(chat)).number_of(values["week"])).prepared)
     if values["title"]:
         outline = await read_outline(chat)
         number = outline.number_of(values["week"]) if values["week"] else outline.number_for(values["title"])
@@ -71,6 +84,7 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
     MAY_PUBLISH,
     PAGE,
     ButtonOption("add", arguments.yes_or_no),
+    ButtonOption("material", arguments.item_id("M")),
     replace(_WEEK, required=False),
     Option("title", N_("What is its title?"), parse=arguments.bounded(TITLE_CHARACTERS_MAX)),
     OptionalFiles(
@@ -87,11 +101,13 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
         label=N_("Add anyway"),
     ),
     label=N_("Weeks"),
-    only_shows=lambda chat, values: not (values["title"] or values["files"]),
+    only_shows=lambda chat, values: not (values["title"] or values["files"] or values["material"]),
 )
 async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["files"]:
         return await add_files(chat, Addition.read(values[PREPARED]), values["files"], values["title"])
+    if values["material"] and values["week"]:
+        return await _move(chat, values["material"], Addition.read(values[PREPARED]).week)
     if values["title"]:
         await set_week_title(chat, Addition.read(values[PREPARED]).week, values["title"])
     outline = await read_outline(chat)
@@ -100,6 +116,21 @@ async def week(chat: Chat, values: WeekArgs) -> Reply:
     if values["week"]:
         return _week_card(outline, outline.number_of(values["week"]), values["page"]).at("materials")
     return _list(outline, values["page"]).at("materials")
+
+
+async def _move(chat: Chat, material_id: str, number: int) -> Reply:
+    """A topic that only names the old week is replaced. A folder keeps its own."""
+    old = await chat.lms.get(Material, material_id)
+    await store_guessed_weeks(chat, [(await read_outline(chat)).week(number)])
+    await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(number), item_ids=[material_id]))
+    if old.file and not (old.withdrawn or old.placement.path) and week_named(old.topic) not in {None, number}:
+        new = replace(content_of(old), topic=week_name(number, ""), silent=True)
+        with unconfirmed(), outside_undo():
+            await chat.lms.upload_again(old.id, old.file)
+            await chat.lms.post(
+                f"{chat.request_id}-topic", NewMaterialVersion(material_id=old.id, material=new)
+            )
+    return replace(_week_card(await read_outline(chat), number, None), saved=True)
 
 
 def _list(outline: Outline, page: int | None) -> Reply:

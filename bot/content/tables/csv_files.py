@@ -10,6 +10,7 @@ import codecs
 import csv
 import io
 import re
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 
@@ -115,9 +116,17 @@ def read(content: bytes) -> ImportedTable:
     columns = _columns(rows[0])
     problems: list[Problem] = []
     found = [_with_all_columns(row, len(columns), problems) for row in rows[1:]]
+    if len(problems) > PROBLEMS_SHOWN and _is_prose(rows):
+        raise BadFiles(_("This file is a text, not a table. Nothing was changed."))
     if problems:
         raise BadSheet(problems)
     return ImportedTable(columns, tuple(found), remark)
+
+
+def _is_prose(rows: Sequence[Row]) -> bool:
+    """Most rows of a table have the same number of cells, also if its column names are faulty."""
+    widths = Counter(len(row.cells) for row in rows if len(row.cells) > 1)
+    return 2 * max(widths.values(), default=0) < len(rows)
 
 
 def write(rows: Iterable[Sequence[str]], unescaped: str = "") -> bytes:

@@ -11,6 +11,7 @@ import asyncio
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from pathlib import PurePosixPath
 
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import NEXT_MESSAGE, OUT_OF_SIGHT, Dialog
@@ -20,7 +21,7 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener, MayBeAnswer
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.declarations.roles import STUDENTS
+from bot.core.declarations.roles import ADMINISTRATORS, STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs.answers import UNREADABLE, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
@@ -33,7 +34,7 @@ from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.memory.last_message import AwaitedFiles
-from bot.core.messages import UNDO
+from bot.core.messages import UNDO, FileRef
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Call
 from bot.core.parsing.vocabulary import cancels, confirms, is_button_word, is_short, is_undo_label
@@ -44,7 +45,7 @@ from bot.core.turn.recent import needs_whole_list, with_whole_list
 from protos.shared.scripts import word_count
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
-_NO_UNDO = N_(
+NO_UNDO = N_(
     "This cannot be undone. To replace a submission, hand in again. For anything else, ask your instructor."
 )
 
@@ -64,6 +65,7 @@ NOTE_SECONDS = 5.0
 """In an outage, the buttons below a held message wait so long for its note."""
 END_CHECK_SECONDS = 5.0
 """In an outage, a message waits so long to learn whether its prompt has ended, or what its files are for."""
+_TABLE_ENDINGS = frozenset({"", ".csv", ".tsv", ".tab", ".txt", ".xls", ".xlsx", ".xlsm", ".ods", ".zip"})
 _CORRECTIONS = frozenset({Sense.WRONG_ITEM, Sense.WRONG_COMMAND})
 
 
@@ -96,7 +98,7 @@ class PlainMessages:
         """The word on the button needs no model, also not for a user who has no such button."""
         if self.conversation.roles & self._registry.commands[UNDO].roles:
             return Reading(Sense.COMMAND, 1.0, UNDO, _("Undo"), UNDO)
-        return Reading(Sense.REMARK, 1.0, UNDO, str(_NO_UNDO))
+        return Reading(Sense.REMARK, 1.0, UNDO, str(NO_UNDO))
 
     async def handle(self, line: str, expired: Dialog | None = None) -> None:
         """Handles a message for which no dialog waits."""
@@ -585,6 +587,13 @@ class PlainMessages:
             await self.starter.start(
                 parser.parse_button(last.call, self._registry.arg_names(last.call)), expired
             )
+        elif self.conversation.roles == ADMINISTRATORS and not may_be_table(self._incoming.files):
+            why = _(
+                "I import people only from a CSV file or Excel workbook. Only instructors can publish "
+                "materials."
+            )
+            hint = _("To become an instructor as well, choose /teach.")
+            await self.runner.refuse(f"{why} {hint}", *self.starter.teach_buttons())
         elif len(commands) == 1 and await self._only_names_item(commands[0], caption):
             await self.starter.start(Call(commands[0].name, "".join(item.values()) or caption), expired)
         elif (
@@ -636,6 +645,11 @@ class PlainMessages:
             is_spoken = any(file.media_type.startswith("audio/") for file in self._incoming.files)
             return is_spoken and self._registry.understanding is not None
         return bool(reading and reading.question) and not collector.args[0].takes(caption)
+
+
+def may_be_table(files: Sequence[FileRef]) -> bool:
+    """By their names. An archive may be the export of another system."""
+    return all(PurePosixPath(file.name).suffix.lower() in _TABLE_ENDINGS for file in files)
 
 
 def _lacks_text(command: Command, dialog: Dialog) -> bool:

@@ -15,11 +15,13 @@ from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
 from bot.core.dialogs.answers import OLD_BUTTON, AnswerHandler
 from bot.core.dialogs.dialog_runner import DialogRunner
+from bot.core.dialogs.failures import buttons_for
 from bot.core.dispatch.prompts import words_of_call
 from bot.core.drafts.draft_versions import version_of
 from bot.core.drafts.drafts import Drafts
 from bot.core.errors import LmsError
 from bot.core.i18n import _
+from bot.core.messages import Button
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, Call
 from bot.core.parsing.vocabulary import cancels
@@ -91,6 +93,10 @@ class CommandStarter:
             self._runner.reports_bad_values = True
         return None
 
+    def teach_buttons(self) -> list[Button]:
+        names = self._commands.keys() & {"teach"}
+        return buttons_for(self._conversation.registry, names, self._conversation.roles)
+
     def new_dialog(self, command: Command, intent: str = "", suffix: str = "") -> Dialog:
         return self._conversation.new_dialog(command, self._now, intent, suffix)
 
@@ -120,7 +126,8 @@ class CommandStarter:
         if not error and given.surplus and not takes_secret:
             error = too_many_words(given.surplus, command.example)
         if error:
-            await self._runner.refuse(error)
+            may_teach = self._incoming.private and access.needs_teaching(command, self._conversation.roles)
+            await self._runner.refuse(error, *(self.teach_buttons() if may_teach else ()))
             await self.ask_secret_again()
             return
         await self._suspend_dialog(command, given.words, code=code)

@@ -1,0 +1,76 @@
+"""Reads "move the slides to week 2". The tagger has no such intent, and takes it for a request about the
+week, for an upload, or for a correction of the last upload."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.arguments.titles import id_of
+from bot.arguments.weeks import week_meant, week_named, week_of
+from bot.core.declarations.understanding import Reading, Sense
+from bot.core.i18n import _
+from bot.understanding.guess import Guess
+from bot.understanding.intents import CORRECTION, intents
+from bot.understanding.message import Message
+from bot.understanding.tags import EXCEPT, Span
+from protos.shared.words import NEGATIONS, split
+
+CHANGE_WEEK, PUBLISH_WEEK, UPLOAD = "change_week", "publish_week", "upload"
+WORDS_MAX = 16
+
+
+async def moved_material(message: Message, whole: Guess) -> Reading | None:
+    """None unless the only values are a material and, after it, a week in which it is not."""
+    if not _may_be_move(message, whole):
+        return None
+    name, text = whole.intent.name, message.text
+    is_correction = name == CORRECTION
+    spans = message.tagged.spans(whole.request, f"/{UPLOAD}" if is_correction else name)
+    week = week_named(text[spans[-1].start : spans[-1].end]) if spans else None
+    if week is None or any(span.arg == EXCEPT for span in spans):
+        return None
+    item, place = _material_in(message, spans[-1].start)
+    if any(span.start not in place and not _is_week_of(message, span, item) for span in spans[:-1]):
+        return None
+    if is_correction and not item:
+        item = _only([each for each in message.recent.items if each.startswith("M")])
+    moved = next((each for each in message.course.materials if each.id == item), None)
+    if moved is None or week_of(moved) == week_meant(str(week), message.course.week_titles):
+        return None
+    label, values = _(intents()[CHANGE_WEEK].label), {"week": str(week), "material": item}
+    reading = Reading(Sense.COMMAND, whole.probability, CHANGE_WEEK, label, "week", values)
+    return replace(reading, others=await message.offers(whole, besides=CHANGE_WEEK))
+
+
+def _may_be_move(message: Message, whole: Guess) -> bool:
+    name, words, last = whole.intent.name, split(message.text), message.recent.request
+    if message.chat.incoming.files or len(words) > WORDS_MAX or any(word.text in NEGATIONS for word in words):
+        return False
+    if name == CORRECTION:
+        return bool(last and last.command == UPLOAD and message.recent.is_saved)
+    return name in {CHANGE_WEEK, PUBLISH_WEEK} or (name == UPLOAD and not whole.is_sure)
+
+
+def _material_in(message: Message, end: int) -> tuple[str, range]:
+    """The id of the material with the longest title before `end`, and where that is."""
+    words = split(message.text[:end])
+    places = (range(first.start, last.end) for at, first in enumerate(words) for last in words[at:])
+    for place in sorted(places, key=len, reverse=True):
+        typed = message.text[place.start : place.stop]
+        has_id = any(each.id == typed for each in message.course.materials)
+        if item := typed if has_id else id_of(typed, message.course.materials):
+            return item, place
+    return "", range(0)
+
+
+def _is_week_of(message: Message, span: Span, item: str) -> bool:
+    """The first week in "from week 3 to week 2"."""
+    week = week_named(message.text[span.start : span.end])
+    return week is not None and any(
+        each.id == item and week_of(each) == week for each in message.course.materials
+    )
+
+
+def _only(ids: Sequence[str]) -> str:
+    return ids[0] if len(set(ids)) == 1 else ""
