@@ -45,7 +45,8 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
         if reading is None:
             unread += [] if part.intent.reply else [message.words_of(part)]
         elif reading.sense is Sense.UNCLEAR:
-            return reading
+            others = [message.words_of(each) for each in parts if each is not part and not each.intent.reply]
+            return _leaving_out(reading, others)
         elif readings and (both := _as_one_change(message, readings[-1], reading)):
             readings[-1] = replace(both, part=f"{both.part} {message.words_of(part)}")
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
@@ -67,6 +68,12 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
     if any(message.chat.registry.commands[each.command].takes_secret for each in readings):
         return chain  # words beside a password may be one
     return chain and replace(chain, unused=(*chain.unused, *unread))
+
+
+def _leaving_out(refusal: Reading, other_parts: Sequence[str]) -> Reading:
+    """The buttons of a refusal go on with that request alone, so their cards name the other parts."""
+    offers = [replace(each, unused=(*each.unused, *other_parts)) for each in refusal.others]
+    return replace(refusal, others=offers)
 
 
 def needs_assignment(command: Command) -> bool:

@@ -14,7 +14,7 @@ from protos.shared.words import words_of
 
 _TITLES = TITLES | words_of("mx sir dame rev ing dring dipling med rer nat phil habil")
 _SUFFIXES = words_of("jr sr jnr snr ii iii iv phd md msc bsc mba esq")
-_PARTICLES = words_of(
+PARTICLES = words_of(
     "al bin binti da das de del della den der di do dos du el la las le los ten ter van vom von zu zum zur"
 )
 _ASIDE = re.compile(r'\([^()]*\)|"[^"]*"|“[^“”]*”')
@@ -55,7 +55,7 @@ def _family_and_given(name: str) -> tuple[str, str]:
     else:
         family, given = _split(_without_titles(first or after_comma or _words(name)))
     # As in libraries, "van Dijk" is under D, and "Van Dyke" under V.
-    while len(family) > 1 and family[0].plain in _PARTICLES and family[0].is_lower:
+    while len(family) > 1 and family[0].plain in PARTICLES and family[0].is_lower:
         given.append(family.pop(0))
     return " ".join(word.plain for word in family), " ".join(word.plain for word in given)
 
@@ -91,7 +91,7 @@ def _split(words: list[_Word]) -> tuple[list[_Word], list[_Word]]:
     if capitals and not all(word.is_upper for word in names):
         return capitals, [word for word in words if word not in capitals]
     start = end - 1
-    while start > 1 and names[start - 1].plain in _PARTICLES:
+    while start > 1 and names[start - 1].plain in PARTICLES:
         start -= 1
     return names[start:], names[:start] + additions
 

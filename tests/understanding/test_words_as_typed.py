@@ -125,6 +125,8 @@ async def test_a_person_gets_every_word_but_the_address(course: Course, seed: in
         ("tell prof", " Sorry,"),
         ("", "The professor said that"),
         ("ask Professor Lindqvist nicely", ""),
+        ("let Professor del Río know", ""),
+        ("let Professor van der Berg know", ""),
     ],
 )
 def test_an_order_ends_before_the_writers_own_words(order: str, more: str) -> None:

@@ -113,6 +113,7 @@ async def _described(slot: Slot) -> list[str]:
     if is_title and set(letters) & set("AM") and not slot.meaning.unclear_word:
         typed = slot.typed(said[0])
         if not ids or len(called(typed, {entry.id: entry.text for entry in found})) > 1:
+            slot.give_up(said[1:])
             return [typed]  # the command says that there is none, or asks which
     if not slot.meaning.unclear_word:
         slot.give_up(span for span in slot.spans if not span.fixed and (not ids or span.part == "topic"))

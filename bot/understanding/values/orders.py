@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from functools import cache
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from bot.understanding.text_orders import Orders, begins_text, last_order_words, orders_of, words_in
 from bot.understanding.wording import is_known, trained_wording
-from protos.shared.words import NEGATIONS, split, words_of
+from protos.shared.name_order import PARTICLES
+from protos.shared.words import NEGATIONS, Word, split, words_of
 
 _LINK = re.compile(r":(?!\d)| [-–—] |\b(?:that|dass)\b")
 _WORD_OF_GAP = re.compile(r"""(?<!\S)(?!['’]s\b)[-+("“„']*\w[\w'’]*""")
@@ -51,13 +53,25 @@ def end_of_order(order: str) -> int:
         return words[named].end
     link = _LINK.search(order, words[named].end)
     end = link.end() if link else len(order)
-    has_surname = not is_known(words[named + 1].text)
-    for word in words[named + 1 + has_surname :]:
+    name_end = named + _surname_length(order, words[named + 1 :])
+    for word in words[name_end + 1 :]:
         if word.text.isalnum() and word.end <= end and word.text not in _after_recipient():
             if all(each.text in _ARTICLES for each in words[:named]):
                 return 0  # "the professor said that" is no order
-            return end if link and link[0] == ":" else words[named + has_surname].end
+            return end if link and link[0] == ":" else words[name_end].end
     return end
+
+
+def _surname_length(order: str, words: Sequence[Word]) -> int:
+    """The words of the surname with which these begin. That is one with particles, such as "del Río", or an
+    unknown word. But an unknown word without a capital is no name if such a surname follows."""
+
+    def with_particles(start: int) -> int:
+        count = len([*takewhile(lambda word: word.text in PARTICLES, words[start:-1])])
+        return count + 1 if count and order[words[start + count].start].isupper() else 0
+
+    is_stray = order[words[0].start].islower() and with_particles(1)
+    return with_particles(0) or int(not (is_known(words[0].text) or is_stray))
 
 
 def goes_on_with_order(before: str, word: str) -> bool:

@@ -307,6 +307,8 @@ async def read_new_name(slot: Slot) -> list[str]:
     username, name = slot.arg.parse(slot.earlier) if slot.arg.takes(slot.earlier) else ("", "")
     name = slot.one() or name
     if slot.has("first", "last"):
+        if slot.has("") and " " not in name:  # the other half of the name
+            name = " ".join(slot.words("first", "", "last"))
         stored = (user.display_name for user in slot.course.users if user.username == slot.subject)
         if not (words := (name or next(stored, "")).split()):
             return []

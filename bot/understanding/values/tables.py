@@ -347,5 +347,7 @@ async def read_columns(slot: Slot) -> list[str]:
             return slot.give_up()
         columns[ids[0]] = slot.typed(record["name"][0])
     spans = slot.take("student", "username", "name", "section")
-    columns |= {span.part: slot.typed(span) for span in spans if span not in paired}
+    last = {span.part: span for span in spans if span not in paired}
+    slot.give_up(span for span in spans if span not in (*paired, *last.values()))
+    columns |= {part: slot.typed(span) for part, span in last.items()}
     return [", ".join(f"{content}: {heading}" for content, heading in columns.items())]
