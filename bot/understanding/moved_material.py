@@ -33,6 +33,8 @@ async def moved_material(message: Message, whole: Guess) -> Reading | None:
     item, place = _material_in(message, spans[-1].start)
     if any(span.start not in place and not _is_week_of(message, span, item) for span in spans[:-1]):
         return None
+    if item and text[place.stop : spans[-1].start].strip().lower() in {"and", "und"}:
+        return None
     if is_correction and not item:
         item = _only([each for each in message.recent.items if each.startswith("M")])
     moved = next((each for each in message.course.materials if each.id == item), None)

@@ -66,6 +66,7 @@ CHANGE_ASSIGNMENT = "changeassignment"
 OTHER_ROLE_MIN = 0.9
 TEACHING_MIN = 0.6
 """An administrator who does not teach has few commands, and can get the others with one tap."""
+LIST_STUDENTS, LIST_USERS = "students", "users"
 SUBMIT, SUBMISSIONS, IMPORT_GRADES = "submit", "submissions", "importgrades"
 TAKING_BACK_MIN = HAND_IN_MIN = 0.6
 ATTENDANCE, REMOVE_EXCUSE = "attendance", "remove_excuse"
@@ -255,6 +256,8 @@ def _meant_for_other_role(tagged: Tagged, allowed: Set[str], roles: Set[Role]) -
         name for name, intent in intents().items() if intent.roles == {role} and intent.templates
     } - allowed
     name, share = tagged.whole({*allowed, *others}).ranked[0]
+    if name == LIST_STUDENTS and tagged.whole(allowed).ranked[0][0] == LIST_USERS:
+        return set()  # /users lists the students too
     return {name} if name in others and share >= floor else set()
 
 

@@ -187,6 +187,13 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
             ["grading is homework 40%, quizzes 25%, final 35%"],
             'homework 40: A1 A2 A3 A6\nquizzes 25: A4 A5\n"final" 35:',
         ),
+        *(
+            (
+                [f"weights: homework 60%{drop}, quizzes 40%"],
+                "homework 60 drop 1: A1 A2 A3 A6\nquizzes 40: A4 A5",
+            )
+            for drop in (", drop the lowest", " (drop the lowest)")
+        ),
         (["grading: final 35%, quizzes 65%"], '"final" 35:\nquizzes 65: A4 A5'),
         (
             ["weights: Homework 1 and the essay together 70%, quizzes 30%"],

@@ -39,6 +39,10 @@ async def test_an_administrator_who_would_publish_is_offered_to_teach(
     assert (await admin.press("Teach this course")).startswith("Teach this course, too?")
 
 
+async def test_an_administrator_lists_the_students_without_teaching(course: Course) -> None:
+    assert "Amara Diallo" in await (await course.sign_in("admin")).say("list the students")
+
+
 def test_a_text_is_not_a_table_with_many_errors() -> None:
     prose = b"Welcome, all\n" + b"# Heading\nA line.\nOne, two, and three.\n" * 12
     with pytest.raises(BadFiles, match="a text, not a table"):
@@ -78,6 +82,13 @@ async def test_other_requests_about_a_week_move_nothing(course: Course, message:
     await okonkwo.say(message)
     dialog = okonkwo.state.dialog
     assert dialog is None or dialog.command != "week" or "material" not in dialog.words
+
+
+async def test_a_material_that_is_listed_with_a_week_does_not_move(course: Course) -> None:
+    okonkwo = await course.sign_in("okonkwo")
+    assert "Material:" in await okonkwo.say("move Remote procedure calls to week 6")
+    await okonkwo.say("/cancel")
+    assert "Material:" not in await okonkwo.say("publish Remote procedure calls and week 6")
 
 
 async def test_a_request_after_a_remark_is_about_the_last_upload(course: Course) -> None:

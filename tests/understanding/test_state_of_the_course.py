@@ -55,6 +55,23 @@ async def test_them_all_are_approved_once(course: Course, staff: Person) -> None
     assert "Skipped" not in done
 
 
+async def test_a_name_means_only_that_request_to_join(course: Course, staff: Person) -> None:
+    (code,) = re.findall(r"/join (\w+)", await staff.say("/invite"))
+    for name in ("Ana Ruiz", "Ken Ito", "Will Young", "Ana Berg"):
+        applicant = Person(course, name)
+        await applicant.say(f"/join {code}")
+        await applicant.say(name)
+    course.saved.clear()
+    for message in ("let ken in", "approve ken"):
+        reply = await staff.say(message)
+        assert "Ken Ito" in reply, message
+        assert "Ana" not in reply, message
+        await staff.say("/cancel")
+        await staff.say("/assignments")
+    assert (await staff.say("I will approve the join requests")).startswith("Let 4 students in?")
+    assert course.saved == []
+
+
 @pytest.mark.parametrize(
     ("words", "count"),
     [

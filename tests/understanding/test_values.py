@@ -303,6 +303,7 @@ TEXTS_AND_ROWS = [
             "[scale.name: B-] [scale.number: 80], [scale.name: F] from [scale.name: 0]",
             "[scale.name: B-] [scale.number: 80], [scale.name: F 0]",
             "[scale.name: B-] [scale.number: 80-89], [scale.name: F]",
+            "[scale.name: B-] [scale.number: 80][scale.name: +], [scale.name: F]",
             "[scale.name: B-] [scale.number: 80], [scale.name: F] below [scale.number: 80]",
             "[scale.name: B-] ab [scale.number: 80], [scale.name: F] [scale.name: darunter]",
         )

@@ -23,6 +23,7 @@ from bot.understanding.values.implied import (
     add_exam,
     add_latest_work,
     commented_assignment,
+    named_applicant,
     named_asker,
     named_assignment,
     named_person,
@@ -71,7 +72,8 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     command = source.chat.registry.commands[template.command]
     if any(meaning_of(arg).takes_withdrawn for arg in command.args if arg.is_word):
         source = replace(source, course=source.course.with_withdrawn or source.course)
-    spans = sorted([*spans, *await named_asker(source, command, spans)], key=lambda span: span.start)
+    named = [*await named_asker(source, command, spans), *await named_applicant(source, command, spans)]
+    spans = sorted([*spans, *named], key=lambda span: span.start)
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
     spans += named_person(source, command, spans)
     spans += named_assignment(source, template, spans)

@@ -10,21 +10,21 @@ from operator import eq
 from bot.arguments.all_assignments import ALL
 from bot.arguments.exams import exams_with_admission
 from bot.arguments.goals import PASS
-from bot.client import Comment
+from bot.client import Comment, JoinRequest
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.declarations.meanings import Sort
 from bot.core.errors import unless_failed
 from bot.core.messages import Role
 from bot.understanding.intents import Template
-from bot.understanding.tags import GENERAL_TAGS, Span
+from bot.understanding.tags import EXCEPT, GENERAL_TAGS, Span
 from bot.understanding.unused import COMMON_INTENTS
 from bot.understanding.values.catalog import ITEMS_READ
 from bot.understanding.values.items import assignment_items, has_title_word, titled
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
-from bot.understanding.wording import everyday_words
+from bot.understanding.wording import everyday_words, frequent_words
 from protos.shared.name_search import Fit, called
 from protos.shared.names import Form, Name, Spelling, name_assignments
 from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS, QUIZZES, WORK
@@ -181,6 +181,24 @@ def add_latest_work(job: Job, row: Row) -> None:
     if all(span.fixed == "that" or source.typed(span).lower() in nouns for span in job.spans):
         row["latest"] = "quiz" if nouns & QUIZZES else "homework" if nouns else "any"
         job.failed.difference_update(job.spans)
+
+
+async def named_applicant(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:
+    """A span for the name in a request to join. Without it, "approve ken" would be about all requests."""
+    arg = next((arg for arg in command.args if arg.is_word and meaning_of(arg).letters == "J"), None)
+    if arg is None or arg.required or source.words or any(span.arg in {arg.name, EXCEPT} for span in spans):
+        return []
+    requests = await unless_failed(source.chat.lms.get_all(JoinRequest)) or ()
+    names = {word.text for each in requests for word in split(each.name or each.introduction)}
+    names -= frequent_words()
+    words = split(source.free_text(spans))[:WORDS_MAX]
+    if any(word.text in NEGATIONS for word in words):
+        return []
+    found: list[Span] = []
+    for word in (word for word in words if word.text in names and word.text.isalpha()):
+        goes_on = found and source.text[found[-1].end : word.start].isspace()
+        found.append(Span(f"{arg.name}.student", found.pop().start if goes_on else word.start, word.end))
+    return found
 
 
 async def named_asker(source: Source, command: Command, spans: Sequence[Span]) -> list[Span]:

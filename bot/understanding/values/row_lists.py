@@ -30,13 +30,14 @@ _WEIGHTS = (
     re.compile(rf"{_GROUP}{_COUNTS}(?: ?[:=] ?| [-–] | ){_SHARE}", re.IGNORECASE),
     re.compile(rf"{_SHARE} (?:(?:for|für) )?{_GROUP}", re.IGNORECASE),
 )
+_DROP = re.compile(r"(?:(?<=\()|(?<=[,%] ))drop (?:the )?lowest(?=[),;.\n]|$)", re.IGNORECASE)
 
 _BELOW = r"below|under|less than|unter|darunter"
 _REST = rf"(?:{_BELOW})(?: that| {NUMBER} ?%?)?|otherwise|(?:everything )?else|(?:for )?the rest|sonst"
 _LETTER = rf"(?!(?:{_REST})\b)(?P<name>[^\W\d_]++[+*-]?)"
 _BORDER = rf"(?P<number>{NUMBER}(?:{_UNIT})?(?: ?[-–] ?{NUMBER}(?:{_UNIT})?)?)"
 _LETTERS = (
-    re.compile(rf"{_LETTER}(?: ?[:=] ?| from | ab | ){_BORDER}", re.IGNORECASE),
+    re.compile(rf"{_LETTER}(?: ?[:=] ?| from | ab | ){_BORDER}\+?", re.IGNORECASE),
     re.compile(rf"{_LETTER} (?P<rest>{_REST})", re.IGNORECASE),
     re.compile(rf"(?P<rest>{_REST}) {_LETTER}", re.IGNORECASE),
 )
@@ -60,6 +61,9 @@ def with_whole_rows(probe: Probe, spans: Sequence[Span]) -> list[Span]:
         is_inside = all(span.start in row and span.end <= row.stop + 1 for span in tagged)
         if read and tagged and is_own and is_inside and not _is_whole_group(arg, text, row, tagged):
             found = [span for span in found if span not in tagged] + read
+    for drop in _DROP.finditer(text, start, place.stop) if _forms(arg) is _WEIGHTS else ():
+        if not any(span.start < drop.end() and drop.start() < span.end for span in found):
+            found.append(Span(f"{arg.name}.drop=1", *drop.span()))
     return sorted(found, key=lambda span: span.start)
 
 
