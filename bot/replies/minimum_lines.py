@@ -135,7 +135,7 @@ def _remainder(minimum: Minimum) -> str:
         return ngettext("points on {count} more assignment", "points on {count} more assignments", count)
     points = {"points": format_points(minimum.needed), "points_max": format_points(minimum.open_maximum)}
     if len(minimum.open_ids) > 1:
-        return _("{points} of the remaining {points_max} points", **points)
+        return _("{percent} on each remaining assignment, or the equivalent", percent=_share(minimum))
     if minimum.open_ids[0] == only_assignment(minimum):
         return _("{points} of {points_max} points", **points)
     return _("{points} of {points_max} points on {work}", work=item_label(minimum.open_ids[0]), **points)
@@ -192,5 +192,10 @@ def _needed(minimum: Minimum, title: Callable[[str], str]) -> str:
     points = {"points": format_points(minimum.needed), "points_max": format_points(minimum.open_maximum)}
     if len(minimum.open_ids) == 1:
         return _("needs {points} of {points_max} points on {work}", work=title(minimum.open_ids[0]), **points)
-    percent = exact_percent(-(-100 * 100 * minimum.needed // minimum.open_maximum))
-    return _("needs {percent} on the open work ({points} of {points_max} points)", percent=percent, **points)
+    return _("needs {percent} on each open assignment", percent=_share(minimum))
+
+
+def _share(minimum: Minimum) -> str:
+    """The percentage that is enough on each open assignment. A sum of points would not do, because a point
+    can weigh more in one assignment than in another."""
+    return exact_percent(-(-100 * 100 * minimum.needed // minimum.open_maximum))

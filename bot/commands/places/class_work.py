@@ -205,7 +205,8 @@ def _state(author: _Author, grades: Sequence[Grade]) -> Badge | None:
     if CellState.UNGRADED in author.states:
         return Badge(_("To grade"), Tone.WARNING)
     if CellState.DRAFT in author.states:
-        return Badge(_("Draft grade"), Tone.DRAFT)
+        is_excuse = bool(grades) and all(each.excused for each in grades)
+        return Badge(_("Excused (draft)") if is_excuse else _("Draft grade"), Tone.DRAFT)
     if CellState.MISSING in author.states:
         return Badge(_("Missing"), Tone.BAD)
     if counting := [each for each in grades if not each.ended]:

@@ -9,7 +9,7 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue, too_many_words
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.declarations.arg_kinds import InPlaceOption, LinkCodeArg, SecretArg, TextArg
+from bot.core.declarations.arg_kinds import CHANGE, InPlaceOption, LinkCodeArg, SecretArg, TextArg
 from bot.core.declarations.listeners import KEEPS_TEXT, AnswerListener, MayBeAnswer
 from bot.core.declarations.understanding import Reading
 from bot.core.dialogs import access
@@ -232,5 +232,5 @@ def _loses_input(command: Command, dialog: Dialog, words: Mapping[str, str]) -> 
     if command.aside or command.takes_secret:
         return False
     return bool(dialog.files or dialog.batch) or any(
-        words.get(name) != word for name, word in dialog.words.items()
+        words.get(name) != word for name, word in dialog.words.items() if name != CHANGE.name
     )

@@ -109,6 +109,13 @@ async def test_a_row_shows_its_extension_and_takes_it_back(room) -> None:
     assert await adas_row() == without
 
 
+async def test_a_row_shows_an_excuse_before_its_release(room) -> None:
+    grace = await room.open("grace")
+    await set_assignment(grace)
+    await confirmed(grace, "/excuse A1 ada")
+    assert "Excused (draft)" in json.dumps(await place(grace, "assignments", item="A1"))
+
+
 async def test_work_that_was_graded_early_can_be_released(room) -> None:
     grace = await room.open("grace")
     await set_assignment(grace)

@@ -44,6 +44,14 @@ async def test_the_end_of_one_form_is_no_part_of_the_next(room: Room) -> None:
     assert (remark["task"], form["task"]["id"]) == (None, TASK)
 
 
+@pytest.mark.parametrize("opener", ["letters", "letters:change=scale"])
+async def test_a_form_is_not_cancelled_by_its_own_shortcut(room: Room, opener: str) -> None:
+    grace = await room.open("grace")
+    await begin(grace, opener)
+    assert "Use these letter grades?" in text_of(await begin(grace, "letters:standard"))
+    assert not any("Cancelled" in text_of(each) for each in grace.messages.values())
+
+
 async def test_a_draft_that_another_device_has_changed_stays_in_its_task(room: Room) -> None:
     await set_assignment(await room.open("grace"))
     laptop, adapter = await room.open("ada"), room.served.adapter

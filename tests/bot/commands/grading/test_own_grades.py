@@ -62,12 +62,12 @@ async def test_a_script_gets_the_former_rows_buttons_and_calculation(chat: Chats
 @pytest.mark.parametrize(
     ("rule", "scores", "warning", "sentence"),
     [
-        ("minimum Sheets: 50%", (), "", "To pass the course, you need 15 of the remaining 30 points."),
-        ("minimum Sheets: 50%", (5,), "", "you need 10 of the remaining 20 points."),
+        ("minimum Sheets: 50%", (), "", "To pass the course, you need 50% on each remaining assignment"),
+        ("minimum Sheets: 50%", (5,), "", "you need 50% on each remaining assignment, or the equivalent."),
         ("minimum Sheets: 50%", (4, 4), "At risk", "you need 7 of 10 points on Three."),
-        ("minimum Sheets: 50% else 45%", (5,), "", "To get a better grade than 45%, you need 10 of"),
+        ("minimum Sheets: 50% else 45%", (5,), "", "To get a better grade than 45%, you need 50% on"),
         ("minimum Sheets: 50%", (1, 1), "Minimum missed", "at least 50%. That is out of reach now."),
-        ("admission Sheets: 50% for Exam", (9,), "", "For admission to Exam, you need 6 of the remaining"),
+        ("admission Sheets: 50% for Exam", (9,), "", "For admission to Exam, you need 30% on each"),
         ("admission Sheets: 50% for Exam", (9, 9), "", "You have enough for admission to Exam."),
         ("passed Sheets: all", (9,), "", "you need a pass on 2 more assignments."),
         ("passed Sheets: 1", (1,), "", "you need a pass on 1 more assignment."),
@@ -87,6 +87,14 @@ async def test_a_minimum_is_said_once_and_at_the_top_only_if_it_is_in_danger(
         assert text.splitlines()[1].startswith(f"• Sheets · {warning}"), text
     else:
         assert text.index("Still to come") < text.index(sentence), text
+
+
+async def test_a_weighted_minimum_names_no_sum_of_points(chat: Chats) -> None:
+    """Full points on the sheets are 30 of 40 points, but only 40%."""
+    ada = await course(chat, "minimum Sheets, Finals: 70%")
+    assert "you need 70% on each remaining assignment" in await shown(ada)
+    calculation = (await ada.run("progress", about="total")).text.plain
+    assert "needs 70% on each open assignment" in calculation and "28 of" not in calculation
 
 
 async def test_a_minimum_that_is_met_is_left_to_the_calculation(chat: Chats) -> None:

@@ -117,6 +117,7 @@ async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_wha
 
     await tab.say("/letters", "Add a letter")
     await tab.press("Begin with A to F", "Use these letter grades?")
+    await expect(tab.page.get_by_text("Cancelled /letters")).to_have_count(0)
     await tab.press("Confirm", "Saved the letter grades")
     await tab.say("/weights", "Add a group")
     for name, title in ((NAME, "Midterm"), ("End", "Final")):

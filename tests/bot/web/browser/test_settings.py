@@ -46,6 +46,7 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await finish("2 days")
     await grace.view_button("Edit: Letter grades").click()
     await grace.press("Begin with A to F", "Use these letter grades?")
+    await expect(grace.page.get_by_text("Cancelled /letters")).to_have_count(0)
     await grace.press("Confirm", "Saved the letter grades")
     await finish("A 93; A- 90")
 

@@ -9,6 +9,7 @@ from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import Tab
+from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -136,3 +137,24 @@ async def test_dropped_files_show_their_progress(site: Site) -> None:
     await (await held.get()).continue_()
     await expect(grace.view.locator(".row-target")).to_have_text(["herons", "owls"])
     await expect(grace.page.get_by_role("progressbar")).to_have_count(0)
+
+
+async def test_long_details_do_not_split_the_type_of_a_row(site: Site) -> None:
+    await Course(site.client).assign()
+    grace = await site.open("grace", fragment="#materials", viewport={"width": 1366, "height": 768})
+    await grace.view_button("Add a week").click()
+    await grace.view.get_by_label("Title").fill("Birds")
+    await grace.page.keyboard.press("Enter")
+    await expect(grace.view.get_by_role("heading", name="Birds")).to_be_visible()
+    kind = grace.view.get_by_role("cell", name="Assignment", exact=True).first
+    await expect(kind).to_be_visible()
+    await kind.evaluate("(cell) => cell.nextElementSibling.append(' and a long date'.repeat(12))")
+    lines = """(cell) => {
+      const range = new Range();
+      range.selectNodeContents(document.createTreeWalker(cell, NodeFilter.SHOW_TEXT).nextNode());
+      return range.getClientRects().length;
+    }"""
+    assert await kind.evaluate(lines) == 1
+    await grace.check_screen("weeks-long-details")
+    await grace.resize({"width": 390, "height": 844})
+    await grace.check_screen("weeks-long-details-phone")
