@@ -465,8 +465,14 @@ async def _new_request(
 
 
 def _are_one(message: Message, parts: Sequence[Guess], whole: Guess) -> bool:
-    """Whether the later parts only have further values for the first: "add Lab 2, also 20 points"."""
-    if not (whole.is_staff and whole.intent.saves) or any(part.intent != whole.intent for part in parts):
+    """Whether the later parts only have further values for the first: "add Lab 2, also 20 points". Or they
+    go on with its text, which would otherwise be a bare number."""
+    if not (whole.is_staff and whole.intent.saves):
+        return False
+    last = message.tagged.spans(parts[0].request, whole.intent.name)[-1:]
+    if any(span.tag == "text" and message.text[span.start : span.end].isdecimal() for span in last):
+        return all(part.intent == whole.intent or not part.is_sure for part in parts)
+    if any(part.intent != whole.intent for part in parts):
         return False
     said = [{span.arg for span in message.tagged.spans(part.request, whole.intent.name)} for part in parts]
     target = message.chat.registry.commands[whole.intent.templates[0].command].args[:1]

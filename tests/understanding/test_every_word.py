@@ -437,3 +437,11 @@ async def test_a_number_in_the_feedback_takes_no_points_back(course: Course, fee
     await staff.say(f"give dmitri 12 points for hw1, {feedback}")
     words = staff.state.dialog.words
     assert (words["points"], words["feedback"]) == ("12", feedback)
+
+
+@pytest.mark.parametrize("old", ["not 17", "instead of 17", "not the 17"])
+async def test_the_day_that_a_date_replaces_is_no_number_of_points(course: Course, old: str) -> None:
+    staff = await course.sign_in("okonkwo")
+    card = await staff.say(f"hw3 is due nov 25 {old}")
+    assert "25 Nov 2026" in card
+    assert "Points" not in card

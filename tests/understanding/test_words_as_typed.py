@@ -174,3 +174,7 @@ async def test_a_poll_keeps_a_lone_choice_in_its_question(course: Course, questi
     person = await course.sign_in("okonkwo")
     await person.say(f"poll: {question}")
     assert person.state.dialog.words["question"] == question
+
+
+def test_a_text_that_begins_with_but_keeps_the_clause_before_it() -> None:
+    assert start_of_text("announce", "you can, but there is ", follows_value=False) == 0

@@ -25,6 +25,7 @@ _HALF_POINT = re.compile(
 )
 _BONUS = re.compile(r"\S+ bonus", re.IGNORECASE)
 _FROM = re.compile(r"\b(?:from|von) $", re.IGNORECASE)
+_INSTEAD_OF = re.compile(r",? (?:not|instead of|nicht|statt) (?:the |am )?", re.IGNORECASE)
 _FOR = re.compile(r"\b(?:for|für) $", re.IGNORECASE)
 _OPEN_UNTIL = re.compile(
     r"(?<!not )(?<!n't )\b(?:be|stays?|remains?|is) open (?:until|till?) $", re.IGNORECASE
@@ -52,6 +53,8 @@ def with_changes(probe: Probe, spans: Sequence[Span]) -> list[Span]:
             and not probe.command.aside
         ):
             tag = tag if span.part else OLD
+        elif sort in _AMOUNTS and found and _INSTEAD_OF.fullmatch(text, found[-1].end, span.start):
+            tag = OLD if probe.sort(found[-1]) is Sort.DATE else tag  # "due on the 25th, not 17"
         elif sort is Sort.MARKS and span.part == "more" and _BONUS.match(words):
             tag = f"{span.arg}.bonus"
         elif tag == "opens" and _OPEN_UNTIL.search(before) and probe.command.arg("due"):

@@ -89,7 +89,9 @@ def start_of_text(command: str, gap: str, *, follows_value: bool, corrects: bool
     orders = orders_of(command)
     ends = _possible_ends(orders, gap, follows_value=follows_value, corrects=corrects)
     places = pairwise([*ends, len(gap)])
-    return next((start for start, end in places if not _is_accounted_for(orders, gap, start, end)), len(gap))
+    found = next((start for start, end in places if not _is_accounted_for(orders, gap, start, end)), len(gap))
+    needs_clause_before = gap[:found].endswith(", ") and gap.startswith(("but ", "aber "), found)
+    return 0 if needs_clause_before and not follows_value else found
 
 
 def _possible_ends(orders: Orders, gap: str, *, follows_value: bool, corrects: bool) -> list[int]:

@@ -186,7 +186,8 @@ async def _selected(slot: Slot, conditions: Sequence[Span]) -> list[str]:
     slot.job.refusal = slot.job.refusal or job.refusal
     if job.unused or not spans or None in counts:
         return []
-    slot.job.taken.update(conditions)
+    if any(row.keys() != {"assignment"} for row in rows):  # an assignment alone leaves out nobody
+        slot.job.taken.update(conditions)
     return await _meeting(slot.chat, rows, int(counts[0] or 0) if counts else None)
 
 

@@ -21,11 +21,12 @@ from bot.understanding.values.orders import goes_on_with_order, start_of_text
 from bot.understanding.values.probes import Probe, is_in_title
 from bot.understanding.wording import everyday_words, frequent_words, is_order_of, polite_words
 from protos.shared.names_nouns import NOUNS
-from protos.shared.words import NEGATIONS, split
+from protos.shared.words import NEGATIONS, split, words_of
 
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
 _NAMES = {Sort.WEEK: re.compile(r"(\w+ \d+):? "), Sort.ITEM: re.compile(r"([QS]\d+|[^:]+(?=:)):? ")}
 _FINAL_QUOTATION = re.compile(r""" ?["“„][^"“„”]+["“”][.!?]?""")
+_BEFORE_DATE = words_of("on at am um")
 _ASKS_BOT = re.compile(
     r"\b(?:can|could|would|will|kannst|könntest|können|würdest) (?:you|u|we|du|sie)\b", re.I
 )
@@ -143,9 +144,12 @@ def _with_whole_clause(probe: Probe, spans: list[Span]) -> list[Span]:
     # A second score at the end belongs to the text: "12 points, the answer is actually 14".
     scores = [span for span in spans if probe.sort(span) is Sort.MARKS and spans[-2:-1] == [text]]
     given = {span.tag for span in (*texts, *scores) if span.end <= text.start}
+    last_word = split(probe.source.typed(text))[-1].text
+    if last_word in _BEFORE_DATE:  # "there is no class on Friday" does not say when to send it
+        given |= {span.tag for span in spans if span.start == text.end + 1 and probe.sort(span) is Sort.DATE}
     others = [span for span in spans if span.start < text.end or span.tag not in given]
     rest = _REST_OF_CLAUSE.match(probe.source.free_text(others), text.end)
-    ends_early = split(probe.source.typed(text))[-1].text in frequent_words()  # "summarize the"
+    ends_early = last_word in frequent_words()  # "summarize the"
     wording = polite_words().union(() if ends_early else everyday_words())
     if rest is None or all(word.text in wording for word in split(rest[1])) or _is_next_order(probe, rest[1]):
         return spans
