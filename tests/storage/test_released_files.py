@@ -61,6 +61,8 @@ SEVENTH_STATE_HASH = "87e85145d2801ae451524c81b0dd88fd21fe0c73a8c0a90419a5f500cf
 """The same for the seventh release."""
 EIGHTH_STATE_HASH = "4489cd4b1427f3d93ddffaac167316789478257be88466eb53af3b32bf23aede"
 """The same for the eighth release."""
+NINTH_STATE_HASH = "dfd61ceeb9dfd32e2a5eeb8952bdc63702c89c64d2882fe2554e73ac40f69c41"
+"""The same for the ninth release."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -203,7 +205,12 @@ def test_the_fifth_release_has_the_same_state_as_its_migrated_files_and_its_repl
 
 @pytest.mark.parametrize(
     ("release", "state_hash"),
-    [("rules_12", SIXTH_STATE_HASH), ("rules_13", SEVENTH_STATE_HASH), ("rules_14", EIGHTH_STATE_HASH)],
+    [
+        ("rules_12", SIXTH_STATE_HASH),
+        ("rules_13", SEVENTH_STATE_HASH),
+        ("rules_14", EIGHTH_STATE_HASH),
+        ("rules_15", NINTH_STATE_HASH),
+    ],
 )
 def test_a_later_release_has_the_same_state_as_its_migrated_files_and_its_replayed_log(
     tmp_path: Path, release: str, state_hash: str

@@ -24,6 +24,7 @@ from lms_cluster.classroom.rules_versions import (
     FIFTH_RULES_VERSION,
     FIRST_RULES_VERSION,
     FOURTH_RULES_VERSION,
+    NINTH_RULES_VERSION,
     RULES_VERSION,
     SECOND_RULES_VERSION,
     SEVENTH_RULES_VERSION,
@@ -179,6 +180,7 @@ def fields_in(
         (SIXTH_RULES_VERSION, (755, "dece126681ac4c61")),
         (SEVENTH_RULES_VERSION, (1005, "19aeeb74d6056192")),
         (EIGHTH_RULES_VERSION, (1171, "758d69d0415b1b8a")),
+        (NINTH_RULES_VERSION, (1214, "661186a3674c8a06")),
     ],
 )
 def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
