@@ -324,7 +324,10 @@ def _as_hand_in(message: Message, whole: Guess, allowed: Set[str]) -> Guess | No
     guess = Guess(message.tagged.whole(rivals), is_staff=False)
     if guess.intent.name != SUBMIT or guess.probability < HAND_IN_MIN or guess.may_be_personal:
         return None
-    if [*map(len, message.assignments_named(guess, SUBMIT))] != [1]:
+    named = message.assignments_named(guess, SUBMIT)
+    file_names = " ".join(file.name for file in message.chat.incoming.files)
+    in_files = assignments_named_in(Source(message.chat, message.course, file_names))
+    if [*map(len, named)] != [1] or not in_files.issubset(named[0]):
         return None
     ranked = [(SUBMIT, max(guess.probability, FLOOR)), *guess.request.ranked[1:]]
     return replace(guess, request=replace(guess.request, ranked=ranked))
