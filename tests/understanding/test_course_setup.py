@@ -185,32 +185,32 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
     [
         (
             ["grading is homework 40%, quizzes 25%, final 35%"],
-            'homework 40: A1 A2 A3 A6\nquizzes 25: A4 A5\n"final" 35:',
+            ["homework 40: A1 A2 A3 A6", "quizzes 25: A4 A5", '"final" 35:'],
         ),
         *(
             (
                 [f"weights: homework 60%{drop}, quizzes 40%"],
-                "homework 60 drop 1: A1 A2 A3 A6\nquizzes 40: A4 A5",
+                ["homework 60 drop 1: A1 A2 A3 A6", "quizzes 40: A4 A5"],
             )
             for drop in (", drop the lowest", " (drop the lowest)")
         ),
-        (["grading: final 35%, quizzes 65%"], '"final" 35:\nquizzes 65: A4 A5'),
+        (["grading: final 35%, quizzes 65%"], ['"final" 35:', "quizzes 65: A4 A5"]),
         (
             ["weights: Homework 1 and the essay together 70%, quizzes 30%"],
-            '"Homework 1 and the essay" 70: A1 A6\nquizzes 30: A4 A5',
+            ['"Homework 1 and the essay" 70: A1 A6', "quizzes 30: A4 A5"],
         ),
         (
             ["set the weights", "Homework 1 10, Homework 2 30, essay 60"],
-            '"Homework 1" 10: A1\n"Homework 2" 30: A2\nessay 60: A6',
+            ['"Homework 1" 10: A1', '"Homework 2" 30: A2', "essay 60: A6"],
         ),
     ],
 )
-async def test_a_list_of_weights_gives_groups(course: Course, messages: list[str], groups: str) -> None:
+async def test_a_list_of_weights_gives_groups(course: Course, messages: list[str], groups: list[str]) -> None:
     staff = await course.sign_in("okonkwo")
     replies = [await staff.say(message) for message in messages]
     assert "Calculate the course total like this?" in replies[-1]
     assert "did not use" not in replies[-1]
-    assert staff.state.dialog.words["groups"] == groups
+    assert staff.state.dialog.words["groups"].split("\n") == groups
 
 
 async def test_weights_that_add_up_to_100_replace_the_other_groups(course: Course) -> None:
