@@ -1,8 +1,7 @@
 """What a selection of students costs a node: `python -m bench.selection CHECKOUT`.
 
-CHECKOUT has 0.7.0. It writes a class with a course total, and reads who is falling behind. This release opens
-a copy, and reads selections with all their rows. The two take turns. Few students are behind, so 0.7.0 needs
-only one page, which is its best case.
+CHECKOUT has 0.8.0 or later. It writes a class with a course total, of which this checkout opens a copy. The
+two take turns to read selections with all their rows.
 """
 
 from __future__ import annotations
@@ -23,7 +22,6 @@ from typing import Any
 
 from bench.apply.course import LocalCourse
 from bench.large_class import Size, write_class
-from bench.lecture.report import target
 from lms_cluster.__main__ import GARBAGE_OBJECTS
 from lms_cluster.api.auth import digest
 from lms_cluster.classroom import queries
@@ -34,7 +32,6 @@ from protos.limits import PAGE_SIZE_MAX
 
 SIZE = Size(500, 40, 0)
 TURNS, REPEATS = 5, 3
-BASELINE = "/behind of 0.7.0"
 SELECTIONS: dict[str, dict[str, Any]] = {
     "falling behind": {"behind": {}},
     "everybody, by total": {"sort_by": "total"},
@@ -65,36 +62,34 @@ def cpu_ms(course: LocalCourse, **fields: Any) -> float:
 
 
 def measure(path: Path) -> dict[str, list[float]]:
-    requests: dict[str, dict[str, Any]] = {BASELINE: {"kind": lms.KIND_BEHIND}}
-    if hasattr(lms, "Selection"):
-        requests = {
-            name: {"kind": lms.KIND_STUDENT_LIST, "filter": {"selection": selection}}
-            for name, selection in SELECTIONS.items()
-        }
     if not path.exists():
         prepare(path)
     # A node collects garbage in this way.
     gc.set_threshold(GARBAGE_OBJECTS)
     gc.freeze()
     with closing(LocalCourse(path)) as course:
-        return {name: [cpu_ms(course, **fields) for _ in range(REPEATS)] for name, fields in requests.items()}
+        return {
+            name: [
+                cpu_ms(course, kind=lms.KIND_STUDENT_LIST, filter={"selection": selection})
+                for _ in range(REPEATS)
+            ]
+            for name, selection in SELECTIONS.items()
+        }
 
 
 def compare(released: Path, folder: Path) -> None:
-    figures: dict[str, list[float]] = {}
+    figures: dict[tuple[Path, str], list[float]] = {}
     original, copy = folder / "released.db", folder / "upgraded.db"
     for checkout, path in TURNS * [(released, original), (Path(__file__).parents[1], copy)]:
         command = [sys.executable, "-P", __file__, str(checkout), "--measure", str(path)]
         output = subprocess.check_output(command, env={**os.environ, "PYTHONPATH": str(checkout)})
         for name, times in json.loads(output).items():
-            figures.setdefault(name, []).extend(times)
+            figures.setdefault((path, name), []).extend(times)
         if not copy.exists():
             shutil.copy(original, copy)
-    medians = {name: median(times) for name, times in figures.items()}
-    for name, figure in medians.items():
-        print(f"{name:28}{figure:6.0f} ms of CPU time")
-    baseline = medians.pop(BASELINE)
-    print(target("the most expensive selection against 0.7.0", max(medians.values()) / baseline, 1))
+    for name in SELECTIONS:
+        before, now = median(figures[original, name]), median(figures[copy, name])
+        print(f"{name:28}{now:6.0f} ms of CPU time, {now / before:.2f} times that of {released}")
 
 
 def main() -> None:
