@@ -86,14 +86,14 @@ def main() -> None:
         "--uplink", type=float, default=0, metavar="MBIT", help="with --web: each page's speed for uploads"
     )
     parser.add_argument(
-        "--against", type=Path, metavar="CHECKOUT", help="also play the scenes with its servers"
+        "--against", type=Path, metavar="CHECKOUT", help="with --web: also play the scenes with its servers"
     )
     parser.add_argument("--seed", type=int, default=1)
     arguments = parser.parse_args()
     if not 1 <= arguments.students <= STUDENTS_MAX:
         parser.error(f"--students must be from 1 to {STUDENTS_MAX}")
-    if any(getattr(arguments, name) for name in (*IN_PAGES, "uplink")) and not arguments.web:
-        parser.error("--start, --timed, --poll and --uplink need --web")
+    if any(getattr(arguments, name) for name in (*IN_PAGES, "uplink", "against")) and not arguments.web:
+        parser.error("--start, --timed, --poll, --uplink and --against need --web")
     results = (
         earlier.side_by_side(arguments.against, partial(run, arguments))
         if arguments.against
