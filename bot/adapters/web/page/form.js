@@ -10,6 +10,7 @@ import { IconButton, icon } from "./icons.js";
 import { editedForms, outbox } from "./outbox.js";
 import { Spans } from "./spans.js";
 import { useStore } from "./store.js";
+import { currentStep } from "./tasks/steps.js";
 import { _ } from "./texts.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
@@ -23,6 +24,61 @@ await loadStyles(new URL("form.css", import.meta.url));
 
 /** The last form that this tab has sent. If the user has done nothing since, a newer form is its reply. */
 let sent = { id: 0, actions: -1 };
+
+/** @type {Set<number>} the messages with a form whose dialog was open at the last reply */
+let waiting = new Set();
+followDialogs();
+chat.subscribe((before) => {
+  const { news } = chat.state;
+  if (news !== before.news && news.some(({ kind }) => kind !== "notification")) followDialogs();
+});
+
+/**
+ * A task's values are unsent again if another request has ended its dialog, at the card or at an invalid
+ * field. After a confirmation or a cancellation, the task has a later step.
+ */
+function followDialogs() {
+  const { messages } = chat.state;
+  for (const message of messages.filter(({ id }) => waiting.has(id))) {
+    const [form] = formsIn([message]);
+    if (form?.stage === "ended" && message.task && currentStep(message.task.id).includes(message))
+      keepAsUnsent(form);
+  }
+  waiting = new Set(messages.filter((each) => formsIn([each]).some(awaitsUser)).map(({ id }) => id));
+  const card = formsIn(messages).findLast(({ stage }) => stage === "checking");
+  const ended = formsIn(messages).filter((each) => each.stage === "ended" && each.command === card?.command);
+  discardFilled((form) => ended.some(({ tag }) => tag === form.tag) && isResumed(form, card?.fields ?? []));
+}
+
+/**
+ * Whether these fields have all the edits, as after "Go back to it".
+ * @param {Filled} form
+ * @param {Field[]} fields
+ */
+function isResumed({ edits, files }, fields) {
+  const values = new Map(fields.map(({ name, value }) => [name, value]));
+  return files.length === 0 && Object.entries(edits).every(([name, { value }]) => values.get(name) === value);
+}
+
+/**
+ * A form that asks for the first time has only defaults.
+ * @param {FormBlock} block
+ */
+function awaitsUser({ stage, error, fields }) {
+  return stage === "checking" || (stage === "asking" && Boolean(error || fields.some((each) => each.error)));
+}
+
+/** @param {FormBlock} block */
+function keepAsUnsent({ tag, fields }) {
+  const kept = filled.state.forms.find((each) => each.tag === tag);
+  const unsaved = fields.filter(({ kind, value, present }) => kind !== "fixed" && value !== present);
+  if (unsaved.length === 0) return;
+  const edits = Object.fromEntries(
+    unsaved.map(({ name, label, value, present }) => [name, { label, before: present, value }]),
+  );
+  const entered = kept ?? { tag, isOpen: false, edits: {}, files: [], removed: [] };
+  keepFilled([{ ...entered, edits: { ...edits, ...entered.edits }, isSent: false }]);
+}
 
 /** @param {{block: FormBlock, controls: Controls}} props */
 export function Form({ block, controls }) {

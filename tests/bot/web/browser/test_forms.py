@@ -41,6 +41,7 @@ async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(
     await expect(grace.button("Go back to it")).to_have_count(0)
     await grace.task.get_by_role("button", name="Confirm").click()
     await expect(grace.view.locator(".row-title")).to_have_text(["Essay"])
+    await expect(grace.button("Unsent: New assignment")).to_be_hidden()
 
 
 async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None:

@@ -73,3 +73,42 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await expect(grace.page.locator(".header")).to_contain_text("Past term: 2037-09")
     await finish("The settings of a past term cannot be changed.")
     await grace.check_screen("settings-phone-past")
+
+
+@pytest.mark.parametrize(("weight", "reply"), [("100", "Calculate the course total"), ("90", "add up to")])
+async def test_weights_that_are_not_confirmed_outlast_another_setting(site, weight: str, reply: str) -> None:
+    other = await site.other("alan")
+    for line in ("/newassignment Poster 10 2020-01-01 paper=yes Hall.", "/weights Labs 100: A1"):
+        await other.say(line)
+        await other.press("Confirm")
+    grace = await site.open("grace", fragment="#course", viewport=DESKTOP)
+    row, unsent = grace.task.get_by_role("group", name="Row 1"), grace.button("Unsent: Weights")
+    await grace.view_button("Edit: Weights").click()
+    await row.get_by_label("Group").fill("Practicals")
+    await row.get_by_label("Weight").fill(weight)
+    await grace.press("Save", reply)
+
+    await grace.view_button("Edit: Letter grades").click()
+    await expect(unsent).to_be_visible()
+    await grace.screenshot("settings-unsent")
+    await grace.press("Begin with A to F", "Use these letter grades?")
+    await grace.press("Confirm", "Saved the letter grades")
+    await grace.view_button("Edit: Weights").click()
+    await expect(row.get_by_label("Group")).to_have_value("Practicals")
+    await expect(row.get_by_label("Weight")).to_have_value(weight)
+    await grace.screenshot("settings-unsent-form")
+    await grace.page.reload()
+    await row.get_by_label("Weight").fill("100")
+    await grace.press("Save", "Calculate the course total")
+    await grace.button("Confirm").click()
+    await expect(grace.view).to_contain_text("Practicals 100%")
+
+    # Values that the user has confirmed or cancelled do not come back.
+    await grace.view_button("Edit: Weights").click()
+    await row.get_by_label("Group").fill("Seminars")
+    await grace.press("Save", "Calculate the course total")
+    await grace.button("Cancel").click()
+    await expect(grace.task).to_be_hidden()
+    await grace.view_button("Edit: Letter grades").click()
+    await expect(grace.task.get_by_label("Pass mark")).to_be_visible()
+    await expect(unsent).to_be_hidden()
