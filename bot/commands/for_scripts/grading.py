@@ -10,7 +10,7 @@ from bot.client import Assignment, Grade, LmsError, Progress, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.for_scripts import scripts
 from bot.commands.gradebook.course_total import missing_work, standing, total_details
-from bot.commands.grading.grades import counting_grades
+from bot.commands.grading.grades import counting_grades, regrades_after_release
 from bot.commands.grading.grading import (
     VERSION_FOR_FEEDBACK,
     VERSION_TO_OVERWRITE,
@@ -37,6 +37,7 @@ from bot.core.i18n import _
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.previews.effects import remember, with_digest
 from bot.core.previews.rehearsal import REHEARSING
+from bot.core.richtext import Text
 from bot.replies import card, nothing_matches
 
 scripts.always_ask("release", "item")
@@ -58,6 +59,11 @@ async def _no_warning_about_one_grade(chat: Chat, assignment_id: str, submission
 @scripts.instead_of(is_count_enough)
 def _no_card_for_work_after_solution(chat: Chat, *, has_doubt: bool, has_work_after_solution: bool) -> bool:
     return not has_doubt
+
+
+@scripts.instead_of(regrades_after_release)
+async def _no_regrades(chat: Chat, assignment_id: str = "") -> tuple[list[Text], list[Button]]:
+    return [], []
 
 
 @scripts.instead_of(release_button)

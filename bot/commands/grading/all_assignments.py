@@ -14,6 +14,7 @@ from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.gradebook.grade_requests import import_zeros
 from bot.commands.gradebook.open_work import BUTTONS_MAX, missing_work_buttons, not_counted
 from bot.commands.grading.graded_work import next_ungraded
+from bot.commands.grading.grades import regrades_after_release
 from bot.commands.grading.grading import missing_test_runs, release_buttons
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -140,11 +141,14 @@ async def release(chat: Chat, prepared: str) -> Reply:
             "ABORTED", "DRAFTS_CHANGED", _("Something has changed meanwhile, so nothing was saved.")
         )
     others = (await unless_failed(_with_drafts(chat)) or [])[:BUTTONS_MAX]
+    regrades, answer = await regrades_after_release(chat)
     return saved_card(
         receipts[-1],
         ngettext("Released {count} grade", "Released {count} grades", sum(each.item for each in receipts)),
         *_left_out(refused),
+        *regrades,
         buttons=[
+            *answer,
             *(
                 button(_("Release {assignment}", assignment=each.label), "release", each.id)
                 for each in others

@@ -34,6 +34,7 @@ from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.listeners import with_item
+from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -384,6 +385,29 @@ async def buttons_to_close_regrade(chat: Chat, grade: Grade) -> list[Button]:
         about = (each for each in requests.items if each.assignment_id == grade.assignment_id)
         return [button(_("Close the regrade request"), "resolve", each.id) for each in about]
     return []
+
+
+def still_open(count: int) -> list[Text]:
+    line = ngettext(
+        "{count} regrade request is still open. The student sees “Waiting” until you close it.",
+        "{count} regrade requests are still open. The students see “Waiting” until you close them.",
+        count,
+    )
+    return [bold(line)] if count else []
+
+
+@Replaceable
+async def regrades_after_release(chat: Chat, assignment_id: str = "") -> tuple[list[Text], list[Button]]:
+    """A release closes no request, so its receipt leads to the open ones of the assignment, or of all."""
+    requests = await unless_failed(
+        chat.lms.get_part(Regrade, ListSlice(0, 1), pending=True, assignment_id=assignment_id)
+    )
+    if requests is None or not requests.total:
+        return [], []
+    if requests.total > 1:
+        return still_open(requests.total), [menu_button("regrades").primary]
+    answer = button(_("Answer the request"), "gradenext", f"request={requests.items[0].id}")
+    return still_open(1), [answer.primary]
 
 
 def regrade_thread(chat: Chat, regrade: Regrade) -> Reply:

@@ -16,7 +16,7 @@ from bot.commands.assignments.staff_tasks import drafts_of
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading import all_assignments, router
 from bot.commands.grading.graded_work import next_ungraded
-from bot.commands.grading.grades import buttons_to_close_regrade
+from bot.commands.grading.grades import buttons_to_close_regrade, regrades_after_release, still_open
 from bot.commands.grading.grading import (
     CONTINUE_ANYWAY_PROMPT,
     VersionArgument,
@@ -241,7 +241,8 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
         count,
         assignment=title,
     )
-    return saved_card(receipt, headline, *partly, *ungrouped, buttons=[pending])
+    regrades, answer = await regrades_after_release(chat, assignment.id)
+    return saved_card(receipt, headline, *partly, *ungrouped, *regrades, buttons=[*answer, pending])
 
 
 async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:
@@ -254,14 +255,13 @@ async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:
         raise await VERSION_TO_RELEASE.conflict(error, chat, values["item"]) from error
     grade = released.item
     graded, points = recipients_in(team, grade), grade_points(grade)
+    closing = await buttons_to_close_regrade(chat, grade)
     return saved_card(
         released,
         _("Released the grade of {work}", work=graded_label(grade, graded.everybody)),
         facts((graded.names, points)) if graded.others else _("Grade: {points}", points=points),
         *grade_details(grade),
         *graded.others,
-        buttons=[
-            *await buttons_to_close_regrade(chat, grade),
-            *await after_grading(chat, grade, graded),
-        ],
+        *still_open(len(closing)),
+        buttons=[*closing, *await after_grading(chat, grade, graded)],
     )

@@ -255,3 +255,40 @@ async def test_a_grade_without_work_does_not_count_as_handed_in(room) -> None:
     await hand_in(await room.open("ada"))
     assert table(await place(grace, "assignments"))["Essay"][1] == "1 / 3"
     assert figures(await statistics(grace))["Handed in"] == ["1 of 3"]
+
+
+@pytest.mark.parametrize(
+    ("item", "label"),
+    [("A1", "Answer the request"), ("*", "Answer the request"), ("S1", "Close the regrade request")],
+)
+async def test_the_release_of_a_new_grade_leads_to_its_open_regrade_request(room, item, label) -> None:
+    async def release(points: str) -> Json:
+        await confirmed(grace, f"/grade S1 {points}")
+        reply = await begin(grace, f"release:{item}")
+        return reply if reply["kind"] == "saved" else await begin(grace, buttons_of(reply)[0]["data"])
+
+    grace, ada = await room.open("grace"), await room.open("ada")
+    await set_assignment(grace)
+    await hand_in(ada)
+    await confirmed(grace, "/changeassignment A1 due=2020-01-01")
+    assert "regrade" not in text_of(await release("6"))
+    await ada.say("/regrade A1 See page 2.")
+    receipt = await release("8 replaces=v1")
+    assert "1 regrade request is still open" in text_of(receipt)
+    first = buttons_of(receipt)[0]
+    assert first["label"] == label
+    assert first["data"].endswith("R1")
+
+
+async def test_a_release_leads_to_the_list_of_several_open_regrade_requests(room) -> None:
+    grace, students = await room.open("grace"), [await room.open(name) for name in ("ada", "linus")]
+    await set_assignment(grace)
+    for number, student in enumerate(students, 1):
+        await hand_in(student)
+        await confirmed(grace, f"/grade S{number} 6")
+        await confirmed(grace, f"/release S{number}")
+        await student.say("/regrade A1 See page 2.")
+    await confirmed(grace, "/grade S1 8 replaces=v1")
+    receipt = await begin(grace, buttons_of(await begin(grace, "release:A1"))[0]["data"])
+    assert "2 regrade requests are still open" in text_of(receipt)
+    assert buttons_of(receipt)[0]["data"] == "regrades"
