@@ -1,5 +1,5 @@
 """Reads "move the slides to week 2". The tagger has no such intent, and takes it for a request about the
-week, for an upload, or for a correction of the last upload."""
+week or its materials, for an upload, or for a correction of the last upload."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from bot.core.declarations.understanding import Reading, Sense
 from bot.core.i18n import _
 from bot.understanding.guess import Guess
 from bot.understanding.intents import CORRECTION, intents
-from bot.understanding.message import Message
+from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.tags import EXCEPT, Span
-from protos.shared.words import NEGATIONS, split
+from protos.shared.words import LINKING_WORDS, NEGATIONS, split
 
-CHANGE_WEEK, PUBLISH_WEEK, UPLOAD = "change_week", "publish_week", "upload"
+CHANGE_WEEK, PUBLISH_WEEK, UPLOAD, MATERIALS = "change_week", "publish_week", "upload", "materials"
 WORDS_MAX = 16
 
 
@@ -33,9 +33,12 @@ async def moved_material(message: Message, whole: Guess) -> Reading | None:
     item, place = _material_in(message, spans[-1].start)
     if any(span.start not in place and not _is_week_of(message, span, item) for span in spans[:-1]):
         return None
-    if item and text[place.stop : spans[-1].start].strip().lower() in {"and", "und"}:
+    is_listed = item and text[place.stop : spans[-1].start].strip().lower() in {"and", "und"}
+    # "The slides belong in week 3" begins with the material, unlike "open the slides in week 3".
+    is_first = LINKING_WORDS.issuperset(word.text for word in split(text[: place.start]))
+    if is_listed or (name == MATERIALS and (text.endswith("?") or not is_first)):
         return None
-    if is_correction and not item:
+    if not item and _follows_upload(message) and whole.probability_of(CORRECTION) >= OFFERED_MIN:
         item = _only([each for each in message.recent.items if each.startswith("M")])
     moved = next((each for each in message.course.materials if each.id == item), None)
     if moved is None or week_of(moved) == week_meant(str(week), message.course.week_titles):
@@ -46,12 +49,17 @@ async def moved_material(message: Message, whole: Guess) -> Reading | None:
 
 
 def _may_be_move(message: Message, whole: Guess) -> bool:
-    name, words, last = whole.intent.name, split(message.text), message.recent.request
+    name, words = whole.intent.name, split(message.text)
     if message.chat.incoming.files or len(words) > WORDS_MAX or any(word.text in NEGATIONS for word in words):
         return False
     if name == CORRECTION:
-        return bool(last and last.command == UPLOAD and message.recent.is_saved)
-    return name in {CHANGE_WEEK, PUBLISH_WEEK} or (name == UPLOAD and not whole.is_sure)
+        return _follows_upload(message)
+    return name in {CHANGE_WEEK, PUBLISH_WEEK} or (name in {UPLOAD, MATERIALS} and not whole.is_sure)
+
+
+def _follows_upload(message: Message) -> bool:
+    last = message.recent.request
+    return bool(last and last.command == UPLOAD and message.recent.is_saved)
 
 
 def _material_in(message: Message, end: int) -> tuple[str, range]:

@@ -55,6 +55,7 @@ def test_a_text_is_not_a_table_with_many_errors() -> None:
     "message",
     [
         "sorry that one belongs in week 2",
+        "the slides belong in week 2",
         "move 03 to week 2",
         "move 03 from week 3 to week 2",
         "change the week of the material 03 to Week 2",
@@ -75,7 +76,14 @@ async def test_a_material_moves_to_another_week(course: Course, message: str) ->
 
 
 @pytest.mark.parametrize(
-    "message", ["publish week 2 on monday", "publish 03 in week 3", "rename week 2 to 03"]
+    "message",
+    [
+        "publish week 2 on monday",
+        "publish 03 in week 3",
+        "rename week 2 to 03",
+        "slides for week 2",
+        "open Replication in week 3",
+    ],
 )
 async def test_other_requests_about_a_week_move_nothing(course: Course, message: str) -> None:
     okonkwo = await _after_upload(course)
