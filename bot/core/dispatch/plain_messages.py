@@ -435,6 +435,8 @@ class PlainMessages:
         may_be_points = _takes_points(asked) and line[:1].isdigit()
         # A list that asks about an unclear name gives way to another request for it.
         is_repeated = best.command == command.name and not (command.aside and dialog.unclear)
+        # Without the reason, the user may think that the card has taken a short correction: "except Ken".
+        is_refused = asked is None and best.sense is Sense.UNCLEAR and best.probability == 1
         if _surely_cancels(best) and may_interpret:
             await self.runner.cancel(dialog)
         elif is_doubtful and asked and asked.rest and not (may_interpret or command.collects):
@@ -459,7 +461,7 @@ class PlainMessages:
             return
         elif is_prose or may_be_points or is_repeated or (asked and _may_mean(best, command)):
             await self.answers.handle(dialog, line)
-        elif self._stands_alone(best, line, _lacks_text(command, dialog)):
+        elif is_refused or self._stands_alone(best, line, _lacks_text(command, dialog)):
             await self.guesses.follow(best)
         else:
             await self.answers.handle(dialog, line)

@@ -17,6 +17,7 @@ from bot.understanding.intents import Template
 from bot.understanding.tags import EXCEPT, NEW, OLD, ORDER, REFERENCES, Span
 from bot.understanding.values.clauses import clauses
 from bot.understanding.values.edges import with_fitted_edges
+from bot.understanding.values.exceptions import with_marked_exceptions
 from bot.understanding.values.implied import (
     add_admission,
     add_course_result,
@@ -31,6 +32,7 @@ from bot.understanding.values.implied import (
 )
 from bot.understanding.values.joint_rows import clauses_by_assignment, joint
 from bot.understanding.values.people import keep_in_one_list, keep_top
+from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import READERS, REMOVE, SAME, TARGETS, meaning_of
 from bot.understanding.values.second_look import reconsidered
 from bot.understanding.values.slot import Job, Row, Slot, Source
@@ -77,6 +79,7 @@ async def fill(source: Source, template: Template, spans: Sequence[Span]) -> Fil
     spans = reconsidered(source, command, with_fitted_edges(source, command, spans))
     spans += named_person(source, command, spans)
     spans += named_assignment(source, template, spans)
+    spans = with_marked_exceptions(Probe(source, command), spans)
     originals = {
         replace(span, tag=tag): span
         for span in sorted(spans, key=lambda span: span.start)

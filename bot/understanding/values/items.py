@@ -13,7 +13,9 @@ from bot.arguments.titles import id_or_title_start
 from bot.arguments.weeks import week_named, week_of
 from bot.client import Material, Submission
 from bot.core.dates import elapsed
+from bot.core.i18n import _
 from bot.core.messages import Role
+from bot.core.phrases import shorten
 from bot.understanding.tags import EXCEPT, REFERENCES, Span
 from bot.understanding.values import names
 from bot.understanding.values.catalog import NEWEST, TEXT_CHARACTERS_COMPARED, Entry, entries
@@ -34,6 +36,8 @@ DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "k
 
 async def read_items(slot: Slot) -> list[str]:
     letters = slot.meaning.letters
+    if letters == "J" and not slot.arg.required and slot.job.tagged(EXCEPT):
+        return _refuse_partial_approval(slot)
     has_id = any(arguments.is_item_id(arguments.plain_id(slot.typed(span)), "S") for span in slot.spans)
     describes_work = slot.has("student") or (slot.has("assignment") and _names_work(slot))
     if "S" in letters and describes_work and not has_id:
@@ -58,6 +62,16 @@ async def read_items(slot: Slot) -> list[str]:
             slot.give_up(group)
         found += own
     return await _without_excluded(slot, found)
+
+
+def _refuse_partial_approval(slot: Slot) -> list[str]:
+    """/approve takes one request or all. A row for each of the others would be a reply for each."""
+    slot.job.refusal = _(
+        "I cannot leave out “{words}” when I approve all requests, so nothing has changed. Reject those "
+        "requests first, or approve the others one at a time.",
+        words=shorten(", ".join(map(slot.typed, slot.job.tagged(EXCEPT)))),
+    )
+    return slot.give_up()
 
 
 def _as_by_tutor(slot: Slot, spans: Sequence[Span]) -> list[str] | None:

@@ -15,6 +15,7 @@ from bot.core.declarations.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.tags import NEW, OLD, UNUSED, Span
 from bot.understanding.values.changes import with_changes
+from bot.understanding.values.late_rules import with_late_rule
 from bot.understanding.values.loose_dates import read_time
 from bot.understanding.values.names import series_like
 from bot.understanding.values.number_words import read_period, start_of_all
@@ -36,7 +37,7 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     # The command's own name sets no switch: "publish it" is not about the FAQ.
     spans = [span for span in spans if span.fixed != "yes" or folded(source.typed(span)) != command.name]
     spans = [_as_whole_kind(probe, span) for span in with_changes(probe, spans)]
-    spans = _with_day_and_time_apart(source, spans)
+    spans = with_late_rule(source, command, _with_day_and_time_apart(source, spans))
     if source.words or len(split(source.text)) > WORDS_MAX:
         return spans
     spans = _with_team_names(probe, _without_shared_title(probe, _with_whole_lists(source, spans)))

@@ -22,6 +22,7 @@ from bot.core.phrases import shorten
 from bot.understanding.intents import intents
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.items import assignments_in, titled
+from bot.understanding.values.late_rules import is_certain, is_whole_rule
 from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import POINTS, in_figures, read_number, read_period, written
 from bot.understanding.values.numbers import SHARES, as_grade
@@ -59,11 +60,23 @@ def _known(typed: str, names: Iterable[str]) -> str:
     return found[0] if len(found) == 1 else typed
 
 
+def _ask_for_penalty(slot: Slot) -> list[str]:
+    slot.job.refusal = _(
+        "I am not sure which late rule you mean, so nothing has changed. How much is deducted, and from "
+        "when? Say it again with a rule such as “10% per day” or “10% at once, 30% after 2 days”."
+    )
+    return slot.give_up()
+
+
 async def read_penalty(slot: Slot) -> list[str]:
     """What is not said of a rate stays as it is. A new penalty without a period is deducted at once."""
     if not slot.has("percent", "per", "after"):
         return [in_figures(slot.one())]
-    current = await slot.current()
+    source = slot.job.source
+    if not is_certain(source, slot.job.spans):
+        return _ask_for_penalty(slot)
+    is_new = not slot.earlier and is_whole_rule(source, slot.job.spans)
+    current = "" if is_new else await slot.current()
     old_percent, _sign, old_when = ("" if "," in current else current).partition("%")
     steps: list[str] = []
     spans = slot.take("percent", "per", "after")
@@ -77,7 +90,7 @@ async def read_penalty(slot: Slot) -> list[str]:
         if said.get("after", "once") != "once":
             period = read_period(said["after"])
             if period is None or said.get("per", "once") != "once":
-                return slot.give_up()  # a rate cannot begin later
+                return _ask_for_penalty(slot)  # a rate cannot begin later
             when = f" after {period // timedelta(minutes=1)} min"
         elif slot.has("after") and "per" not in said:
             when = " at once"
