@@ -214,3 +214,5 @@ of an unpublished assignment."""
 MODEL_CONTEXT_VERSION: Final = 15
 """A model explains tasks too, and by default if an instructor says so. It gets the student's latest turns, so
 they are told again."""
+STAFF_OUTCOMES_VERSION: Final = 15
+"""Words that are erased or taken back also leave the tutor's answers in the stored responses to staff."""

@@ -16,7 +16,11 @@ from lms_cluster.classroom.people.erased_users import ERASED, erased_usernames
 from lms_cluster.classroom.questions.outdated_answers import find_quote, mark_replaced
 from lms_cluster.classroom.questions.query_items import tutor_answers
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL
-from lms_cluster.classroom.rules_versions import LONG_POSTS_VERSION, RETRACTED_QUOTES_VERSION
+from lms_cluster.classroom.rules_versions import (
+    LONG_POSTS_VERSION,
+    RETRACTED_QUOTES_VERSION,
+    STAFF_OUTCOMES_VERSION,
+)
 from lms_cluster.classroom.text_versions import ITEM
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -25,6 +29,7 @@ from protos.tutor_index import abridged
 from storage.state.models.course import TextVersion
 from storage.state.models.faq import IS_ENTRYS_POST, KnownAnswer
 from storage.state.models.log import StoredOutcome
+from storage.state.models.people import User
 from storage.state.models.threads import IS_ANSWER, IS_BY_TUTOR, IS_FOR_CLASS, Post, PostKind, Thread
 from storage.state.models.tutor import AnswerCitation, AnswerPart, ShortAnswerSlot, TutorAnswer
 from storage.state.search import rebuild_known_answer_index, store_known_answer
@@ -104,7 +109,7 @@ def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
     update_rows([AnswerCitation.heading], (AnswerCitation.thread, AnswerCitation.place), headings)
     AnswerPart.update(short_answer="").where(among(AnswerPart.thread, citing)).execute()
     _cancel_short_answers(citing, context)
-    _refresh_outcomes(citing)
+    _refresh_outcomes(citing, context)
     _clear_erased_threads(wordings)
 
 
@@ -201,13 +206,19 @@ def _erase_lost_quotes(item_id: str, before: str, after: str) -> None:
             AnswerCitation.update(quote=ERASED).where(lost).execute()
 
 
-def _refresh_outcomes(citing: Sequence[int]) -> None:
-    """A classmate who repeats a request, such as a rating, gets the answer in its stored outcome."""
+def _refresh_outcomes(citing: Sequence[int], context: ApplyContext) -> None:
+    """Whoever repeats a request, such as a rating or a rewording, gets the answer in its stored outcome."""
+    if not citing:
+        return
     answers = {ids.QUERY.id(number): answer for number, answer in tutor_answers(citing).items()}
     keys = StoredOutcome.request_id, StoredOutcome.username
-    of_askers = StoredOutcome.username.in_(Thread.select(Thread.asker).where(among(Thread.number, citing)))
+    of_readers = StoredOutcome.username.in_(Thread.select(Thread.asker).where(among(Thread.number, citing)))
+    if context.version >= STAFF_OUTCOMES_VERSION:
+        of_readers |= StoredOutcome.username.in_(
+            User.select(User.username).where(User.role != lms.ROLE_STUDENT)
+        )
     refreshed = []
-    for stored, *key in tuples(StoredOutcome.select(StoredOutcome.outcome, *keys).where(of_askers)):
+    for stored, *key in tuples(StoredOutcome.select(StoredOutcome.outcome, *keys).where(of_readers)):
         outcome = Outcome.FromString(stored)
         item = outcome.accepted.item
         if item.id in answers and item.query.answers:

@@ -77,6 +77,31 @@ def test_only_the_thread_keeps_the_old_words_until_the_erasure(course: Course, r
     assert QUOTES[0] in course.one("bob", lms.KIND_QUERY, "Q2").query.answers[0].text
 
 
+@pytest.mark.parametrize("reply", REPLIES)
+@pytest.mark.parametrize(
+    "write", [{"endorse": {"query_id": "Q2"}}, {"reword_question": {"query_id": "Q2", "text": "What for?"}}]
+)
+def test_rewording_reaches_the_stored_responses_to_staff(course: Course, reply: str, write: dict) -> None:
+    endorsed(course)
+    answer = REPLIES[reply]["answer"] | {"abstained": False}
+    course.accepted("", record_tutor_answer={"query_id": "Q2", **REPLIES[reply], "answer": answer})
+    assert "zqx" in str(course.accepted("grace", "staff-write-1", **write))
+    reword(course)
+    assert "zqx" not in str(course.accepted("grace", "staff-write-1", **write))
+
+
+def test_an_erased_reply_to_the_class_leaves_the_stored_responses_to_staff(course: Course) -> None:
+    course.accepted("bob", start_thread={"text": SECOND, "audience": lms.THREAD_AUDIENCE_CLASS})
+    course.accepted("ann", reply_in_thread={"thread_id": "Q1", "text": SHORT})
+    course.accepted("grace", moderate_thread={"thread_id": "Q1", "post": 1, "action": "MODERATION_ENDORSE"})
+    course.accepted("bob", ask={"text": "Why?", "recipient": TUTOR})
+    answer = {"text": SHORT, "citations": [{"material_id": "Q1", "heading": SECOND, "quote": SHORT}]}
+    course.accepted("", record_tutor_answer={"query_id": "Q2", "answer": answer})
+    assert "zqx" in str(course.accepted("grace", reword_question={"query_id": "Q2", "text": "What for?"}))
+    erase(course, "ann")
+    assert left_in_files(course) == set()
+
+
 def test_rewording_also_reaches_the_quotes_of_an_entry_that_has_left_the_faq(course: Course) -> None:
     endorsed(course)
     course.accepted("", record_tutor_answer={"query_id": "Q2", **REPLIES["unsure"]})
