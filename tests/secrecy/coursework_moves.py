@@ -123,10 +123,12 @@ def answer_quiz(story: Story) -> None:
 @move()
 def set_teams(story: Story) -> None:
     task, members = _open_task(story), story.random.sample(story.students, 2)
-    name = story.mark(is_staff, lambda reader: reader in members)
+    readers = set(members)
+    name = story.mark(is_staff, lambda reader: reader in readers)
     teams = [{"members": [each.username for each in members], "name": name}]
     story.send("set_teams", assignment_id=task.id, teams=teams)
     task.partners.update(members)
+    task.named_teams.append(readers)
 
 
 @move(2)
@@ -135,6 +137,9 @@ def rate_team(story: Story) -> None:
     task, members = _open_task(story), story.random.sample(story.students, 2)
     story.send("set_teams", assignment_id=task.id, teams=[{"members": [each.username for each in members]}])
     task.partners.update(members)
+    for team in task.named_teams:
+        if team.intersection(members):
+            team.update(members)
     rater = members[0]
     comment = story.mark(is_staff, lambda reader: reader is rater, is_erased=lambda: rater.erased)
     scores = [{"student": each.username, "score": 3} for each in members]
@@ -213,13 +218,21 @@ def _new_grade(story: Story, work: Work, uploader: Person | None) -> dict[str, A
     }
 
 
+def _release(story: Story, work: Work) -> None:
+    """A release also brings back the hidden grades of the student's earlier attempts."""
+    work.released.add(work.grades)
+    for earlier in story.work[: story.work.index(work)]:
+        if earlier.task is work.task and earlier.is_of(work.student) and earlier.is_hidden:
+            earlier.released.add(earlier.grades)
+
+
 @move(3)
 def grade(story: Story) -> None:
     work, author, at_once = _recent_work(story), story.author_for("grade"), story.chance(0.4)
     story.send("grade", author, **_new_grade(story, work, author), release=at_once)
     work.grades += 1
     if at_once:
-        work.released.add(work.grades)
+        _release(story, work)
 
 
 @move()
@@ -274,7 +287,7 @@ def change_comment(story: Story) -> None:
     story.send("grade_piece", grader, submission_id=work.id, earned=piece.earned)
     work.grades += 1
     story.send("release", submission_id=work.id)
-    work.released.add(work.grades)
+    _release(story, work)
     version = work.grades + 1
     text = story.mark(
         is_staff, lambda reader: work.is_of(reader) and version <= max(work.released, default=0)
@@ -302,6 +315,7 @@ def hide_grades(story: Story) -> None:
     story.send("hide_grades", assignment_id=task.id)
     for work in story.work:
         if work.task is task:
+            work.was_released |= bool(work.released)
             work.released.clear()
 
 

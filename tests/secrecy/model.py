@@ -94,6 +94,8 @@ class Task:
     is_closed: bool = False
     partners: set[Person] = field(default_factory=set)
     """Those who were ever in a team for it, or invited to one."""
+    named_teams: list[set[Person]] = field(default_factory=list)
+    """Everybody who was ever in each. A team keeps its name when a member changes."""
 
     def advance_to(self, now_ms: int) -> None:
         if self.is_running and not self.awaited_week:
@@ -112,6 +114,12 @@ class Work:
     grades: int = 0
     released: set[int] = field(default_factory=set)
     """Versions of its grade, from 1."""
+    was_released: bool = False
+    """Staff have hidden a released version."""
+
+    @property
+    def is_hidden(self) -> bool:
+        return self.was_released and not self.released
 
     def is_of(self, reader: Person) -> bool:
         return reader is self.student or {reader, self.student} <= self.task.partners
