@@ -47,6 +47,43 @@ async def test_a_limit_is_the_cutoff(staff: Person, words: str, late: str, last_
     assert _rule(staff) == {"late": late} | ({"cutoff": f"2026-11-{last_day} 18:00"} if last_day else {})
 
 
+@pytest.mark.parametrize(
+    ("words", "late"),
+    [
+        ("A3: late work loses 10% credit per day", "10%/day"),
+        ("A3 late penalty: deduct 10% credit per day", "10%/day"),
+        ("A3: late work gets 10% of the points deducted per day", "10%/day"),
+        ("A3: late work gets 20% of the marks taken off", "20% at once"),
+        ("late work on A3 gets 80% credit until the cut-off", "20% at once"),
+        ("A3: 20% after 2 days with no exceptions", "20% after 2 days"),
+        ("A3 late penalty 20% after 2 days not 3", "20% after 2 days"),
+        ("A3: 10% after 1 day, 100% after 3 days no exceptions", "10% after 1 day, 100% after 3 days"),
+        ("A3 late penalty 20% once it is 2 days late", "20% after 2 days"),
+        ("A3 late penalty: no more than 15% per day", "15%/day"),
+        ("bump the late penalty up to 15% per day", "15%/day"),
+    ],
+)
+async def test_a_deduction_stays_as_it_was_said(staff: Person, words: str, late: str) -> None:
+    await staff.say(words)
+    assert _rule(staff) == {"late": late}
+
+
+@pytest.mark.parametrize(
+    "words", ["A3 late penalty should be 20% off instead of 10%", "A3 should cost 20% when late, not 10%"]
+)
+async def test_a_replaced_percentage_keeps_its_rate(staff: Person, words: str) -> None:
+    await staff.say("A3: 10% per day")
+    await staff.press("Confirm")
+    await staff.say("/assignments")
+    await staff.say(words)
+    assert _rule(staff) == {"late": "20%/day"}
+
+
+async def test_the_time_to_hand_in_new_work_is_its_due_date(staff: Person) -> None:
+    await staff.say("add Lab 9, 10 points, 10% per day, hand in within 2 weeks")
+    assert _rule(staff) == {"late": "10%/day", "due": "2026-11-17 23:59"}
+
+
 async def test_the_cutoff_of_new_work_counts_from_its_due_date(staff: Person) -> None:
     await staff.say("add Lab 9 due Nov 20, 10 points, 25% off if late, max 5 days late")
     assert _rule(staff) == {"late": "25% at once", "due": "2026-11-20 23:59", "cutoff": "2026-11-25 23:59"}

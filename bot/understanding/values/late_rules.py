@@ -12,11 +12,11 @@ from dataclasses import replace
 from enum import Enum, auto
 
 from bot.core.command import Command
-from bot.understanding.tags import ORDER, UNUSED, Span
+from bot.understanding.tags import OLD, ORDER, UNUSED, Span
 from bot.understanding.values.number_words import read_period
 from bot.understanding.values.slot import Source
 
-LATE, PERCENT, STEP, CUTOFF = "late", "late.percent", "late.after", "cutoff.after"
+LATE, PERCENT, RATE, STEP, CUTOFF = "late", "late.percent", "late.per", "late.after", "cutoff.after"
 _AT_MOST = (
     r"\b(?:max(?:imum|imal)?\.?(?: of)?|at most|up to|within|capped at|not? (?:more|later) than"
     r"|bis(?: zu)?|höchstens|innerhalb(?: von)?)"
@@ -24,7 +24,7 @@ _AT_MOST = (
 _MORE_THAN = r"(?:\b(?:after|(?:more|later) than|over|beyond|past|from|nach|ab|mehr als)|>)"
 _LEAD = re.compile(rf"(?:(?:for |{_AT_MOST} |{_MORE_THAN} ))*", re.IGNORECASE)
 _LIMIT = re.compile(rf"{_AT_MOST} *@|@(?: late)? (?:max|maximum|at most|at the latest)\W*$", re.IGNORECASE)
-_START = re.compile(rf"{_MORE_THAN} *(?:the )?@|@(?: late)? or more", re.IGNORECASE)
+_START = re.compile(rf"{_MORE_THAN} *(?:the )?@|\bonce .*@ late|@(?: late)? or more", re.IGNORECASE)
 _RULE_WORDS = re.compile(rf"\bif late\b|\b(?:not accepted|no credit|zero) {_MORE_THAN}", re.IGNORECASE)
 _REFUSED = re.compile(
     r"\b(?:not?|none|nothing|zero|0|refused?|reject(?:ed)?|closed?s?|nichts?|keine?)\b|n['’]t\b",
@@ -38,6 +38,12 @@ _CREDIT = re.compile(
     r"(?:half|(?P<percent>\d\d?)%) (?:of the )?(?:credit|marks|points)\b",
     re.IGNORECASE,
 )
+_LOSS = re.compile(
+    r"\b(?:los[est]\w*|costs?|(?:deduct|dock|subtract|forfeit|reduc|remov|penali[sz])\w*|minus|(?<!cut.)off|away)\b"
+    r"|-@|@ penalty",
+    re.IGNORECASE,
+)
+_HANDING_IN = re.compile(r"\b(?:(?:hand|turn)\w* (?:it )?in|submit\w*|abgabe)\b.*@(?! late)", re.IGNORECASE)
 _WHOLE_RULE = re.compile(r"\b(?:loses?|costs?) @|@ (?:off|(?:penalty )?(?:if|when))\b", re.IGNORECASE)
 _CLAUSE_END = re.compile(r"[,;:\n]|(?<!max)\.(?!\d)|\b(?:and|but|then|und|aber|dann)\b", re.IGNORECASE)
 
@@ -58,7 +64,9 @@ def with_late_rule(source: Source, command: Command, spans: list[Span]) -> list[
     # The cap in "10% a day, up to 30%" is about the deduction, and is no minimum score.
     caps = [span for span in spans if span.tag == "min" and _LIMIT.search(_clause(source, span, spans))]
     spans = _with_credit(source, [replace(span, tag=PERCENT) if span in caps else span for span in spans])
-    ends = [span for span in spans if _is_end(source, span, spans)]
+    ends = [
+        span for span in spans if _is_end(source, span, spans) and not _is_due(source, command, span, spans)
+    ]
     if not command.arg("cutoff"):
         return [replace(span, tag=UNUSED) if span in ends else span for span in spans]
     spans = [replace(_bare(source, span), tag=CUTOFF) if span in ends else span for span in spans]
@@ -68,7 +76,9 @@ def with_late_rule(source: Source, command: Command, spans: list[Span]) -> list[
 def is_certain(source: Source, spans: Sequence[Span]) -> bool:
     """Whether the words say when each percentage is deducted. A penalty has no cap and no grace period."""
     percents = [span for span in spans if span.slot == PERCENT]
-    if any(_LIMIT.search(_clause(source, span, spans)) for span in spans if span.tag == PERCENT):
+    limited = (span for span in spans if span.tag == PERCENT and _LIMIT.search(_clause(source, span, spans)))
+    # "Up to 15% per day" is a rate, and no cap.
+    if any(len(percents) > 1 or not _has_rate(source, span, spans) for span in limited):
         return False
     kinds = {span: _kind(source, span, spans) for span in spans if _is_period(source, span)}
     if percents and _Period.GRACE in kinds.values():
@@ -81,7 +91,9 @@ def is_certain(source: Source, spans: Sequence[Span]) -> bool:
 
 
 def is_whole_rule(source: Source, spans: Sequence[Span]) -> bool:
-    """ "25% off if late" replaces a rate, whereas "raise the penalty to 25%" changes it."""
+    """ "25% off if late" replaces a rate, whereas "raise it to 25%" and "25% off, not 10%" change it."""
+    if any(span.tag == OLD for span in spans):
+        return False
     percents = (span for span in spans if span.slot == PERCENT)
     return any(span.fixed or _WHOLE_RULE.search(_clause(source, span, spans)) for span in percents)
 
@@ -94,8 +106,15 @@ def _with_credit(source: Source, spans: list[Span]) -> list[Span]:
         is_late = "late" in _CLAUSE_END.split(source.text[: found.start()])[-1].lower().split()
         is_penalty = is_timed or is_late or any(span.arg == LATE for span in inside)
         is_own = all(found.start() <= span.start and span.end <= found.end() for span in inside)
-        if is_penalty and is_own and all(span.arg != "min" for span in inside):
-            deduction = Span(f"{PERCENT}={100 - int(found['percent'] or 50)}%", *found.span())
+        deduction = Span(f"{PERCENT}={100 - int(found['percent'] or 50)}%", *found.span())
+        # "Loses 10% credit" and "10% credit per day" name the deduction itself.
+        is_lost = _LOSS.search(_clause(source, deduction, spans)) or _has_rate(source, deduction, spans)
+        if (
+            is_penalty
+            and is_own
+            and not (is_lost and found["percent"])
+            and all(span.arg != "min" for span in inside)
+        ):
             spans = sorted([*set(spans).difference(inside), deduction], key=lambda span: span.start)
     return spans
 
@@ -131,6 +150,13 @@ def _is_end(source: Source, span: Span, spans: Sequence[Span]) -> bool:
     return all(each.start < span.start for each in percents)
 
 
+def _is_due(source: Source, command: Command, span: Span, spans: Sequence[Span]) -> bool:
+    """ "Hand in within 2 weeks" is the due date of new work that has no other."""
+    is_new = not command.arg("assignment") and "due" not in source.words
+    is_only_date = [each for each in spans if each.arg == "due"] == [span]
+    return is_new and is_only_date and bool(_HANDING_IN.search(_clause(source, span, spans)))
+
+
 def _kind(source: Source, span: Span, spans: Sequence[Span]) -> _Period:
     clause = _clause(source, span, spans)
     if _GRACE.search(clause):
@@ -138,8 +164,22 @@ def _kind(source: Source, span: Span, spans: Sequence[Span]) -> _Period:
     if _LIMIT.search(clause):
         return _Period.END
     if _START.search(clause):
-        return _Period.END if _REFUSED.search(clause) else _Period.START
+        # In "20% after 2 days with no exceptions", the period belongs to the percentage.
+        is_step = any(_precedes(source, each, span) for each in spans if each.slot == PERCENT)
+        words = clause.partition("@")[0] if is_step else clause
+        return _Period.END if _REFUSED.search(words) else _Period.START
     return _Period.BARE
+
+
+def _has_rate(source: Source, percent: Span, spans: Sequence[Span]) -> bool:
+    return any(
+        _precedes(source, percent, each) for each in spans if each.slot == RATE and each.fixed != "once"
+    )
+
+
+def _precedes(source: Source, first: Span, second: Span) -> bool:
+    """Whether the first span comes before the second, in the same clause."""
+    return first.end <= second.start and not _CLAUSE_END.search(source.text, first.end, second.start)
 
 
 def _clause(source: Source, span: Span, spans: Sequence[Span]) -> str:
