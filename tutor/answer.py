@@ -10,6 +10,8 @@ from tutor.types import Answer, AnswerPart, Mode, Passage, Policy, Question, Quo
 from tutor.wording import Query
 
 NOT_COVERED = "I found nothing in the materials about this."
+NOTHING_MORE = "I found nothing more on this in the course than what I have shown."
+"""The reply to a later turn, if an earlier one has had a quote. The bot translates it."""
 MAY_HELP = "Closest in the course:"
 
 
@@ -20,7 +22,8 @@ def render(
     quotes become references to their passages."""
     passages, confidence = question.passages, selection.confidence
     if not selection.spans:
-        return Answer(Mode.ABSTAINED, NOT_COVERED, (), confidence)
+        has_shown = conversation is not None and any(each.quoted for each in conversation.turns)
+        return Answer(Mode.ABSTAINED, NOTHING_MORE if has_shown else NOT_COVERED, (), confidence)
     if question.policy is Policy.HINT:
         numbers = dict.fromkeys(span.passage for span in selection.spans)
         quotes = tuple(passage_reference(number, passages[number]) for number in numbers)

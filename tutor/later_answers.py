@@ -12,6 +12,7 @@ from tutor.follow_ups import FollowUp
 from tutor.keywords import terms
 from tutor.ranking import Ranked, Ranking
 from tutor.selection import (
+    REJECTED_ODDS,
     SUGGESTION_WORDS,
     SUGGESTIONS_MAX,
     Selection,
@@ -32,6 +33,8 @@ READ_ON_MIN = 0.58
 """The least closeness of what is quoted for "more", with that weight. Another section needs it."""
 AS_GOOD_ODDS = 0.5
 """A new paragraph may be so far behind one that the student has had."""
+OVERLOOKED_MAX = 2
+"""An unsure reply quotes so many sentences of an earlier paragraph again."""
 UNIT_ODDS_MIN = 0.0
 OWN_SHARE_MIN = 0.5
 """A sure answer has these log odds from the reranker, or this share of the message's terms."""
@@ -72,17 +75,56 @@ def select_later_answer(message: FollowUp, ranking: Ranking) -> Selection:
         return replace(answer, spans=_filled(conversation, answer.spans, rest, ANSWER_WORDS))
     helpful = [each for each in ranking if _may_help(message, each)]
     if helpful and has_paragraphs(ranking):
-        new = _in_new_paragraphs(message, ranking, helpful)
-        return select_paragraphs(passages, new) if new else Selection((), probability, is_sure=False)
+        return _select_in_paragraphs(message, ranking, helpful)
     likely = [(each.candidate.passage, each.candidate.unit) for each in helpful]
     spans = _filled(conversation, [], likely[:SUGGESTIONS_MAX], SUGGESTION_WORDS)
     return Selection(spans, probability, is_sure=False)
 
 
+def _select_in_paragraphs(message: FollowUp, ranking: Ranking, helpful: Ranking) -> Selection:
+    """The paragraphs that the student has had are closest to the conversation, so they often lead. They are
+    not quoted whole again, but the answer is often one of their sentences that was no highlight. It comes
+    first, unless a sentence of a new paragraph is ranked higher."""
+    conversation, new = message.conversation, _in_new_paragraphs(message, ranking, helpful)
+    nothing = Selection((), ranking[0].probability, is_sure=False)
+    selection = select_paragraphs(conversation.passages, new) if new else nothing
+    overlooked = _overlooked(message, ranking)
+    unread = [each for each in new if not message.with_all_quotes.has_quoted(_span(each.candidate))]
+    if not overlooked or (unread and ranking.index(unread[0]) < ranking.index(overlooked[0])):
+        return selection
+    paragraph = overlooked[0].candidate.paragraph
+    beside = [
+        (each.candidate.passage, each.candidate.unit)
+        for each in overlooked
+        if each.candidate.paragraph == paragraph
+    ]
+    spans = [*_filled(conversation, [], beside[:OVERLOOKED_MAX], ANSWER_WORDS), *selection.spans]
+    return replace(selection, spans=joined(conversation.passages, spans), reads_on=False)
+
+
+def _overlooked(message: FollowUp, ranking: Ranking) -> Ranking:
+    """The units that were quoted but not highlighted, in the best paragraph and in that of the best unit. A
+    paragraph that the reranker rejects has none."""
+    read = message.with_all_quotes
+    paragraphs = [each.candidate.paragraph for each in ranking if each.candidate.paragraph]
+    leading = (paragraphs[0], max(paragraphs, key=lambda each: each.share))
+    fitting = {each for each in leading if each.odds >= REJECTED_ODDS}
+    return [
+        each
+        for each in ranking
+        if each.candidate.paragraph in fitting
+        if read.has_quoted(_span(each.candidate)) and not read.has_highlighted(_span(each.candidate))
+    ]
+
+
+def _span(candidate: Candidate) -> Span:
+    return Span(candidate.passage, candidate.unit.start, candidate.unit.end)
+
+
 def _in_new_paragraphs(message: FollowUp, ranking: Ranking, helpful: Ranking) -> Ranking:
-    """The paragraphs that the student has had are closest to the conversation, so they often lead. A new one
-    replaces them if the reranker finds it about as good. Otherwise only the best of all is worth quoting
-    again, and only for a message with words of its own: a worse paragraph would pass for the answer."""
+    """A new paragraph replaces one that the student has had if the reranker finds it about as good. Otherwise
+    only the best of all is worth quoting again, and only for a message with words of its own: a worse
+    paragraph would pass for the answer."""
     paragraphs = dict.fromkeys(each.candidate.paragraph for each in ranking if each.candidate.paragraph)
     best, *others = sorted(paragraphs, key=lambda each: -each.share)
     skimmed = {each for each in others if any(message.conversation.has_shown(*unit) for unit in each.units)}
@@ -114,27 +156,39 @@ def _first(selection: Selection) -> list[Span]:
 
 
 def without_repetition(message: FollowUp, selection: Selection) -> Selection:
-    """Leaves out what the student has had. A sentence that answers this message too is quoted again, but
-    without its paragraph. The result is empty if the course has nothing further."""
+    """Leaves out what the student has had. A part that answers this message too is quoted again, but without
+    its paragraph, and so are the best passage's parts that were no highlight. The result is empty if the
+    course has nothing further."""
     read = message.with_all_quotes
 
-    def is_worth_quoting(span: Span) -> bool:
-        if not read.has_quoted(span):
-            return True
+    def answers_again(span: Span) -> bool:
+        if message.asks_to_see:  # an example cannot be understood from its middle
+            return bool(_not_highlighted(read, span))
         if message.is_open:
-            is_other_answer = not (message.asks_to_see or read.repeats(selection.spans))
-            return selection.is_sure and (is_other_answer or not read.has_highlighted(span))
-        has_words = message.share_in(terms(read.text(span))) >= OWN_SHARE_MIN
-        return has_words if read.has_highlighted(span) else has_words or span == selection.spans[0]
+            return selection.is_sure and not read.repeats(selection.spans)
+        return message.share_in(terms(read.text(span))) >= OWN_SHARE_MIN
 
-    spans = tuple(filter(is_worth_quoting, selection.spans))
+    def worth_quoting(span: Span) -> list[Span]:
+        if not read.has_quoted(span) or answers_again(span):
+            return [span]
+        return _not_highlighted(read, span) if span.passage == selection.spans[0].passage else []
+
+    spans = joined(read.passages, [part for each in selection.spans for part in worth_quoting(each)])
     passages = {each.passage for each in spans}
     paragraphs = (
         each for each in selection.paragraphs if each.passage in passages and not read.has_quoted(each)
     )
-    return replace(
-        selection, spans=spans, paragraphs=tuple(paragraphs), is_sure=selection.is_sure and bool(spans)
+    is_sure = selection.is_sure and bool(spans) and set(spans) <= set(selection.spans)
+    return replace(selection, spans=spans, paragraphs=tuple(paragraphs), is_sure=is_sure)
+
+
+def _not_highlighted(conversation: Conversation, span: Span) -> list[Span]:
+    """The parts of the span, unit by unit, that no reply has highlighted."""
+    parts = (
+        Span(span.passage, max(span.start, each.start), min(span.end, each.end))
+        for each in units(conversation.passages[span.passage].text)
     )
+    return [each for each in parts if each.start < each.end and not conversation.has_highlighted(each)]
 
 
 def _may_help(message: FollowUp, ranked: Ranked) -> bool:
@@ -152,9 +206,10 @@ def _has_evidence(message: FollowUp, best: Candidate) -> bool:
 
 
 def _is_known(message: FollowUp, candidate: Candidate) -> bool:
-    """Whether the unit was the answer to an earlier message, and has too little of this one."""
-    unit = candidate.unit
-    if not message.conversation.was_answer(candidate.passage, unit):
+    """Whether the unit was the answer to an earlier message or its only highlight, and has too little of
+    this message."""
+    conversation, unit = message.conversation, candidate.unit
+    if not (conversation.was_answer(candidate.passage, unit) or conversation.repeats([_span(candidate)])):
         return False
     return message.is_open or message.share_in(terms(unit.alone)) < OWN_SHARE_MIN
 

@@ -305,7 +305,9 @@ class Pipeline:
         as_turn = message.probability * later.selection.confidence
         # An answer that was found without knowing what "it" is proves nothing. In a rule, "it" is the course.
         is_proof = first.selection.is_sure and (_is_about_rules(first) or not refers_back(message.text))
-        if is_proof and as_turn <= (1 - message.probability) * first.selection.confidence:
+        is_likelier_alone = is_proof and as_turn <= (1 - message.probability) * first.selection.confidence
+        has_link = later.selection.spans or message.conversation.focus or refers_back(message.text)
+        if is_likelier_alone or not has_link:
             return alone
         both = with_other_reading(message, later.selection, first.selection)
         return [replace(later, selection=without_repetition(message, both))]

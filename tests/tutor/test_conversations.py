@@ -97,6 +97,11 @@ def test_any_message_gets_a_reply_that_is_not_the_last_one(
     assert not answer.wrong_language
 
 
+def test_a_new_question_does_not_continue_turns_that_have_found_nothing() -> None:
+    asked = Question("thanks, but what is a majority", PASSAGES, turns=(Turn("Which room?", (), False),))
+    assert not pipeline_of_words().answer(asked, Stop()).continues
+
+
 def test_a_later_turn_is_not_quoted_where_only_hints_are_allowed() -> None:
     answer = pipeline_of_words().answer(replace(AFTER_DEFINITION, query="more", policy=Policy.HINT), Stop())
     assert answer.mode is Mode.HINT

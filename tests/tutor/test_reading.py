@@ -87,6 +87,21 @@ def test_a_paragraph_that_was_read_gives_way_to_one_that_is_about_as_good(
     assert [each.text for each in answer.quotes] == quoted
 
 
+@pytest.mark.parametrize("message", ["why", "any downsides?", "who found that"])
+@pytest.mark.parametrize(("explains", "quoted"), [(1.0, ["Yeast makes less gas then."]), (-5.0, [])])
+def test_a_sentence_that_was_no_highlight_is_quoted_alone_unless_its_paragraph_is_rejected(
+    message: str, explains: float, quoted: list[str]
+) -> None:
+    text = f"{FACT} Yeast makes less gas then."
+    whole, first = Place("M1", 0, len(text)), Place("M1", 0, len(FACT))
+    turn = Turn("when does dough rise slowly", (whole,), is_sure=True, marked=(first,))
+    pipeline = reading_with(FixedScores({"gas": Relevance(-1.0, explains=explains)}))
+    answer = pipeline.answer(Question(message, notes(text), turns=(turn,)), Stop())
+    assert [each.text for each in answer.quotes] == quoted
+    again = Turn(message, (Place("M1", len(FACT) + 1, len(text)),), is_sure=False)
+    assert not pipeline.answer(Question(message, notes(text), turns=(turn, again)), Stop()).quotes
+
+
 def test_a_highlight_that_surely_answers_the_follow_up_is_quoted_again() -> None:
     cause = "Dough rises slowly because yeast makes less gas in a cold room."
     text = f"{FACT} {cause}"

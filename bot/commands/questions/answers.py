@@ -58,9 +58,10 @@ _NOTHING_TO_SHOW = {
         N_("I found no example for this in the materials, apart from any shown above."),
         N_("I found no code for this in the materials, apart from any shown above."),
         N_("I found no formula for this in the materials, apart from any shown above."),
+        NOTHING_MORE,
     )
 }
-"""The tutor's replies to a request for one of these."""
+"""The tutor's replies to a later turn that gets no quote."""
 _NOTHING_RELATED = N_("I found nothing about this in the materials.")
 _CLOSEST = N_("Closest in the course:")
 FROM_CLASSROOM = "classroom"
@@ -381,11 +382,12 @@ def latest_answer(thread: Thread, calendar: Calendar) -> Text:
     if not answer.by_tutor:
         return answer_text(answer, calendar)
     found_nothing = answer.abstained and answer.model and not (answer.citations or answer.generated)
-    if study_line(answer) or not (found_nothing and (thread.tutor.continues or thread.tutor.about_id)):
+    has_no_more = answer.text in _NOTHING_TO_SHOW
+    if study_line(answer) or not (found_nothing and (has_no_more or thread.tutor.about_id)):
         return lines(tutor_text(answer, calendar, thread.id), *answer_notes(answer, calendar))
-    if answer.text in _NOTHING_TO_SHOW and not thread.tutor.about_id:
+    if has_no_more and not thread.tutor.about_id:
         nothing = str(_NOTHING_TO_SHOW[answer.text])
-    elif thread.tutor.continues:
+    elif has_no_more:
         nothing = str(NOTHING_MORE)
     elif thread.tutor.is_about_feedback:
         nothing = _("I found nothing about this in your feedback.")

@@ -128,6 +128,17 @@ async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_q
         assert "I found nothing more on this in the course" in last_reply(everybody, "ada")
 
 
+@pytest.mark.parametrize("message", ["thanks, but what is a majority", "who invented it", "why?", "more"])
+async def test_the_tutor_claims_to_have_shown_something_only_after_a_quote(
+    tmp_path: Path, message: str
+) -> None:
+    async with conversations(tmp_path, real_tutor) as everybody:
+        await everybody.sign_in("ada")
+        for each in ("Which room?", message):
+            await everybody.say("ada", f"/ask tutor {each}")
+            assert "I found nothing about this in the materials." in last_reply(everybody, "ada")
+
+
 async def test_a_reply_that_is_not_sure_marks_one_sentence_and_opens_the_students_version(
     tmp_path: Path,
 ) -> None:
