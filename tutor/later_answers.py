@@ -206,10 +206,9 @@ def _has_evidence(message: FollowUp, best: Candidate) -> bool:
 
 
 def _is_known(message: FollowUp, candidate: Candidate) -> bool:
-    """Whether the unit was the answer to an earlier message or its only highlight, and has too little of
-    this message."""
-    conversation, unit = message.conversation, candidate.unit
-    if not (conversation.was_answer(candidate.passage, unit) or conversation.repeats([_span(candidate)])):
+    """Whether the unit was the answer to an earlier message, and has too little of this one."""
+    unit = candidate.unit
+    if not message.conversation.was_answer(candidate.passage, unit):
         return False
     return message.is_open or message.share_in(terms(unit.alone)) < OWN_SHARE_MIN
 

@@ -66,11 +66,11 @@ def test_an_example_that_a_reply_has_highlighted_does_not_come_again() -> None:
     "example", ["For example, plates are kept like this.", "A pile of 12 plates is one."]
 )
 @pytest.mark.parametrize("message", ["example", "like what?"])
-def test_an_example_that_was_quoted_but_no_highlight_is_shown_alone(example: str, message: str) -> None:
+def test_an_example_that_was_quoted_but_no_highlight_is_shown(example: str, message: str) -> None:
     text = f"{DEFINITION} {example}"
     turn = Turn("what is a stack", (Place("M1", 0, len(text)),), True, (Place("M1", 0, len(DEFINITION)),))
     question = Question(message, (Passage("M1", "Notes", "", "Stacks", text, 1.0),), turns=(turn,))
-    assert [each.text for each in pipeline_of_words().answer(question, Stop()).quotes] == [example]
+    assert pipeline_of_words().answer(question, Stop()).text.endswith(example)
 
 
 def test_each_example_is_shown_once() -> None:
