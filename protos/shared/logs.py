@@ -80,6 +80,8 @@ def log_to_stderr(
     handler = logging.StreamHandler(sys.stderr)
     handler.setFormatter(_JsonFormatter(fields, describe_exception))
     handler.addFilter(lambda record: isinstance(record.msg, LogLine) or record.levelno >= logging.WARNING)
+    # Python's report of a line that cannot be written has the exception being handled, and so users' texts.
+    logging.raiseExceptions = False
     root = logging.getLogger()
     root.handlers = [handler]
     root.setLevel(logging.WARNING if warnings_only else logging.INFO)
