@@ -37,7 +37,7 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bench.browser import BROWSER, MISSING, launch_options
 from bench.cluster import connect, running_cluster
-from bench.desk import post, sign_in_codes
+from bench.desk import sign_in_codes
 from bot.client import LmsClient, LmsError, NewMaterial
 from bot.client.types import to_message
 from demo.classroom import first_account, load_accounts
@@ -74,13 +74,14 @@ READ_PAGE = """async (number) => {
 
 
 async def publish(teacher: LmsClient, material: NewMaterial) -> None:
-    """On a busy machine, reading the file can take longer than the client waits."""
+    """On a busy machine, reading the file can take longer than the client waits. The client of an earlier
+    release has no `post`."""
     request = lms_pb2.PostRequest(request_id=uuid4().hex, material=to_message(lms_pb2.NewMaterial, material))
     for _ in range(RETRIES):
         with suppress(LmsError):
-            await post(teacher, request)
+            await teacher._post(request)
             return
-    await post(teacher, request)
+    await teacher._post(request)
 
 
 async def serve(content: bytes, copies: int) -> None:
