@@ -38,6 +38,8 @@ async def with_hidden_request(
         hidden = await read(clause["words"])
         if not (hidden and _saves(hidden) and _adds_to_assignment(hidden, commands[hidden.command])):
             continue
+        if hidden.words.items() <= reading.words.items():
+            continue  # the first request has these values already
         first = await read(line[: clause.start()] + line[clause.end() :])
         is_better = first and _saves(first) and len(first.unused) < len(reading.unused)
         if first and is_better and (assignment := created_by(first, commands)):

@@ -22,6 +22,9 @@ FLAWED, IMPOSSIBLE = 0.1, 0.001
 """A reading's probability counts so much if it is a read that leaves words unused or lacks its item, and if
 the state of its item rules it out. A write with such a flaw asks or shows a card, and another write in its
 place would be a worse mistake."""
+WITHOUT_REFERENT = 0.5
+"""It counts so much if its pronoun means nobody, and a rival takes that for an item. The rival must be close,
+because it can concern more people."""
 ON_OWN_WORK_MIN = 0.5
 POINTS, TOTAL = "assignments.points", "progress.total"
 WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
@@ -36,11 +39,24 @@ async def best_reading(message: Message, whole: Guess) -> Reading | None:
         return first
     score = whole.probability * _fit(message, first)
     for name, share in whole.request.ranked[1:CANDIDATES]:
-        if share > max(score, RIVAL_MIN) and family(name) not in {NONE, QUESTION}:
+        if family(name) in {NONE, QUESTION} or share <= RIVAL_MIN:
+            continue
+        if share > score * (WITHOUT_REFERENT if _explains_pronoun(message, whole, first, name) else 1):
             rival = await message.reading(whole, name)
             if rival and _may_replace(message, first, rival):
                 return rival
     return first
+
+
+def _explains_pronoun(message: Message, whole: Guess, first: Reading, rival: str) -> bool:
+    """The German "ihn" can be a student or an essay. If no person was shown, it is the essay."""
+    args = message.chat.registry.commands[first.command].args
+    missing = {f"{arg.name}=that" for arg in args if arg.people and arg.name not in first.words}
+    places = {span.start for span in message.tagged.spans(whole.request, first.intent) if span.tag in missing}
+    if message.recent.people or not places:
+        return False
+    spans = message.tagged.spans(whole.request, rival)
+    return any(span.tag == "assignment=that" and span.start in places for span in spans)
 
 
 def _may_replace(message: Message, first: Reading, rival: Reading) -> bool:

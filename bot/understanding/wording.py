@@ -62,10 +62,17 @@ def wording_of(intent: str) -> tuple[frozenset[str], ...]:
 def is_order_of(command: str, text: str) -> bool:
     """Whether one example of the command has all of these words outside its values, politeness aside."""
     words = set(WORD.findall(folded(text))).difference(trained_wording().courtesies)
-    own = (
+    return any(words <= example for name in _intents_of(command) for example in wording_of(name))
+
+
+def _intents_of(command: str) -> list[str]:
+    return [
         name for name, each in intents().items() if each.templates and each.templates[0].command == command
-    )
-    return any(words <= example for name in own for example in wording_of(name))
+    ]
+
+
+def words_before_arg(command: str, arg: str) -> set[str]:
+    return {word for name in _intents_of(command) for word in words_before(name, arg)}
 
 
 def words_before(intent: str, tag: str) -> list[str]:

@@ -334,7 +334,14 @@ def _on_clock(typed: str) -> str:
 
 
 async def read_time_of_day(slot: Slot) -> list[str]:
-    return [_on_clock(" ".join(dict.fromkeys(slot.words(""))))]
+    """The clause can say which half of the day an hour is in: "every evening at 7"."""
+    said, text = " ".join(dict.fromkeys(slot.words(""))), slot.job.source.text
+    if re.fullmatch(r"(?:at |um )?[1-9]\d?(?::\d\d)?(?: uhr| o'?clock)?", in_figures(said)):
+        before, after = text[: slot.spans[0].start], text[slot.spans[-1].end :]
+        clause = f"{_NEXT_CLAUSE.split(before)[-1]} {_NEXT_CLAUSE.split(after)[0]}"
+        with_part = f"{said} {LooseDate.of(clause).part_of_day}".strip()
+        said = with_part if read_time(with_part) else said
+    return [_on_clock(said)]
 
 
 async def read_hours(slot: Slot) -> list[str]:

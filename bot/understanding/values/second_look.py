@@ -18,7 +18,8 @@ from bot.understanding.values.changes import with_changes
 from bot.understanding.values.late_rules import with_late_rule
 from bot.understanding.values.loose_dates import read_time
 from bot.understanding.values.names import series_like
-from bot.understanding.values.number_words import read_period, start_of_all
+from bot.understanding.values.number_words import start_of_all
+from bot.understanding.values.overlooked import with_overlooked
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
@@ -43,7 +44,7 @@ def reconsidered(source: Source, command: Command, spans: list[Span]) -> list[Sp
     spans = _with_team_names(probe, _without_shared_title(probe, _with_whole_lists(source, spans)))
     spans = _with_task(probe, _without_existing_titles(probe, _with_removals(probe, spans)))
     spans = _with_whole_question(probe, _with_reworded(probe, spans))
-    spans = [_as_day(probe, span, spans) for span in spans]
+    spans = with_overlooked(probe, _with_named_row(probe, spans))
     return [_as_switch(probe, _as_series(probe, span)) for span in spans]
 
 
@@ -161,13 +162,15 @@ def _with_whole_question(probe: Probe, spans: list[Span]) -> list[Span]:
     return sorted([*others, whole], key=lambda span: span.start)
 
 
-def _as_day(probe: Probe, span: Span, spans: list[Span]) -> Span:
-    """A command for one day would take today, although the message names another."""
-    arg = next((arg for arg in probe.command.args if arg.kind is Kind.DAY), None)
-    if span.tag != UNUSED or arg is None or any(each.arg == arg.name for each in spans):
-        return span
-    is_coming = probe.source.text[: span.start].endswith(" in ") and read_period(probe.source.typed(span))
-    return replace(span, tag=arg.name) if is_coming else span
+def _with_named_row(probe: Probe, spans: list[Span]) -> list[Span]:
+    """A name alone is no rule. In "drop the lowest quiz", it is that of the group, which has none."""
+    args = {meaning_of(arg).sort: arg.name for arg in probe.command.args if arg.is_word}
+    groups, rules = (
+        [span for span in spans if span.arg == args.get(sort)] for sort in (Sort.GROUPS, Sort.RULES)
+    )
+    if not groups or [span.part for span in rules] != ["name"] or any(span.part == "name" for span in groups):
+        return spans
+    return [replace(span, tag=f"{groups[0].arg}.name") if span in rules else span for span in spans]
 
 
 def _with_whole_lists(source: Source, spans: list[Span]) -> list[Span]:

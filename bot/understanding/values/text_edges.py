@@ -14,7 +14,7 @@ from bot.core.declarations.inputs import Kind
 from bot.core.declarations.meanings import Sort
 from bot.core.messages import Role
 from bot.understanding.course_words import NameKind
-from bot.understanding.tags import UNUSED, Span
+from bot.understanding.tags import NEW, OLD, UNUSED, Span
 from bot.understanding.text_orders import begins_text, goes_on_with_text, orders_of, words_in
 from bot.understanding.unused import WORDS_MAX
 from bot.understanding.values.orders import goes_on_with_order, start_of_text
@@ -34,7 +34,21 @@ _ASKS_BOT = re.compile(
 
 def with_whole_texts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
     found = _with_first_words(probe, _with_short_names(probe, spans))
-    return _with_last_words(probe, _with_whole_clause(probe, found))
+    return _with_last_words(probe, _with_whole_clause(probe, _with_former_values(probe, found)))
+
+
+def _with_former_values(probe: Probe, spans: list[Span]) -> list[Span]:
+    """A new text replaces nothing, so "we meet at 3 instead of" goes on with the former time."""
+    if probe.source.words or any(span.tag == NEW for span in spans):
+        return spans
+    found = spans[:1]
+    for span in spans[1:]:
+        is_next = probe.source.text[found[-1].end : span.start] == " "
+        if span.tag == OLD and is_next and _is_long_text(probe, found[-1]):
+            found[-1] = replace(found[-1], end=span.end)
+        else:
+            found.append(span)
+    return found
 
 
 def _is_long_text(probe: Probe, span: Span) -> bool:

@@ -1,0 +1,150 @@
+"""The course and the command's arguments mend tags that are missing or wrong. The tests give the tags."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.understanding.tagger.model import Tagged
+from bot.understanding.tags import Request, Span
+from tests.understanding.course import Course, Person
+from tests.understanding.marked import Say
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+async def staff(course: Course) -> Person:
+    return await course.sign_in("okonkwo")
+
+
+def _words(person: Person) -> dict[str, str]:
+    assert person.state.dialog
+    return person.state.dialog.words
+
+
+@pytest.mark.parametrize(
+    "items",
+    [
+        "[assignment: homeworks 2] and [points: 3]",
+        "[assignment: homework 2] and 3",
+        "[assignment: hw 1], [due: 2] & [attempts: 3]",
+    ],
+)
+async def test_a_number_in_a_list_of_items_is_an_item(say: Say, items: str) -> None:
+    card = await say("changeassignment.due", f"postpone {items} by [due: two days]")
+    assert "A counter that counts once" in card
+    assert "Five logs" in card
+    assert "Points" not in card
+    assert "Attempts" not in card
+
+
+async def test_a_listed_item_that_is_missing_is_no_other_value(say: Say) -> None:
+    reply = await say(
+        "changeassignment.due", "postpone [assignment: homeworks 2] and [points: 8] by [due: a day]"
+    )
+    assert "Points" not in reply
+    assert "8" in reply
+
+
+async def test_a_number_with_its_unit_is_no_item(staff: Person, say: Say) -> None:
+    await say(
+        "changeassignment", "[points: 30] points for [assignment: homework 2] and [attempts: 3] attempts"
+    )
+    assert _words(staff).items() >= {"assignment": "A2", "attempts": "3"}.items()
+
+
+@pytest.mark.parametrize(
+    "marked",
+    [
+        "[absent: Bilal] overslept on October 29. Note him as absent",
+        "yesterday's roll is wrong for [absent: Bilal], he was absent",
+    ],
+)
+async def test_attendance_takes_a_day_without_a_tag(say: Say, marked: str) -> None:
+    assert f"Day: {'29 Oct' if 'October' in marked else '2 Nov'}" in await say("takeattendance", marked)
+
+
+@pytest.mark.parametrize(
+    "marked",
+    [
+        "[absent: Bilal] is absent, he returns on Friday",
+        "[absent: Bilal] wrote on October 27 that he missed October 29",
+    ],
+)
+async def test_attendance_asks_for_a_doubtful_day(say: Say, marked: str) -> None:
+    assert (await say("takeattendance", marked)).startswith("On which day?")
+    assert "Day: 2 Nov" in await say("correction", "[day: yesterday]")
+
+
+@pytest.mark.parametrize(
+    ("clause", "attempts"),
+    [
+        ("with one attempt", "1"),
+        ("3 attempts each", "3"),
+        ("the last one had 3 attempts", None),
+        ("but not with two attempts", None),
+    ],
+)
+async def test_a_number_is_for_the_argument_that_its_noun_names(
+    staff: Person, say: Say, clause: str, attempts: str | None
+) -> None:
+    await say("changeassignment", f"make [assignment: hw2] worth [points: 45] points, {clause}")
+    assert _words(staff).get("attempts") == attempts
+
+
+async def test_a_name_without_a_rule_is_that_of_the_group(staff: Person, say: Say) -> None:
+    await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5")
+    await staff.say("yes")
+    card = await say("set_weights", "ignore the [groups.drop=1: worst] [rules.name: homework] score")
+    assert "without the lowest grade" in card
+
+
+async def test_a_clause_that_the_request_uses_is_no_second_request(staff: Person) -> None:
+    card = await staff.say(
+        "Set up a lab, title Lab 7: Clocks, maximum 15 points, to be submitted by 20 November"
+    )
+    assert "Points: 15" in card
+    assert "After this comes" not in card
+
+
+@pytest.mark.parametrize(("share", "command"), [(0.4, "changeassignment"), (0.1, "extend")])
+async def test_a_pronoun_for_nobody_is_the_assignment_of_a_close_rival(
+    staff: Person, monkeypatch: pytest.MonkeyPatch, share: float, command: str
+) -> None:
+    text = "Leg ihn auf Freitag"
+    ranked = [("extend", 0.5), ("changeassignment.due", share)]
+
+    def spans(_tagged: Tagged, _request: Request, intent: str) -> list[Span]:
+        return [Span("student=that" if intent == "extend" else "assignment=that", 4, 7), Span("due", 12, 19)]
+
+    await staff.say("/assignments A3")
+    monkeypatch.setattr(Tagged, "whole", lambda *_args: Request(0, len(text), ranked))
+    monkeypatch.setattr(Tagged, "requests", lambda *_args: [])
+    monkeypatch.setattr(Tagged, "spans", spans)
+    await staff.say(text)
+    assert staff.state.dialog
+    assert staff.state.dialog.command == command
+
+
+@pytest.mark.parametrize(("words", "former"), [("12 instead of", "14"), ("2 and not in room", "3.10")])
+async def test_a_new_text_keeps_the_former_value_at_its_end(
+    staff: Person, say: Say, words: str, former: str
+) -> None:
+    await say("announce", f"announce: [text: we meet in room {words}] [old: {former}].")
+    assert _words(staff)["text"] == f"we meet in room {words} {former}."
+
+
+@pytest.mark.parametrize(
+    ("marked", "time"),
+    [
+        ("send a digest every evening at [digest: 7]", "19:00"),
+        ("a digest at [digest: 4:30] each afternoon please", "16:30"),
+        ("a digest at [digest: 7] each morning", "07:00"),
+        ("a digest at [digest: 18] each evening", "18:00"),
+        ("I am busy in the evening, send a digest at [digest: 7]", "07:00"),
+    ],
+)
+async def test_an_hour_is_in_the_part_of_the_day_that_its_clause_names(
+    say: Say, marked: str, time: str
+) -> None:
+    assert f"Daily digest: {time}" in await say("change_settings.digest", marked)
