@@ -418,7 +418,9 @@ async def test_a_date_after_a_colon_stays_a_date(course: Course, say: Say) -> No
 
 async def test_an_untagged_count_of_one_is_shown(staff: Person, say: Say) -> None:
     await staff.say("/takeattendance absent=bilal rest=present")
-    assert "“one absence" in await say("gradeattendance", "grade attendance, [points: 5] points, one absence")
+    assert "“one absence" in await say(
+        "gradeattendance", "grade attendance, [points: 5] points, bar one absence"
+    )
 
 
 async def test_a_day_is_enough_if_no_register_has_that_name(staff: Person, say: Say) -> None:

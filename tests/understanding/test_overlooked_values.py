@@ -92,6 +92,12 @@ async def test_a_number_is_for_the_argument_that_its_noun_names(
     assert _words(staff).get("attempts") == attempts
 
 
+async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say) -> None:
+    await staff.say("/takeattendance absent=bilal rest=present")
+    card = await say("gradeattendance", "grade attendance, [points: 5] points, one absence")
+    assert "Absences allowed: 1" in card
+
+
 async def test_a_name_without_a_rule_is_that_of_the_group(staff: Person, say: Say) -> None:
     await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5")
     await staff.say("yes")
