@@ -46,6 +46,12 @@ async def test_a_listed_item_that_is_missing_is_no_other_value(say: Say) -> None
     assert "8" in reply
 
 
+@pytest.mark.parametrize("rest", ["in homework 2", "for style", "to Carmen"])
+async def test_further_points_of_a_grade_are_no_item(staff: Person, rest: str) -> None:
+    reply = await staff.say(f"Bilal 12 in homework 1 and 3 {rest}")
+    assert "Five logs" not in reply
+
+
 async def test_a_number_with_its_unit_is_no_item(staff: Person, say: Say) -> None:
     await say(
         "changeassignment", "[points: 30] points for [assignment: homework 2] and [attempts: 3] attempts"
@@ -76,6 +82,11 @@ async def test_attendance_asks_for_a_doubtful_day(say: Say, marked: str) -> None
     assert "Day: 2 Nov" in await say("correction", "[day: yesterday]")
 
 
+@pytest.mark.parametrize("greeting", ["Guten Morgen,", "guten Morgen", "Morgen!", "Morgen zusammen,"])
+async def test_a_greeting_is_no_day(say: Say, greeting: str) -> None:
+    assert "Day: 3 Nov" in await say("takeattendance", f"{greeting} [absent: Bilal] fehlt")
+
+
 @pytest.mark.parametrize(
     ("clause", "attempts"),
     [
@@ -83,6 +94,8 @@ async def test_attendance_asks_for_a_doubtful_day(say: Say, marked: str) -> None
         ("3 attempts each", "3"),
         ("the last one had 3 attempts", None),
         ("but not with two attempts", None),
+        ("one attempt was lost in the outage", None),
+        ("with 2 attempts lost in the outage", None),
     ],
 )
 async def test_a_number_is_for_the_argument_that_its_noun_names(
@@ -92,9 +105,10 @@ async def test_a_number_is_for_the_argument_that_its_noun_names(
     assert _words(staff).get("attempts") == attempts
 
 
-async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say) -> None:
+@pytest.mark.parametrize("clause", ["one absence", "with one absence allowed", "one absence is free"])
+async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say, clause: str) -> None:
     await staff.say("/takeattendance absent=bilal rest=present")
-    card = await say("gradeattendance", "grade attendance, [points: 5] points, one absence")
+    card = await say("gradeattendance", f"grade attendance, [points: 5] points, {clause}")
     assert "Absences allowed: 1" in card
 
 
@@ -148,6 +162,10 @@ async def test_a_new_text_keeps_the_former_value_at_its_end(
         ("a digest at [digest: 7] each morning", "07:00"),
         ("a digest at [digest: 18] each evening", "18:00"),
         ("I am busy in the evening, send a digest at [digest: 7]", "07:00"),
+        ("send my digest at [digest: 8] instead of in the evening", "08:00"),
+        ("a digest at [digest: 8] rather than in the evening", "08:00"),
+        ("a digest every evening at [digest: 8] instead of in the morning", "20:00"),
+        ("Zusammenfassung um [digest: 7 Uhr] statt abends", "07:00"),
     ],
 )
 async def test_an_hour_is_in_the_part_of_the_day_that_its_clause_names(

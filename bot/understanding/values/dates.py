@@ -32,6 +32,7 @@ _PAST_TENSE = re.compile(r"\b(?:was|were|had|did|missed|came|war|waren|hatte?)(?
 _FOR = re.compile(r"\b(?:for|up to|für|bis zu) $", re.IGNORECASE)
 _TO = re.compile(r"\b(?:to|auf) $", re.IGNORECASE)
 _NEXT_CLAUSE = re.compile(r"[,;:.]| (?:and|but|so|und|aber|-) ")
+_REJECTED = re.compile(r"\b(?:not|instead of|rather than|nicht|(?:an)?statt)\b.*", re.IGNORECASE)
 _ADDS_OR_ACCEPTS = re.compile(
     r"\b(?:(?P<accepts>accept|allow|take late|^late work|annehm|erlaub)"
     r"|exten|prolong|postpone|delay(?:ed for|\b)|push|(?:more|longer)\b(?! than)"
@@ -339,7 +340,7 @@ async def read_time_of_day(slot: Slot) -> list[str]:
     if re.fullmatch(r"(?:at |um )?[1-9]\d?(?::\d\d)?(?: uhr| o'?clock)?", in_figures(said)):
         before, after = text[: slot.spans[0].start], text[slot.spans[-1].end :]
         clause = f"{_NEXT_CLAUSE.split(before)[-1]} {_NEXT_CLAUSE.split(after)[0]}"
-        with_part = f"{said} {LooseDate.of(clause).part_of_day}".strip()
+        with_part = f"{said} {LooseDate.of(_REJECTED.sub('', clause)).part_of_day}".strip()
         said = with_part if read_time(with_part) else said
     return [_on_clock(said)]
 

@@ -15,7 +15,7 @@ from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.number_words import POINTS, in_figures, read_period
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
-from bot.understanding.wording import frequent_words, words_before_arg
+from bot.understanding.wording import frequent_words, is_order_of, words_before_arg
 from protos.shared.names_nouns import PLURALS
 from protos.shared.words import LINKING_WORDS, NEGATIONS, folded, split
 
@@ -29,6 +29,8 @@ DAY_LETTERS_MIN = 5
 _NUMBERED = re.compile(r"(?P<name>.*?(?P<noun>[^\W\d]+) ?)\d+")
 _FURTHER_NUMBERS = re.compile(r"(?:, \d+)*,? (?:and|und|&) \d+(?![.,:/]?\w|%)")
 _CLAUSE_END = re.compile(r"[,;!?\n]|\.(?: |$)")
+_GREETING = re.compile(r"\bguten morgen\b|^morgen(?=[,!]| zusammen)", re.IGNORECASE)
+"""The German "Morgen" also means tomorrow."""
 
 
 def with_overlooked(probe: Probe, spans: list[Span]) -> list[Span]:
@@ -67,13 +69,16 @@ def _listed_items(probe: Probe, first: Span, spans: Sequence[Span]) -> list[Span
     signs = (
         folded(numbered["noun"]) in PLURALS,
         all(len(ids) == 1 for ids in fitting),
-        not (following and _may_be_unit(probe, folded(following[1]))),
+        not (following and _may_be_value(probe, folded(following[1]))),
     )
     return items if sum(signs) >= SIGNS_MIN else []
 
 
-def _may_be_unit(probe: Probe, word: str) -> bool:
-    """As in "lab 1 and 2 attempts"."""
+def _may_be_value(probe: Probe, word: str) -> bool:
+    """Whether the number before this word can be another value: "lab 1 and 2 attempts", or the points in "12
+    for lab 1 and 3 for style"."""
+    if any(meaning_of(arg).sort is Sort.MARKS for arg in probe.command.args):
+        return True
     is_named = any(arg.name == word and meaning_of(arg).sort is Sort.NUMBER for arg in probe.command.args)
     is_measure = re.fullmatch(POINTS, word) or read_period(f"2 {word}")
     return bool(is_named or is_measure) or word not in frequent_words() | LINKING_WORDS
@@ -92,7 +97,7 @@ def _day(probe: Probe, spans: Sequence[Span]) -> list[Span]:
             and read_period(source.typed(span))
         ):
             return [replace(span, tag=arg.name)]
-    free = source.free_text(spans)
+    free = _GREETING.sub(lambda found: " " * len(found[0]), source.free_text(spans))
     days = _dates(probe, arg.name, free)
     if not days or (len(days) == 1 and "|" in _clause(free, days[0])):
         return days
@@ -132,11 +137,14 @@ def _counts(probe: Probe, spans: Sequence[Span]) -> list[Span]:
 
 
 def _is_ordered(probe: Probe, free: str, count: Span) -> bool:
-    """Whether the number begins its clause, or follows a word as in the examples. "Ada has 3 absences" only
-    tells something."""
+    """Whether the words before the number and after its noun are those of the examples. "Ada has 3 absences"
+    and "one attempt was lost" are statements."""
     before = [word.text for word in split(_CLAUSE_END.split(free[: count.start])[-1])]
-    is_negated = any(word.text in NEGATIONS for word in split(_clause(free, count)))
-    return not is_negated and (not before or before[-1] in words_before_arg(probe.command.name, count.tag))
+    after = [word.text for word in split(_CLAUSE_END.split(free[count.end :])[0])]
+    said = " ".join(word for word in after[1:] if word not in frequent_words())
+    if NEGATIONS.intersection(before + after) or not is_order_of(probe.command.name, said):
+        return False
+    return not before or before[-1] in words_before_arg(probe.command.name, count.tag)
 
 
 def _clause(text: str, span: Span) -> str:
