@@ -23,8 +23,8 @@ FLAWED, IMPOSSIBLE = 0.1, 0.001
 the state of its item rules it out. A write with such a flaw asks or shows a card, and another write in its
 place would be a worse mistake."""
 WITHOUT_REFERENT = 0.5
-"""It counts so much if its pronoun means nobody, and a rival takes that for an item. The rival must be close,
-because it can concern more people."""
+"""The weight of a reading whose pronoun refers to no person, if a rival reads the pronoun as an assignment.
+The rival must be almost as likely, because it can affect more people."""
 ON_OWN_WORK_MIN = 0.5
 POINTS, TOTAL = "assignments.points", "progress.total"
 WEIGHTS, COURSE_RULES = "tutor.weights", "tutor.course_rules"
