@@ -27,6 +27,13 @@ _ONE_SIDED = {
     "attendance": {"below": "", "atmost": ""},
 }
 """The comparisons that these conditions have, with the part of the tag for each."""
+_DONE = re.compile(
+    r"\b(?:attend(?:ed|s)?|came|comes?|present|(?:show|turn)(?:ed|s)? up|(?:hand|turn)(?:ed|s)? in"
+    r"|submit(?:ted|s)?)\b.*#|\b(?:anwesend|teilgenommen|besucht|abgegeben|eingereicht)\b"
+)
+"""An English verb stands before its count: the "come" of "away 3 times to come by" says nothing about it."""
+_MISSED = re.compile(r"miss|absen|skip|fail|forg[eo]t|yet|still|fehl|verpasst")
+_CLAUSE_END = re.compile(r"[,;:!?\n]|\. |\b(?:and|but|although|though|while|who|und|aber|obwohl)\b")
 _UNREAD = ".unread"
 """No reader takes this part, so the limit is shown as unused, and selects nobody for a write."""
 _TAG = re.compile(rf"(\w+\.)?({'|'.join((*_OPPOSITES, *_ONE_SIDED))})(\.over|\.letter)?")
@@ -41,6 +48,9 @@ def with_comparison(text: str, span: Span) -> list[Span]:
     own = "#" if part == ".letter" else re.sub(r"\d[\d.,/%]*", "#", in_figures(text[span.start : span.end]))
     before = in_figures(text[: span.start][-_NEAR_CHARACTERS:])
     words = f"{before} {own}{text[span.end :][:_NEAR_CHARACTERS].lower()}"
+    if name in {"absences", "missing"} and _counts_done(text, span):
+        is_all = re.search(r"\ballen? #|\ball (?:of )?(?:the )?#", words)
+        return [replace(span, tag=owner + name + ("=0" if is_all else _UNREAD))]
     if name == "atleast" and re.search(r"(?:between|zwischen) .* (?:and|und) #", words):
         return [replace(span, tag=f"{owner}atmost{part}")]
     fitting = ((side, found) for side, pattern in _WORDS.items() if (found := re.search(pattern, words)))
@@ -60,3 +70,11 @@ def with_comparison(text: str, span: Span) -> list[Span]:
     else:
         sides = [_OPPOSITES[said]]  # the tagger sees more negations: "who failed to get over 70"
     return [replace(span, tag=owner + side + part) for side in sides]
+
+
+def _counts_done(text: str, span: Span) -> bool:
+    """The 3 of "attended 3 lectures" counts the opposite of absences, which no condition does."""
+    before, after = (_CLAUSE_END.split(part.lower()) for part in (text[: span.start], text[span.start :]))
+    clause = f"{before[-1]} # {after[0]}"
+    is_negated = any(word.text in NEGATIONS for word in split(clause))
+    return bool(_DONE.search(clause)) and not (is_negated or _MISSED.search(clause))
