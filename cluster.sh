@@ -45,13 +45,15 @@ For backups and more, run ./cluster.sh lmsctl --help. docs/operators.md has the 
 END
 }
 
-# The newest Python for which all versions in constraints.txt exist is 3.$PINNED_MINOR_MAX.
-PINNED_MINOR_MAX=14
+# Homeroom needs Python 3.$MINOR or newer. The versions in constraints.txt are those for 3.$MINOR.
+MINOR=15
+NEEDS_PYTHON="Homeroom needs Python 3.$MINOR or newer, and none is on the PATH. See docs/demo.md#python."
+SERVER_PYTHON=
 VENV=.venv
 INSTALL_LOG=$VENV/install.log
 NOT_PRECOMPILED='/(torch|torchgen|transformers|sympy|mpmath|networkx|pip|setuptools|mypyc?|fontTools|huggingface_hub|tests)/'
 
-# Prints 12 for Python 3.12, and 0 for a program that is missing or does not run.
+# Prints 15 for Python 3.15, and 0 for a program that is missing or does not run.
 minor_version() {
     local version
     version=$("$1" --version 2>/dev/null) || true
@@ -63,9 +65,9 @@ find_pythons() {
     local candidate minor newer=
     for candidate in python3 $(compgen -c python3. | grep -E '^python3\.[0-9]+$' | sort -ru); do
         minor=$(minor_version "$candidate")
-        if [ "$minor" -gt "$PINNED_MINOR_MAX" ]; then
+        if [ "$minor" -gt "$MINOR" ]; then
             newer="$newer $candidate"
-        elif [ "$minor" -ge 11 ]; then
+        elif [ "$minor" = "$MINOR" ]; then
             echo "$candidate"
         fi
     done
@@ -73,9 +75,9 @@ find_pythons() {
 }
 
 create_environment() {
-    local python output clear=--clear problem="Homeroom needs Python 3.11 or newer; none was found."
+    local python output clear=--clear problem=$NEEDS_PYTHON
     [ "$VENV" = .venv ] || clear= # a server's folder may have other files
-    for python in $(find_pythons); do
+    for python in ${SERVER_PYTHON:-$(find_pythons)}; do
         echo "creating the virtual environment in $VENV with $("$python" --version) …" >&2
         # --clear: a failed attempt leaves links to its interpreter.
         if output=$("$python" -m venv $clear "$VENV" 2>&1); then
@@ -104,7 +106,7 @@ explain_failure() {
         echo "pip cannot reach the package index. Check the network and your proxy settings."
     elif found=$(logged 'No matching distribution found for [^ ;]+|The user requested \(constraint\) [^ ;]+'); then
         echo "pip found no usable ${found##* } for $system."
-        echo "Homeroom's packages exist for Python 3.11 to 3.$PINNED_MINOR_MAX. To change to one of these, install it and remove $VENV."
+        echo "Homeroom's packages exist for Python 3.$MINOR. To change to it, install it and remove $VENV."
     elif found=$(logged 'Failed building wheel for [^ ]+'); then
         echo "${found##* } has no ready-made package for $system, and compiling it failed."
     fi
@@ -121,7 +123,7 @@ install_site_generator() {
 # Sets `versions` to pip's options for the Python in $VENV.
 choose_versions() {
     versions=(-c constraints.txt)
-    if [ "$(minor_version "$VENV/bin/python")" -gt "$PINNED_MINOR_MAX" ]; then
+    if [ "$(minor_version "$VENV/bin/python")" -gt "$MINOR" ]; then
         echo "$("$VENV/bin/python" --version) is newer than the versions in constraints.txt; using the newest that pyproject.toml allows" >&2
         versions=(--prefer-binary)
     fi
@@ -130,8 +132,7 @@ choose_versions() {
 pip_install() {
     rm -f "$INSTALL_LOG"
     # --only-binary: building these takes long, and fails without compilers for C++ and Rust.
-    # --use-pep517: Debian 12's pip would print a warning about http-ece, which has no wheel.
-    "$VENV/bin/python" -m pip install --use-pep517 --disable-pip-version-check --progress-bar off --log "$INSTALL_LOG" \
+    "$VENV/bin/python" -m pip install --disable-pip-version-check --progress-bar off --log "$INSTALL_LOG" \
         --only-binary cryptography,grpcio,hf-xet,numpy,safetensors,tokenizers "$@" \
         2> >(grep -v '^WARNING: Location' >&2)
 }
@@ -148,7 +149,8 @@ need() {
         [ -e ".venv/installed-$part-$state" ] || missing=1
     done
     [ -n "$missing" ] || return 0
-    [ -x .venv/bin/pip ] || create_environment
+    # An earlier release may have made it with an older Python.
+    if [ ! -x .venv/bin/pip ] || [ "$(minor_version .venv/bin/python)" -lt "$MINOR" ]; then create_environment; fi
     choose_versions
     [ -z "$extras" ] || package=".[$extras]"
     echo "installing homeroom${package#.}; this takes a few minutes the first time …" >&2
@@ -215,12 +217,19 @@ has_started_course() {
     compgen -G "$SERVER_SERVICES/homeroom*" >/dev/null || compgen -G "$SERVER_DATA/*/classroom.db" >/dev/null
 }
 
+choose_server_python() {
+    # shellcheck source=/dev/null
+    for file in progress python; do source "lms_cluster/lmsctl/deploy/$file.sh"; done
+    SERVER_PYTHON=$(server_python)
+    if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then add_venv_module "$SERVER_PYTHON" 2>&1 | show_progress >&2; fi
+}
+
 # The programs go straight to their place, and the rest of the installation runs from there.
 install_server() {
     local clone=$PWD help
-    [ "$(minor_version python3)" -ge 11 ] || fail "Homeroom needs Python 3.11 or newer, as in Debian 12 and Ubuntu 24.04."
+    choose_server_python
     # A wrong argument or a used port shows now, not after minutes of downloads.
-    help=$(cd "$HOMEROOM_CALLED_FROM" && PYTHONPATH=$clone python3 -BP -m lms_cluster.lmsctl.one_server.requirements "$@")
+    help=$(cd "$HOMEROOM_CALLED_FROM" && PYTHONPATH=$clone "$SERVER_PYTHON" -BP -m lms_cluster.lmsctl.one_server.requirements "$@")
     if [ -n "$help" ]; then
         echo "$help"
         exit 0
@@ -238,6 +247,7 @@ install_server() {
 
 upgrade_server() {
     local clone=$PWD
+    choose_server_python
     enter_copy
     VENV=$scratch/installer
     install_with_progress --no-compile -e .
@@ -302,15 +312,6 @@ case "$command" in
         exec .venv/bin/python -m pytest --numprocesses auto --dist loadfile --no-loadscope-reorder "$@"
         ;;
     install | upgrade)
-        # shellcheck source=/dev/null
-        source lms_cluster/lmsctl/deploy/progress.sh
-        if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null && ! python3 -c 'import ensurepip' 2>/dev/null; then
-            echo "installing python3-venv …" >&2
-            {
-                apt-get -qq update
-                DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install python3-venv >/dev/null
-            } 2>&1 | show_progress >&2
-        fi
         if [ "$command" = install ]; then install_server "$@"; fi
         if [ -d $SERVER_FOLDER ] && [[ $* =~ ^(--now)?$ ]]; then
             [ "$(id -u)" = 0 ] || fail "This upgrades the installed course, so run it with sudo: sudo ./cluster.sh upgrade $*"

@@ -14,7 +14,6 @@ from importlib.util import decode_source
 from pyflakes.checker import Checker
 from pyflakes.messages import UndefinedName
 
-from bot.replies.python_check.newer_syntax import may_need_newer_python
 from bot.replies.python_check.pasted import Pasted, find_python, is_statement, prints_unquoted_text
 from bot.replies.python_check.paths import Paths
 
@@ -103,7 +102,7 @@ def _faults(code: str, *, is_whole: bool) -> list[Fault]:
                 compile(tree, "<code>", "exec", dont_inherit=True)
             return _undefined_names(tree, lines)
     except SyntaxError as error:
-        return [] if may_need_newer_python(code, error.msg) else _syntax_error(error, lines)
+        return _syntax_error(error, lines)
     except (ValueError, RecursionError, MemoryError):
         return []
 

@@ -38,7 +38,6 @@ _LITERAL = (
     r"|\\(?:url|href|path|lstinline|mintinline\{\w+\})\{[^{}\n]*\}"
     r"|\\(?:verb\*?|lstinline)(?P<border>[^\w\s{\[]).{0,500}?(?P=border)|\\[^A-Za-z]"
 )
-# Python 3.11.2 ends a possessive group at the wrong place, so these patterns have none.
 _COMMENT = re.compile(rf"{_LITERAL}|{REGION_START}|(?P<comment>%.*(?:\n[ \t]*%(?!.*BEGIN ).*)*)", re.M)
 _COMMAND = re.compile(rf"{_LITERAL}|\\(?P<command>[A-Za-z@]+)")
 _NAME = re.compile(r"\*?\s*+(?:\{\s*\\?([\w@*-]+)\s*\}|\\([A-Za-z@]+))")

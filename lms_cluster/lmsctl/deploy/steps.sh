@@ -4,7 +4,7 @@ set -euo pipefail
 umask 022
 export DEBIAN_FRONTEND=noninteractive
 # shellcheck source=/dev/null
-for file in settings.sh progress.sh https_steps.sh upgrade_steps.sh server_steps.sh; do source "./$file"; done
+for file in settings.sh progress.sh python.sh https_steps.sh upgrade_steps.sh server_steps.sh; do source "./$file"; done
 START_SECONDS=120
 CHECK_SECONDS=30
 
@@ -13,7 +13,7 @@ if [ -e "files$NGINX_FILE" ] && [ ! -e /proc/net/if_inet6 ]; then sed -i '/^\s*l
 
 # Prints facts about the machine, and changes nothing.
 step_inspect() {
-  [ ! -x "$BIN/lmsctl" ] || echo installed
+  if [ -x "$BIN/lmsctl" ]; then echo installed; else server_python >/dev/null; fi
   [ ! -e "$CHECKSUMS" ] || [ ! -e "$SETTINGS/$COURSE" ] || echo deployed
   if cmp -s "$SECRET_FILE" "files$SECRET_FILE"; then echo ours; fi
   for each in "${NODE_FOLDERS[@]}"; do
@@ -131,11 +131,12 @@ restart() {
 
 # The arguments are those of venv.
 install_programs() {
-  install_package python3-venv
+  local python
+  python=$(server_python)
+  add_venv_module "$python"
   echo "Installing the Python packages, which takes a few minutes"
-  python3 -m venv "$@"
-  # --use-pep517: Debian 12's pip would print a warning about http-ece, which has no wheel.
-  PIP_CACHE_DIR=${PIP_CACHE_DIR:-$PWD/pip-cache} "$1/bin/pip" install --disable-pip-version-check --use-pep517 \
+  "$python" -m venv "$@"
+  PIP_CACHE_DIR=${PIP_CACHE_DIR:-$PWD/pip-cache} "$1/bin/pip" install --disable-pip-version-check \
     --force-reinstall --constraint constraints.txt ./homeroom-*.whl | count_packages
 }
 

@@ -10,9 +10,11 @@ ROOM_KB=2000000
 CATCH_UP_SECONDS=300
 
 step_busy_times() {
+  local python
+  python=$(server_python)
   for i in "${!NODES[@]}"; do
     if is_running "$COURSE-node@${NODES[i]}"; then
-      as_course python3 -I - "${NODE_FOLDERS[i]}/classroom.db" <busy_times.py
+      as_course "$python" -I - "${NODE_FOLDERS[i]}/classroom.db" <busy_times.py
       return
     fi
   done

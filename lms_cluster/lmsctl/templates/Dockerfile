@@ -1,5 +1,5 @@
 # compose.yaml says how to get the wheel and constraints.txt, and how to build this image.
-FROM python:3.13-slim
+FROM python:3.15-slim
 # For the pages of office files, and for all scripts in the PDF with comments.
 RUN apt-get update && apt-get install --yes --no-install-recommends \
     libreoffice-writer-nogui libreoffice-impress-nogui libreoffice-calc-nogui libreoffice-math-nogui libseccomp2 libfribidi0 \
