@@ -55,6 +55,10 @@ from bot.state.state_lock import only_one
 from bot.state.store import BotStore
 from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_after_erasures
+lazy from bot.adapters.telegram import Inbox, TelegramAdapter, Webhook
+lazy from bot.adapters.telegram.mini_app import MiniApp
+lazy from bot.adapters.web.adapter import WebAdapter
+lazy from bot.adapters.web.server import serving
 
 log = Logger(__name__)
 
@@ -295,10 +299,6 @@ async def run_script(config: Config, state: Path, transcripts: Sequence[Transcri
 async def run_telegram(config: Config, state: Path, settings: TelegramSettings) -> None:
     """Acts or stands by, until it is cancelled. Raises bot.adapters.telegram.CannotStart, StoreUnreadable,
     ConfigError."""
-    # The console works without Telegram's library.
-    from bot.adapters.telegram import Inbox, TelegramAdapter, Webhook  # noqa: PLC0415
-    from bot.adapters.telegram.mini_app import MiniApp  # noqa: PLC0415
-
     name, seal = TelegramAdapter.name, Seal(settings.token)
     mini_app = MiniApp.at(config.web_url, settings.token, seal.key)
     with only_one(state, name, "Telegram bot") as place, closing(BotStore(state / STORE_FILE, name)) as store:
@@ -361,10 +361,6 @@ def _report_name(lease: Lease, configured: str, name: str) -> None:
 
 async def run_web(config: Config, state: Path, settings: WebSettings) -> None:
     """Runs until it is cancelled. Raises StoreUnreadable, ConfigError, and OSError if it cannot listen."""
-    # The console starts faster without the server's library.
-    from bot.adapters.web.adapter import WebAdapter  # noqa: PLC0415
-    from bot.adapters.web.server import serving  # noqa: PLC0415
-
     name = WebAdapter.name
     with only_one(state, name, "web chat"), closing(BotStore(state / STORE_FILE, name)) as store:
         async with open_classroom(replace(config, web_url=settings.url)) as classroom:

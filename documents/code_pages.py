@@ -7,6 +7,8 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 
+lazy import chardet
+
 from documents.western_spelling import odd_share
 
 DOUBLE_BYTE = ("cp932", "gb18030", "cp949", "big5hkscs")
@@ -86,8 +88,6 @@ def _lines_beyond_ascii(content: bytes) -> Iterator[bytes]:
 
 
 def _ranked(sample: bytes, among: Sequence[str], weight_of_first: float) -> list[str]:
-    import chardet  # noqa: PLC0415 -- few files need it
-
     found = chardet.detect_all(
         sample, ignore_threshold=True, include_encodings=among, no_match_encoding=among[0], compat_names=False
     )

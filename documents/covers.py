@@ -3,19 +3,19 @@
 The functions run in the worker, and only that loads their libraries. A box has its left, top, right and
 bottom edge as shares of the page as a viewer shows it. Without the number of a page, every page is covered.
 """
-# ruff: noqa: PLC0415
 
 from __future__ import annotations
 
 import io
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
+
+lazy from PIL.Image import Image
+lazy from pypdfium2 import PdfDocument, PdfImage, PdfMatrix
 
 from documents.errors import ExtractionError
 from documents.large_files import Content, opened
-
-if TYPE_CHECKING:
-    from PIL.Image import Image
+lazy from documents.formats.pdf.reader import opened_pdf
+lazy from documents.pictures import opened_picture, upright
 
 _SIDE_PIXELS = 2_400
 """An A4 page at about 200 dpi."""
@@ -25,10 +25,6 @@ _GREY = (83, 95, 109)
 def covered_pdf(content: Content, number: int | None, box: Sequence[float]) -> bytes:
     """A covered page becomes a picture. The other pages are copied, and the metadata is not. Raises
     ExtractionError."""
-    from pypdfium2 import PdfDocument, PdfImage, PdfMatrix
-
-    from documents.formats.pdf.reader import opened_pdf
-
     source, copy, output = opened_pdf(content), PdfDocument.new(), io.BytesIO()
     source.init_forms()
     covered = [index for index in range(len(source)) if number in (index + 1, None)]
@@ -48,8 +44,6 @@ def covered_pdf(content: Content, number: int | None, box: Sequence[float]) -> b
 
 def covered_photo(content: Content, number: int | None, box: Sequence[float]) -> bytes:
     """Returns a JPEG. Raises ExtractionError."""
-    from documents.pictures import opened_picture, upright
-
     if (picture := opened_picture(opened(content).read())) is None:
         raise ExtractionError("BROKEN_FILE", format="JPEG")
     return _painted(upright(picture, _SIDE_PIXELS), box if number in (1, None) else (0, 0, 0, 0))

@@ -16,6 +16,7 @@ from documents.addresses import find_by_path, path_key
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import Format, format_of
 from documents.student_copy import student_file
+lazy from documents.hidden.css import first_hidden_by
 
 PAGES_PER_JOB = 20
 """A job parses its style sheet once, which can take longer than matching a page."""
@@ -54,8 +55,6 @@ def _hidden_by_sheets(files: Files) -> Iterator[tuple[str, str, str]]:
 
 
 def _first_hidden(sheet: bytes, pages: Sequence[bytes]) -> list[str]:
-    from documents.hidden.css import first_hidden_by  # noqa: PLC0415 (a node starts without lxml)
-
     return [first_hidden_by(sheet.decode(errors="replace"), page.decode(errors="replace")) for page in pages]
 
 

@@ -5,14 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import prod
-from typing import TYPE_CHECKING
+
+lazy from lxml import etree
 
 from documents.archives import MEMBERS_MAX, Archive, ArchiveError, Fault
 from documents.errors import ExtractionError
 from documents.hidden.findings import Unseen
-
-if TYPE_CHECKING:
-    from lxml import etree
 
 UNPACKED_BYTES_MAX = 128 * 1024 * 1024
 RATIO_MAX = 100
@@ -51,8 +49,6 @@ def extraction_error(error: ArchiveError) -> ExtractionError:
 
 
 def parsed_xml(part: bytes) -> etree._Element:
-    from lxml import etree  # noqa: PLC0415 (a node starts without it)
-
     parser = etree.XMLParser(
         resolve_entities=False, no_network=True, huge_tree=True, remove_comments=True, remove_pis=True
     )

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from io import BytesIO
 
 from PIL import Image
+lazy import pypdfium2 as pdfium
 
 from documents.jpeg import START, bare_jpeg, orientation_note
 from documents.large_files import Content, Output
@@ -157,8 +158,6 @@ def _objects(pages: Sequence[tuple[Page, int]]) -> Iterator[tuple[bytes, Page | 
 def pages_in(pdf: Content, output: Output, pages_max: int) -> list[tuple[int, int]]:
     """Writes the photos of a PDF one after the other, and returns the size and the turns of each. Returns
     nothing if the PDF has anything else."""
-    import pypdfium2 as pdfium  # noqa: PLC0415 -- only workers need it
-
     found: list[tuple[int, int]] = []
     for page in pdfium.PdfDocument(whole(pdf)):
         photo, *others = list(page.get_objects()) or [None]

@@ -7,6 +7,7 @@ import struct
 from typing import cast
 
 from PIL import ExifTags, Image, ImageOps, UnidentifiedImageError
+lazy from pillow_heif import register_heif_opener
 
 READABLE = ("PNG", "JPEG", "GIF", "WEBP", "BMP", "TIFF")
 _HEIF_BRANDS = (b"ftyphei", b"ftyphev", b"ftypmif1", b"ftypmsf1")
@@ -15,8 +16,6 @@ _HEIF_BRANDS = (b"ftyphei", b"ftyphev", b"ftypmif1", b"ftypmsf1")
 def opened_picture(content: bytes) -> Image.Image | None:
     """Returns None if the file is no picture."""
     if is_heif := content.startswith(_HEIF_BRANDS, 4):
-        from pillow_heif import register_heif_opener  # noqa: PLC0415 -- it is large, and rarely needed
-
         register_heif_opener(thumbnails=False, depth_images=False, aux_images=False, decode_threads=1)
     try:
         return Image.open(io.BytesIO(content), formats=["HEIF"] if is_heif else READABLE)
@@ -34,7 +33,7 @@ def is_turned(picture: Image.Image) -> bool:
     """Returns whether the camera has noted a rotation. A damaged note must not hide the picture."""
     try:
         return picture.getexif().get(ExifTags.Base.Orientation) not in {None, 1}
-    except (OSError, SyntaxError, ValueError, struct.error):
+    except OSError, SyntaxError, ValueError, struct.error:
         return False
 
 

@@ -11,16 +11,16 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby, islice, pairwise
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+
+lazy from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
 from documents.model import Styled
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
 from documents.tables.delimited import BadRow, read_rows
-
-if TYPE_CHECKING:
-    from lxml import etree
+lazy from documents.formats.notebook.cells import source_text
 
 CHOICES_MAX = 6
 QUIZ_SHARE = 0.25
@@ -83,8 +83,6 @@ def answered_question(reader: Reader, content: bytes) -> str:
     if format_ == Format.EPUB:
         content = b"\n".join(parts_named(content, r".*\.x?html?"))
     elif format_ == Format.NOTEBOOK:
-        from documents.formats.notebook.cells import source_text  # noqa: PLC0415 (a node starts without it)
-
         with suppress(ValueError):
             content = source_text(content.decode("utf-8-sig")).encode(errors="replace")
     if format_ in _WITH_MARKUP:
@@ -210,8 +208,6 @@ def _open_sheets(content: bytes) -> Iterator[list[_Row]]:
 
 def _rows(part: bytes) -> Iterator[etree._Element]:
     """Parses only as far as it is read, because a sheet of data can be very large."""
-    from lxml import etree  # noqa: PLC0415 (a node starts without it)
-
     return (row for _, row in etree.iterparse(io.BytesIO(part), tag="{*}row", resolve_entities=False))
 
 

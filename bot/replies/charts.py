@@ -14,14 +14,14 @@ from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy import matplotlib as mpl
+lazy from matplotlib.figure import Figure
 
 from bot.core.messages import OutgoingFile
 from bot.core.phrases import shorten
 from protos.shared.logs import Logger
-
-if TYPE_CHECKING:
-    from matplotlib.figure import Figure
 
 log = Logger(__name__)
 
@@ -79,10 +79,6 @@ async def picture(
 
 
 def _png(plot: Callable[[Figure], None], width: float, height: float) -> bytes:
-    # Imported when needed: it takes half a second and tens of megabytes.
-    import matplotlib as mpl  # noqa: PLC0415
-    from matplotlib.figure import Figure  # noqa: PLC0415
-
     with mpl.rc_context(_PLAIN), warnings.catch_warnings():
         # Missing glyphs are drawn as boxes.
         warnings.simplefilter("ignore")

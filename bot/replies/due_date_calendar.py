@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote, urlencode
 
+lazy import icalendar
+
 from bot.client import Assignment
 from bot.core.i18n import _
 from bot.core.messages import OutgoingFile
@@ -37,8 +39,6 @@ def feed_path(code: str) -> str:
 
 def calendar_file(assignments: Iterable[Assignment], now: datetime, *, feed_name: str = "") -> OutgoingFile:
     """`feed_name` is for a subscription. In a file, a name makes some apps create another calendar."""
-    import icalendar  # noqa: PLC0415 -- few chats need it, and it would delay every start
-
     calendar = icalendar.Calendar(version="2.0", prodid="-//Homeroom//EN", calscale="GREGORIAN")
     if feed_name:
         # RFC 7986, and the older names that most apps read.

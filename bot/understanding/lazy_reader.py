@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-from typing import TYPE_CHECKING
 
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
@@ -11,9 +10,10 @@ from bot.core.declarations.understanding import PracticeWish, Reading, Signs, St
 from bot.core.messages import Reply
 from bot.understanding.intents import intents
 from protos.shared.text_caches import text_cache
-
-if TYPE_CHECKING:
-    from bot.understanding.reader import Reader
+lazy from bot.understanding.distress.model import load_distress_model
+lazy from bot.understanding.practice_wishes.model import load_wish_model
+lazy from bot.understanding.reader import Reader
+lazy from bot.understanding.study_kinds.model import load_kind_model
 
 
 class LazyReader:
@@ -58,25 +58,17 @@ class LazyReader:
 
 
 def _load(encoding: asyncio.Lock) -> Reader:
-    from bot.understanding.reader import Reader  # noqa: PLC0415
-
     return Reader(encoding)
 
 
 @text_cache(64)  # the reader and the tutor's command ask about the same message
 def _study_in(text: str) -> StudyReading:
-    from bot.understanding.study_kinds.model import load_kind_model  # noqa: PLC0415
-
     return load_kind_model().read(text)
 
 
 def _practice_wish_in(text: str) -> PracticeWish | None:
-    from bot.understanding.practice_wishes.model import load_wish_model  # noqa: PLC0415
-
     return load_wish_model().read(text)
 
 
 def _signs_in(text: str, after_distress: bool) -> Signs | None:
-    from bot.understanding.distress.model import load_distress_model  # noqa: PLC0415
-
     return load_distress_model().signs_in(text, after_distress=after_distress)

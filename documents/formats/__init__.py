@@ -1,7 +1,7 @@
 """One module or package for each format. It declares its `Reader` as a constant, and needs no other entry.
 
-Every process imports these modules to learn the endings of files, so they import a large library only when
-they read.
+Every process imports these modules to learn the endings of files, so they load a large library with
+`lazy import`.
 """
 
 from __future__ import annotations

@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import re
 
+lazy from docutils.core import publish_string
+lazy from docutils.parsers.rst.languages.en import directives
+
 from documents.formats import Format, Reader
 from documents.formats.html import html_blocks
 from documents.hidden.findings import Findings, RemovedPart
@@ -52,16 +55,12 @@ _NOT_PRINTED = re.compile(
 
 
 def read_rst(content: bytes) -> list[Element]:
-    from docutils.core import publish_string
-
     source = _DIRECTIVE.sub(_for_docutils, decode(content))
     return html_blocks(publish_string(source, writer="html5", settings_overrides=RST_SETTINGS))
 
 
 def _for_docutils(found: re.Match[str]) -> str:
     """docutils drops the text of a directive whose name or options only Sphinx knows."""
-    from docutils.parsers.rst.languages.en import directives
-
     indent, name, title = found.group("indent", "name", "title")
     head = found[0].removesuffix(found["lines"] or "")
     if indent is None or re.search(r":hid(?:e|den)\b", head) or marker_in_prose(head):

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from enum import Enum, auto
 
 from documents.large_files import Content, Output
+lazy from documents.scans.cutting import write_papers
 
 CUTTING = "documents.scans.cutting"
 
@@ -40,6 +41,4 @@ def cut_papers(
 ) -> list[int]:
     """Writes the PDFs one after the other, and returns their sizes. None is a missing page, and becomes one
     with `gap_text`. The same pages give the same bytes. Raises ExtractionError."""
-    from documents.scans.cutting import write_papers  # noqa: PLC0415 -- only workers need its libraries
-
     return write_papers(sources, papers, gap_text, output)

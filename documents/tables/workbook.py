@@ -14,6 +14,13 @@ from datetime import date, datetime, time
 from itertools import islice
 from typing import Any
 
+lazy from openpyxl.reader.excel import ExcelReader
+lazy from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format, is_timedelta_format
+lazy from openpyxl.utils import column_index_from_string
+lazy from openpyxl.utils.datetime import from_excel
+lazy from openpyxl.xml.constants import SHARED_STRINGS
+lazy from openpyxl.xml.functions import fromstring, iterparse
+
 from documents.archives import Archive, ArchiveError, Fault, has_member
 from documents.formulas.markup import index_text
 from documents.hidden.findings import Unseen
@@ -115,7 +122,7 @@ def read_workbook(
     archive = open_archive(content)
     try:
         return _Reader(archive).read(rows_max)
-    except (ArchiveError, MemoryError):
+    except ArchiveError, MemoryError:
         raise
     except Exception as error:  # openpyxl fails in many ways on a file that is not as it expects
         raise ArchiveError(Fault.DAMAGED) from error
@@ -123,10 +130,6 @@ def read_workbook(
 
 class _Reader:
     def __init__(self, archive: Archive) -> None:
-        from openpyxl.reader.excel import ExcelReader  # noqa: PLC0415
-        from openpyxl.utils import column_index_from_string  # noqa: PLC0415
-        from openpyxl.xml.functions import fromstring  # noqa: PLC0415
-
         # Its warnings quote cells and names, which must not reach the log.
         warnings.filterwarnings("ignore", module="openpyxl")
         self._hidden: set[Unseen] = set()
@@ -147,9 +150,6 @@ class _Reader:
 
     def _shared_texts(self) -> Iterator[tuple[str, str]]:
         """Yields each text as an ordinary cell shows it, and as a struck one does."""
-        from openpyxl.xml.constants import SHARED_STRINGS  # noqa: PLC0415
-        from openpyxl.xml.functions import iterparse  # noqa: PLC0415
-
         if part := self._book.package.find(SHARED_STRINGS):
             for _event, element in iterparse(self._book.archive.open(part.PartName[1:])):
                 if element.tag == f"{_MAIN}si":
@@ -174,8 +174,6 @@ class _Reader:
         return Workbook(sheets, frozenset(self._hidden))
 
     def _rows(self, path: str) -> Iterator[Row]:
-        from openpyxl.xml.functions import iterparse  # noqa: PLC0415
-
         line, hidden_columns = 0, set[int]()
         waiting, merges = self._merges(path), list[_Merge]()
         for _event, element in iterparse(self._book.archive.open(path)):
@@ -334,11 +332,9 @@ class _Format:
         return text.zfill(len(self.code)) if text.isdecimal() and not self.code.strip("0") else text
 
     def date(self, stored: str, epoch: datetime) -> str:
-        from openpyxl.utils.datetime import from_excel  # noqa: PLC0415
-
         try:
             value = from_excel(float(stored), epoch, timedelta=self.is_duration)
-        except (OverflowError, ValueError):
+        except OverflowError, ValueError:
             return "#VALUE!"
         return value.isoformat().removesuffix("T00:00:00") if isinstance(value, date | time) else str(value)
 
@@ -348,8 +344,6 @@ _GENERAL = _Format()
 
 def _formats(root: Any) -> dict[str, _Format]:
     """The format of each style, by its number."""
-    from openpyxl.styles.numbers import BUILTIN_FORMATS, is_date_format, is_timedelta_format  # noqa: PLC0415
-
     codes = BUILTIN_FORMATS | {
         int(each.get("numFmtId")): (each.get("formatCode") or _GENERAL.code)[:_FORMAT_CHARACTERS_MAX]
         for each in root.findall(f"{_MAIN}numFmts/{_MAIN}numFmt")

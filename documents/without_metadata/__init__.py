@@ -17,6 +17,7 @@ from documents.without_metadata.office import bare_office_file
 from documents.without_metadata.opendocument import bare_opendocument, is_opendocument
 from documents.without_metadata.pictures import bare_embedded, encoded_again
 from documents.without_metadata.recordings import bare_recording
+lazy from documents.without_metadata.pdf import bare_pdf
 
 _UNPACKED_BYTES_MAX = 100 * 1024 * 1024
 _ZIP_START = b"PK\3\4"
@@ -61,8 +62,6 @@ def without_metadata(content: Content, *, for_review: bool = False) -> tuple[str
     data = whole(content)
     with suppress(*_FAILURES):
         if before := _PDF_START.match(data):
-            from documents.without_metadata.pdf import bare_pdf  # noqa: PLC0415 -- only workers load pypdf
-
             return "", bare_pdf(data[before.end() :])
         if data.startswith(_ZIP_START):
             return "", _bare_document(data, for_review=for_review)

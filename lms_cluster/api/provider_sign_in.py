@@ -7,7 +7,7 @@ import hmac
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import cast
 from urllib.parse import parse_qsl
 
 from lms_cluster.api.account_writes import has_stored_outcome
@@ -41,9 +41,7 @@ from protos.command_pb2 import AskToJoin, Command
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.problems import SIGN_IN, SUBJECTS_CHANGED, problem
 from protos.shared.logs import Logger
-
-if TYPE_CHECKING:
-    from lms_cluster.openid.provider import Provider
+lazy from lms_cluster.openid.provider import Provider
 
 EXCHANGES_MAX = 100
 """At once. Visitors with invented codes can make a node send no more requests than this to the provider."""
@@ -66,9 +64,7 @@ class ProviderSignIn:
         """By profile: the new subject for which this node has refused a connected person, and when."""
         self._configured: tuple[SignInConfig, Provider] | None = None
         if config is not None:
-            from lms_cluster.openid import provider  # noqa: PLC0415 -- its libraries would slow every start
-
-            self._configured = config, provider.Provider(config, config.read_secret(), clock)
+            self._configured = config, Provider(config, config.read_secret(), clock)
 
     async def close(self) -> None:
         if self._configured:

@@ -33,6 +33,7 @@ from lms_cluster.node.contents import Contents
 from protos import lms_pb2 as lms
 from protos.limits import FILE_BYTES_MAX
 from storage.state.blobs import CHUNK_BYTES_MAX
+lazy from documents import without_metadata
 
 IN_MEMORY_BYTES_MAX = MB
 CACHE_BYTES_MAX, CACHE_FILES_MAX = 20 * MB, 2_000
@@ -177,9 +178,6 @@ class StudentCopies:
         is_for_review = format_ in {_ANONYMOUS, _ANONYMOUS_TEXT}
         try:
             if is_for_review:
-                # Imported late, because it loads parsers that a node without peer review never needs.
-                from documents import without_metadata  # noqa: PLC0415
-
                 clean: Callable[[Content, Output], object] = (
                     without_metadata.write_text_for_review
                     if format_ == _ANONYMOUS_TEXT

@@ -13,6 +13,12 @@ from hashlib import md5
 from typing import Any, Final, NamedTuple
 from urllib.parse import urlsplit
 
+lazy import boto3
+lazy from botocore import exceptions, parsers
+lazy from botocore.config import Config
+lazy from botocore.handlers import add_expect_header
+lazy from botocore.session import Session
+
 from lms_cluster.config import BucketConfig, ConfigError
 from protos.shared.web_addresses import is_loopback
 from storage.state.blobs import CHUNK_BYTES_MAX
@@ -130,11 +136,6 @@ class BucketClient:
 def _new_client(config: BucketConfig) -> Any:
     """Keys, region and endpoint come from cluster.toml alone. Without them, or with the machine's own
     settings for AWS, boto3 would ask a metadata service or one of Amazon's hosts."""
-    import boto3
-    from botocore.config import Config
-    from botocore.handlers import add_expect_header
-    from botocore.session import Session
-
     ignored = {
         "profile": None,
         "config_file": os.devnull,
@@ -169,8 +170,6 @@ def _new_client(config: BucketConfig) -> Any:
 @contextmanager
 def _failures(refusal: type[BucketFailed] = BucketFailed) -> Iterator[None]:
     """Keeps only the code of a refusal: its text can repeat the signed request."""
-    from botocore import exceptions, parsers
-
     try:
         yield
     except exceptions.ClientError as error:

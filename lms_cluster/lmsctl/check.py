@@ -19,6 +19,7 @@ from lms_cluster.operator_client import OperatorClient
 from lms_cluster.public_address import Visit, visit
 from protos.problems import NO_MAJORITY, WEB_CERTIFICATE, WEB_DOWN, Survey, Views, in_english, leader_of
 from protos.shared.tls import CLIENT
+lazy from lms_cluster.openid.check import provider_problems
 
 ELECTION_SECONDS: Final = 3.0
 """How long it waits for a leader. Monitoring systems wait ten seconds for a plugin."""
@@ -28,8 +29,6 @@ PAUSE_SECONDS: Final = 0.3
 def _provider_problems(config: ClusterConfig) -> list[str]:
     if config.sign_in is None:
         return []
-    from lms_cluster.openid.check import provider_problems  # noqa: PLC0415 -- slow to load
-
     tests_secret = should_test_secret(config, config.sign_in.secret_file)
     return asyncio.run(provider_problems(config.sign_in, tests_secret=tests_secret))
 

@@ -10,6 +10,7 @@ from typing import Any, Final
 
 from lms_cluster.config import MailConfig, MailOAuth
 from lms_cluster.mail.problems import ServerProblem
+lazy from lms_cluster.outside_http import NoResponse, OutsideClient
 
 MARGIN_SECONDS: Final = 300
 """A token is renewed this long before it expires, so that it lasts for a connection."""
@@ -43,8 +44,6 @@ class Credentials:
 
 async def _new_token(oauth: MailOAuth, client_secret: str, seconds: float) -> tuple[str, int]:
     """The token, and for how many seconds it is valid."""
-    from lms_cluster.outside_http import NoResponse, OutsideClient  # noqa: PLC0415 -- slow to load
-
     form = {
         "grant_type": "client_credentials",
         "client_id": oauth.client_id,

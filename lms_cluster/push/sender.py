@@ -10,6 +10,8 @@ from typing import Any, Final
 from urllib.parse import urlsplit
 
 from cachetools import TTLCache
+lazy from py_vapid import Vapid02
+lazy from pywebpush import WebPusher
 
 from lms_cluster.outside_http import NoResponse, OutsideClient
 from lms_cluster.push.due import Push
@@ -41,10 +43,6 @@ class Sender:
         return await asyncio.gather(*(self._post(*request) for request in requests))
 
     def _prepare(self, push: Push) -> tuple[str, str, dict[str, Any]]:
-        # They load two HTTP clients, which would delay the start of every node.
-        from py_vapid import Vapid02  # noqa: PLC0415
-        from pywebpush import WebPusher  # noqa: PLC0415
-
         subscription, endpoint = push.subscription, push.subscription.endpoint
         service, origin = service_of(endpoint, self._services), origin_of(endpoint)
         if service not in self._clients:

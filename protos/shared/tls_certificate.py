@@ -6,14 +6,15 @@ import asyncio
 import time
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final
+
+lazy from cryptography import x509
+lazy from cryptography.exceptions import InvalidSignature
+lazy from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 from protos.lms_pb2 import Problem
 from protos.problems import Expiry, day_of, in_english
 from protos.shared.logs import Logger
-
-if TYPE_CHECKING:
-    from cryptography import x509
 
 log = Logger(__name__)
 
@@ -118,8 +119,6 @@ class Certificate:
 
 def _certificates(file: Path, data: bytes) -> list[x509.Certificate]:
     """Raises CertificateUnusable."""
-    from cryptography import x509  # noqa: PLC0415
-
     try:
         return x509.load_pem_x509_certificates(data)
     except ValueError:
@@ -128,21 +127,17 @@ def _certificates(file: Path, data: bytes) -> list[x509.Certificate]:
 
 def _require_key(file: Path, data: bytes, certificate: x509.Certificate) -> None:
     """Raises CertificateUnusable."""
-    from cryptography.hazmat.primitives.serialization import load_pem_private_key  # noqa: PLC0415
-
     try:
         key = load_pem_private_key(data, None)
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise CertificateUnusable(file, "not a complete key without a password") from None
     if key.public_key() != certificate.public_key():
         raise CertificateUnusable(file, f"not the key of {file.with_suffix('.crt').name}")
 
 
 def _has_signed(authority: x509.Certificate, certificate: x509.Certificate) -> bool:
-    from cryptography.exceptions import InvalidSignature  # noqa: PLC0415
-
     try:
         certificate.verify_directly_issued_by(authority)
-    except (InvalidSignature, TypeError, ValueError):
+    except InvalidSignature, TypeError, ValueError:
         return False
     return True

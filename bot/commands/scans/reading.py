@@ -19,6 +19,7 @@ from documents.scans.drawing import Sketch, page_count, sketches
 from documents.scans.model import Cut
 from protos import lms_pb2
 from protos.limits import PAPER_PAGES_MAX, PAPERS_AT_ONCE, STACK_PAGES_MAX
+lazy from documents.scans.recognition import learn_exam, split
 
 SAMPLE_PAPERS = 8
 """The exam's pages are learnt from so many."""
@@ -64,8 +65,6 @@ async def _parts(
     lms: LmsClient, assignment_id: str, stack: Stack, content: Content, blank: Content | None
 ) -> AsyncIterator[list[tuple[Sequence[Cut | None], Content]]]:
     """Yields papers with their PDFs."""
-    from documents.scans.recognition import learn_exam, split  # noqa: PLC0415 -- numpy would delay the start
-
     first, pages = stack.pages_read, stack.exam_pages
     end = min(stack.page_count, first + SAMPLE_PAPERS * pages)
     scans, earlier = await _sketches(content, first, end), await _earlier_papers(lms, assignment_id, pages)

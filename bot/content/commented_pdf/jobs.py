@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from bot.client import File, Grade
 from bot.core.i18n import using_language
 from documents.large_files import Content
+lazy from bot.content.commented_pdf.document import Document
 
 MEMBERS_MAX = 20
 """Of a larger archive, only the files with comments are written."""
@@ -36,7 +37,5 @@ class Written:
 
 def write(job: Job) -> Written:
     """Runs in the worker. The bot loads none of its libraries."""
-    from bot.content.commented_pdf.document import Document  # noqa: PLC0415
-
     with using_language(job.language):
         return Document(job).write()

@@ -9,6 +9,9 @@ import io
 import re
 from collections.abc import Iterable, Sequence
 
+lazy from openpyxl import Workbook
+lazy from openpyxl.cell import WriteOnlyCell
+
 from bot.core.richtext import without_control_characters
 
 MEDIA_TYPE = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
@@ -19,8 +22,6 @@ _NOT_IN_XML = re.compile(r"[\ud800-\udfff\ufffe\uffff]")
 def write_workbook(title: str, rows: Iterable[Sequence[str | float | None]]) -> bytes:
     """Texts stay texts, also if they look like formulas. Numbers get their shortest digits, because openpyxl
     would write 94.15 as 94.15000000000001."""
-    from openpyxl import Workbook  # noqa: PLC0415
-    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
 
     def cell_of(value: str | float) -> object:
         is_text = isinstance(value, str)

@@ -12,6 +12,7 @@ from documents.formats.latex.hidden import filter_latex
 from documents.model import Element, Section, element
 from documents.solution_sections import EXERCISE
 from documents.text import decode
+lazy from documents.formats.latex.reader import read_latex
 
 _IN_LATEX = re.compile(
     r"\\(includegraphics|input|include|subfile|lstinputlisting)\*?"
@@ -30,8 +31,6 @@ _LATEX_MARKUP = re.compile(r"\\(?:begin|end|[vh]space\*?|label|\w*style)\{[^{}]*
 
 
 def _read(content: bytes) -> list[Section]:
-    from documents.formats.latex.reader import read_latex
-
     return read_latex(content)
 
 

@@ -13,6 +13,10 @@ from documents.hidden.findings import Unseen
 from documents.large_files import PDF_BYTES_MAX, Content, require_at_most
 from documents.model import Section, Styled
 from documents.office import signs_in
+lazy import documents.formats.pdf.page_picture as pictures
+lazy from documents.formats.pdf.emphasis import styled_lines
+lazy from documents.formats.pdf.invisible import invisible_parts
+lazy from documents.formats.pdf.reader import opened_pdf, read_pdf
 
 _PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
 _SIGNS = {
@@ -23,31 +27,23 @@ OBJECT_BYTES_MAX = 50 * 1024 * 1024
 
 
 def _read(content: Content) -> list[Section]:
-    from documents.formats.pdf.reader import read_pdf
-
     require_at_most(content, PDF_BYTES_MAX)
     return read_pdf(content)
 
 
 def draw_page(content: Content, number: int, quotes: Sequence[str]) -> bytes:
     """A JPEG. A job for a worker, which a node can name without loading the libraries."""
-    from documents.formats.pdf.page_picture import page_picture
-
-    return page_picture(content, number, quotes)
+    return pictures.page_picture(content, number, quotes)
 
 
 def draw_excerpt(content: Content, number: int, excerpt: str, quotes: Sequence[str]) -> bytes:
     """As `draw_page`. Empty if the excerpt needs no picture."""
-    from documents.formats.pdf.page_picture import as_jpeg, drawn_excerpt
-
-    picture = drawn_excerpt(content, number, excerpt, quotes)
-    return as_jpeg(picture) if picture else b""
+    picture = pictures.drawn_excerpt(content, number, excerpt, quotes)
+    return pictures.as_jpeg(picture) if picture else b""
 
 
 def _first_pages(content: bytes, pages: int) -> list[Section]:
     """Keeps the running headers, which can call the file a solution. Raises ExtractionError."""
-    from documents.formats.pdf.reader import opened_pdf
-
     found = []
     for number, page in enumerate(islice(opened_pdf(content), pages), 1):
         found.append(Section(f"page {number}", "", page.get_textpage().get_text_bounded()))
@@ -70,15 +66,11 @@ def _object_streams(content: bytes) -> Iterator[bytes]:
 
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
-    from documents.formats.pdf.invisible import invisible_parts
-
     yield from signs_in([content, *_object_streams(content)], _SIGNS)
     yield from invisible_parts(content)
 
 
 def _styled(content: bytes) -> Iterator[Styled]:
-    from documents.formats.pdf.emphasis import styled_lines
-
     return styled_lines(content)
 
 
