@@ -50,7 +50,7 @@ def _is_leader(port: int) -> bool:
     try:
         connection.request("POST", "/v3/maintenance/status", b"{}")
         status = json.load(connection.getresponse())
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return False
     finally:
         connection.close()

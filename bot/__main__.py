@@ -125,7 +125,7 @@ def _sync(config: Config, arguments: argparse.Namespace) -> int:
     signal.signal(signal.SIGINT, partial(signal.default_int_handler))
     try:
         return asyncio.run(run_sync(config, arguments, os.environ.get(PASSWORD_VARIABLE, "")))
-    except (KeyboardInterrupt, EOFError):
+    except KeyboardInterrupt, EOFError:
         print("\nInterrupted. The same command continues with what is left.", file=sys.stderr)
         return EXIT_FAILED
 

@@ -52,7 +52,7 @@ def create(folder: Path, home: Path, title: str, username: str) -> tuple[LocalCl
     def undone_on_failure() -> Iterator[None]:
         try:
             yield
-        except (ClusterError, KeyboardInterrupt):
+        except ClusterError, KeyboardInterrupt:
             delete_own(folder)
             make_current(before, home)
             raise

@@ -7,12 +7,9 @@ import re
 import unicodedata
 from collections.abc import Mapping
 from pathlib import PurePosixPath
-from typing import TypeVar
 from urllib.parse import unquote
 
 from protos.limits import PATH_CHARACTERS_MAX
-
-T = TypeVar("T")
 
 PHOTOS = (".png", ".jpg", ".jpeg", ".webp")
 """Chat services show these. Other pictures are sent as files."""
@@ -72,7 +69,7 @@ def written_paths(address: str, endings: tuple[str, ...]) -> list[str]:
     return paths
 
 
-def find_by_path(address: str, endings: tuple[str, ...], page: str, files: Mapping[str, T]) -> T | None:
+def find_by_path[T](address: str, endings: tuple[str, ...], page: str, files: Mapping[str, T]) -> T | None:
     """The file that an address in the text at `page` names. The keys of `files` come from `path_key`."""
     page_path = PurePosixPath(path_key(page))
     for path in written_paths(address, endings):

@@ -88,7 +88,7 @@ def _limit_files(readable: Iterable[str | Path], writable: Iterable[Path]) -> No
     for path, rights in allowed.items():
         try:
             opened = os.open(path, os.O_PATH)
-        except (FileNotFoundError, NotADirectoryError, PermissionError):
+        except FileNotFoundError, NotADirectoryError, PermissionError:
             continue
         is_folder = stat.S_ISDIR(os.fstat(opened).st_mode)
         rule = struct.pack("=Qi", rights if is_folder else _READ_FILE, opened)

@@ -14,7 +14,6 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from hashlib import sha256
 from queue import Empty, SimpleQueue
-from typing import TypeVar
 
 import grpc
 from google.rpc.error_details_pb2 import ErrorInfo
@@ -31,8 +30,7 @@ from protos.shared.replaced_clusters import proof_metadata
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
 from raft.runtime.secret import ClusterSecret
 
-T = TypeVar("T")
-Method = Callable[[AdminServiceStub], Callable[..., T]]
+type Method[T] = Callable[[AdminServiceStub], Callable[..., T]]
 
 CONNECT_SECONDS = 1.0
 STATUS_SECONDS = 2.0
@@ -261,7 +259,7 @@ class OperatorClient:
                     lms.ConfirmBackupRequest(), timeout=STATUS_SECONDS, metadata=self._metadata
                 )
 
-    def _ask(self, method: Method[T], request: object, seconds: float, *, is_idempotent: bool = True) -> T:
+    def _ask[T](self, method: Method[T], request: object, seconds: float, *, is_idempotent: bool = True) -> T:
         """Calls one node after another, or the leader that a node names. Raises OperationRefused."""
         deadline = time.monotonic() + seconds
         hint = ""

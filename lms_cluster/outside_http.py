@@ -80,11 +80,11 @@ class OutsideClient:
             raise NoResponse(f"{url} cannot be reached") from None
         try:
             content = json.loads(body)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             content = None
         try:
             sent_at = parsedate_to_datetime(response.headers.get("Date", "")).timestamp()
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             sent_at = None
         return Response(response.status_code, content, sent_at)
 
@@ -97,7 +97,7 @@ class OutsideClient:
                 timeout=None,  # noqa: S113 -- `json` limits the whole request
                 headers={"Accept": "application/json", "Accept-Encoding": "identity"},
             )
-        except (ValueError, ImportError, httpx.InvalidURL):  # ImportError: a SOCKS proxy
+        except ValueError, ImportError, httpx.InvalidURL:  # ImportError: a SOCKS proxy
             raise NoResponse(
                 f"{url} cannot be reached: https_proxy, http_proxy and all_proxy must be http://HOST:PORT, "
                 "and no_proxy a list of hosts"

@@ -55,7 +55,7 @@ def load_verified_progress() -> Progress:
             # Every entry has a term, from 1 on.
             if applied.index == 0 or (applied.index > 0 and applied.term > 0):
                 return progress
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         pass
     raise StateCorrupted("the applied index or its term is missing")
 

@@ -6,9 +6,6 @@ import asyncio
 import inspect
 import time
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
-
-T = TypeVar("T")
 
 DEADLINE_SECONDS = 60.0
 """Only a test that fails waits so long."""
@@ -16,7 +13,7 @@ PAUSE_SECONDS_MIN = 0.005
 PAUSE_SECONDS_MAX = 0.2
 
 
-async def eventually(probe: Callable[[], Awaitable[T] | T], seconds: float = DEADLINE_SECONDS) -> T:
+async def eventually[T](probe: Callable[[], Awaitable[T] | T], seconds: float = DEADLINE_SECONDS) -> T:
     """Calls `probe`, which may be async, until it returns a true value. Returns that value. Raises
     TimeoutError."""
     clock = asyncio.get_running_loop().time
@@ -32,12 +29,12 @@ async def eventually(probe: Callable[[], Awaitable[T] | T], seconds: float = DEA
             await asyncio.sleep(_pause(time.process_time() - cpu_before, clock() - started))
 
 
-async def eventually_in_thread(probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
+async def eventually_in_thread[T](probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
     """Like `eventually`, for a probe that would block the event loop."""
     return await eventually(lambda: asyncio.to_thread(probe), seconds)
 
 
-def wait_until(probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
+def wait_until[T](probe: Callable[[], T], seconds: float = DEADLINE_SECONDS) -> T:
     """Like `eventually`, for code without an event loop."""
     started = time.monotonic()
     while True:

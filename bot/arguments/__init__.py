@@ -7,7 +7,7 @@ import string
 import unicodedata
 from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 from bot.client import Assignment, Material, Recipient
 from bot.core import phrases
@@ -23,8 +23,6 @@ from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
 from protos.shared.numbers import parse_hundredths, parse_percent
-
-T = TypeVar("T")
 
 EXCUSED = N_("excused")
 EXCUSED_WORDS = words_in_all_languages(EXCUSED)
@@ -122,7 +120,7 @@ def never_text(parse: Callable[[str], str]) -> Callable[[str], str]:
     return refusing
 
 
-def or_no(parse: Callable[[str], T]) -> Callable[[str], T | Literal[""]]:
+def or_no[T](parse: Callable[[str], T]) -> Callable[[str], T | Literal[""]]:
     """Extends a parser to accept "no", for which it returns an empty text."""
 
     def extended(word: str) -> T | Literal[""]:
@@ -140,7 +138,7 @@ def one_of(*words: str) -> Callable[[str], str]:
     return Parser(parse, Input(Kind.CHOICE, tuple((word, word) for word in words)))
 
 
-def translated(
+def translated[T](
     names: Mapping[T, LazyText], why: LazyText | None = None, refusal: type[BadValue] = BadValue
 ) -> Callable[[str], T]:
     """A parser that returns the value whose name was typed, in any language. `why` explains a refusal."""

@@ -6,7 +6,7 @@ import zlib
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from dataclasses import replace
 from functools import wraps
-from typing import TypedDict, TypeVar, cast
+from typing import TypedDict, cast
 
 from bot import arguments
 from bot.chat import Chat
@@ -30,9 +30,7 @@ class InSection(TypedDict):
     section: str | None
 
 
-Args = TypeVar("Args", bound=InSection)
-Result = TypeVar("Result")
-Step = Callable[[Chat, Args], Awaitable[Result]]
+type Step[Args: InSection, Result] = Callable[[Chat, Args], Awaitable[Result]]
 
 ALL = "all"
 NAMES_SHOWN = 12
@@ -120,7 +118,7 @@ def keep_section_in_buttons(command: str, unless: tuple[str, ...] = ()) -> None:
     _commands_by_section[command] = unless
 
 
-def by_section(
+def by_section[Args: InSection, Result](
     command: str, unless: Sequence[str] = ()
 ) -> Callable[[Step[Args, Result]], Step[Args, Result]]:
     """Decorates the handler and the card function of a command with the argument SECTION. It limits the lists
@@ -168,7 +166,7 @@ def section_option(sections: Sequence[str]) -> str:
     return ",".join(map(handle, sections)) or ALL
 
 
-def with_section_in_buttons(shown: Result, sections: Sequence[str]) -> Result:
+def with_section_in_buttons[Result](shown: Result, sections: Sequence[str]) -> Result:
     return rewritten(shown, {Button: lambda each: _with_option(each, section_option(sections))})
 
 

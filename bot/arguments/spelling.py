@@ -6,7 +6,6 @@ import asyncio
 import json
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
-from typing import Generic, TypeVar
 
 from bot.chat import Chat
 from bot.client import CorrectedWord, LmsClient, LmsError, Spelling
@@ -22,7 +21,6 @@ log = Logger(__name__)
 
 _READ_AS = N_("Corrected spelling:")
 
-T = TypeVar("T")
 
 SECONDS_MAX = 1.2
 """After this time the text is used as typed."""
@@ -67,7 +65,7 @@ def read_as(spelling: Spelling) -> list[Text]:
 
 
 @dataclass(frozen=True, slots=True)
-class Found(Generic[T]):
+class Found[T]:
     items: list[T]
     words: str
     """The words that were searched for."""
@@ -76,7 +74,7 @@ class Found(Generic[T]):
     """The button that searches for the words as typed."""
 
 
-async def search(
+async def search[T](
     chat: Chat, values: Prepared, words: str, find: Callable[[str], Awaitable[list[T]]]
 ) -> Found[T]:
     """The results for the words as typed, or for the corrected words if there are none."""

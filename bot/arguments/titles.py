@@ -7,7 +7,7 @@ import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import PurePath
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from bot.arguments import number_of
 from bot.arguments.named_lists import QUOTED_NAME
@@ -127,10 +127,7 @@ class Titled(Protocol):
     def withdrawn(self) -> bool: ...
 
 
-_Item = TypeVar("_Item", bound=Titled)
-
-
-def items_called(typed: str, items: Iterable[_Item], least: Fit = Fit.INSIDE) -> list[_Item]:
+def items_called[Item: Titled](typed: str, items: Iterable[Item], least: Fit = Fit.INSIDE) -> list[Item]:
     """The items whose titles fit best. Withdrawn ones count only if there is no other."""
     by_id = {each.id: each for each in items}
     found = [by_id[each] for each in called(typed, {id_: each.title for id_, each in by_id.items()}, least)]

@@ -177,7 +177,7 @@ class Weeks:
             return self._in_utc(moment + span)
         except BadValue:
             raise
-        except (ValueError, OverflowError):
+        except ValueError, OverflowError:
             raise _no_date(words) from None
 
     def _in_utc(self, local: datetime) -> datetime:

@@ -7,7 +7,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import Enum
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import grpc
 
@@ -29,7 +29,6 @@ from protos.problems import Survey, sentences, survey
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub
 
-T = TypeVar("T")
 
 STATUS_SECONDS = 2.0
 """Longer than the backoff between two connection attempts, so that a restarted node answers."""
@@ -181,7 +180,7 @@ class ClusterCalls(Calls):
         )
         return from_message(SavedBackup, saved, sha256=saved.sha256.hex())
 
-    async def _operate(
+    async def _operate[T](
         self, ask: Callable[[AdminServiceAsyncStub], Awaitable[T]], *, is_idempotent: bool = True
     ) -> T:
         """Try one node after another, and the leader as soon as an error names it. Raises LmsError. Once the

@@ -22,7 +22,7 @@ from contextlib import (
 from datetime import UTC
 from functools import cache
 from random import Random
-from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, cast
+from typing import TYPE_CHECKING, Any, Self, Unpack, cast
 from uuid import uuid4
 from weakref import WeakValueDictionary
 
@@ -72,9 +72,6 @@ from protos.shared.tls import Certificate, open_channel
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
 
-T = TypeVar("T")
-R = TypeVar("R")
-V = TypeVar("V", bound=Readable)
 
 NODE_REFUSES_WRITES = frozenset({"CLOCK_WRONG", "DISK_ALMOST_FULL", "BUCKET_DOWN"})
 """Errors that can concern only one node. Another node may accept the write."""
@@ -90,7 +87,7 @@ TOO_MANY_QUESTIONS = "TOO_MANY_QUESTIONS"
 CHAT_HEADER = "homeroom-chat"
 COMPARE_HEADER = "homeroom-compare-password"
 _DETAILS_KEY = "grpc-status-details-bin"
-Attempt = Callable[["LmsServiceAsyncStub", float], Awaitable[T]]
+type Attempt[T] = Callable[[LmsServiceAsyncStub, float], Awaitable[T]]
 """One attempt: takes a node's stub and a timeout in seconds."""
 RETRY_SECONDS = 10.0
 WORKING_SECONDS = 45.0
@@ -318,7 +315,7 @@ class Nodes:
         self._order = list(addresses)
         random.shuffle(self._order)
 
-    async def call(self, attempt: Attempt[T], try_seconds: float, *, writes: bool = False) -> T:
+    async def call[T](self, attempt: Attempt[T], try_seconds: float, *, writes: bool = False) -> T:
         """Try one node after another, until the deadline of `_Timing`.
 
         Raises LmsError: a refusal at once; after the last attempt UNKNOWN/OUTCOME_UNKNOWN if a write may have
@@ -511,7 +508,7 @@ class Calls:
         """The nodes only need to distinguish chats, so they do not get the id."""
         return ((CHAT_HEADER, hmac.digest(self._chat_key, chat.encode(), "sha256").hex()),)
 
-    async def _call(
+    async def _call[R, T](
         self,
         method: Callable[[LmsServiceAsyncStub], grpc.aio.UnaryUnaryMultiCallable[R, T]],
         request: R,
@@ -527,7 +524,7 @@ class Calls:
 
         return await self._nodes.call(attempt, try_seconds, writes=writes)
 
-    async def post(self, request_id: str, request: Post[T]) -> Receipt[T]:
+    async def post[T](self, request_id: str, request: Post[T]) -> Receipt[T]:
         """Makes a write. A retry with the same `request_id` has no further effect."""
         field = POST_FIELDS[type(request).__name__]
         new = to_message(getattr(lms_pb2, field.message_type.name), request)
@@ -545,7 +542,7 @@ class Calls:
         ]
         return using(READ_AHEAD, ReadAhead(self._token, requests))
 
-    def already_read(self, kind: type[V], id_: str) -> V | None:
+    def already_read[V: Readable](self, kind: type[V], id_: str) -> V | None:
         """Returns the item if it has come with the last post of `reading_ahead`."""
         response = self._read_ahead(lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_))
         return item_of(kind, response.items[0]) if response and response.items else None
@@ -554,30 +551,36 @@ class Calls:
         ahead = READ_AHEAD.get()
         return ahead.response_to(request) if ahead and ahead.token == self._token else None
 
-    async def get(self, kind: type[V], id_: str) -> V:
+    async def get[V: Readable](self, kind: type[V], id_: str) -> V:
         """Raises LmsError NOT_FOUND if the user can read no such item."""
         return await self._one(kind, KINDS[kind.__name__], id_)
 
-    async def get_all(self, kind: type[V], *, limit: int | None = None, **wanted: Unpack[Filter]) -> list[V]:
+    async def get_all[V: Readable](
+        self, kind: type[V], *, limit: int | None = None, **wanted: Unpack[Filter]
+    ) -> list[V]:
         """Lists the items of the term and the sections that the chat shows."""
         return await self._list(kind, KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), limit)
 
-    async def get_part(self, kind: type[V], part: ListSlice, **wanted: Unpack[Filter]) -> Window[V]:
+    async def get_part[V: Readable](
+        self, kind: type[V], part: ListSlice, **wanted: Unpack[Filter]
+    ) -> Window[V]:
         """Returns a part of the list of `get_all`, and the length of the whole list."""
         response = await self._get_part(KINDS[kind.__name__], message_with(lms_pb2.Filter, **wanted), part)
         return window_of(kind, response)
 
-    async def get_first(self, kind: type[V], **wanted: Unpack[Filter]) -> V | None:
+    async def get_first[V: Readable](self, kind: type[V], **wanted: Unpack[Filter]) -> V | None:
         """Returns the first item of `get_all`, or None if the list is empty."""
         return next(iter(await self.get_all(kind, limit=1, **wanted)), None)
 
-    async def get_only(self, kind: type[V], **wanted: Unpack[Filter]) -> V:
+    async def get_only[V: Readable](self, kind: type[V], **wanted: Unpack[Filter]) -> V:
         """For a kind whose list always has one item, such as the rules of the course."""
         if (item := await self.get_first(kind, **wanted)) is None:
             raise unexpected_answer()
         return item
 
-    async def get_for(self, kind: type[V], students: Iterable[str], **wanted: Unpack[Filter]) -> list[V]:
+    async def get_for[V: Readable](
+        self, kind: type[V], students: Iterable[str], **wanted: Unpack[Filter]
+    ) -> list[V]:
         """Lists the items of any number of people, whichever sections the chat shows. The items of one person
         are in the order of their ids."""
         names = sorted(set(students))
@@ -605,7 +608,7 @@ class Calls:
                 shared[key] = response
         return response
 
-    async def _one(self, value: type[T], kind: lms_pb2.Kind.ValueType, id_: str) -> T:
+    async def _one[T](self, value: type[T], kind: lms_pb2.Kind.ValueType, id_: str) -> T:
         response = await self._get(lms_pb2.GetRequest(kind=kind, id=id_))
         if len(response.items) != 1:
             raise unexpected_answer()
@@ -622,7 +625,7 @@ class Calls:
             request.page_token = response.next_page_token
         return items[:limit]
 
-    async def _list(
+    async def _list[T](
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, limit: int | None = None
     ) -> list[T]:
         return [item_of(value, item) for item in await self._items(_list_request(kind, wanted), limit)]
@@ -737,7 +740,7 @@ class Calls:
             self.course_details.note(response.course_details)
         return response
 
-    async def _write(self, value: type[T], request_id: str, new: Message, field: str = "") -> Receipt[T]:
+    async def _write[T](self, value: type[T], request_id: str, new: Message, field: str = "") -> Receipt[T]:
         response = await self._post(post_request(request_id, new, field))
         return receipt(response, item_of(value, response.item))
 
@@ -754,7 +757,7 @@ def _field_for(message: object, field: str) -> str:
     return str(name)
 
 
-def receipt(response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
+def receipt[T](response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
     why = response.unread
     is_fault = why.reason not in {"NO_TEXT", "PICTURE", "UNKNOWN_FORMAT"}
     return Receipt(
@@ -861,11 +864,11 @@ def _limit_to_shown(wanted: lms_pb2.Filter, kind: lms_pb2.Kind.ValueType) -> Non
         wanted.sections[:] = SECTIONS.get()
 
 
-def window_of(kind: type[T], response: lms_pb2.GetResponse) -> Window[T]:
+def window_of[T](kind: type[T], response: lms_pb2.GetResponse) -> Window[T]:
     return Window(tuple(item_of(kind, item) for item in response.items), response.total)
 
 
-def item_of(kind: type[T], item: lms_pb2.Item) -> T:
+def item_of[T](kind: type[T], item: lms_pb2.Item) -> T:
     """Raises LmsError if the item is of another kind."""
     field = item.WhichOneof("data") or ""
     message = getattr(item, field, item)

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from protos import lms_pb2
-
-Result_co = TypeVar("Result_co", covariant=True)
 
 _MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
 
@@ -26,7 +24,7 @@ KINDS: Mapping[str, lms_pb2.Kind.ValueType] = {
 """By the name of the value. A Kind is named like the field of Item that has its values."""
 
 
-class Post(Generic[Result_co]):
+class Post[Result_co]:
     """The base of the requests for `LmsClient.post`. Its parameter is the type of the receipt's item."""
 
     __slots__ = ()

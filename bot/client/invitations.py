@@ -51,7 +51,7 @@ class InvitationCalls(Calls):
             response = await self._call(lambda stub: stub.CheckJoinRequests, request, READ_SECONDS)
             if len(response.statuses) != len(request.tokens):
                 raise unexpected_answer()
-            statuses += map(status_with_token, response.statuses, request.tokens)
+            statuses += map(status_with_token, response.statuses, request.tokens, strict=False)
         return statuses
 
     async def approve(

@@ -70,5 +70,5 @@ class PersonalMessageCalls(Calls):
         try:
             stub = await self._nodes.connected(node_id)
             return await stub.GetSupportContact(lms_pb2.GetSupportContactRequest(), timeout=CONTACT_SECONDS)
-        except (Unreachable, grpc.aio.AioRpcError):
+        except Unreachable, grpc.aio.AioRpcError:
             return None

@@ -12,7 +12,7 @@ from functools import cache, partial
 from operator import attrgetter
 from string import Formatter
 from types import NoneType
-from typing import Any, Generic, NamedTuple, TypeVar, cast, get_args, get_type_hints
+from typing import Any, NamedTuple, cast, get_args, get_type_hints
 
 from google.protobuf.message import Message
 from google.protobuf.timestamp_pb2 import Timestamp
@@ -27,9 +27,6 @@ from bot.core.richtext import changes_direction
 from protos import lms_pb2
 from protos.shared.words import words_of
 from protos.texts import TEXTS, WORDS
-
-T = TypeVar("T")
-M = TypeVar("M", bound=Message)
 
 VALUES: Mapping[str, Any] = vars(values) | vars(derived) | {"ScoreChanges": ScoreChanges}
 """The classes of the values, by the name of their message."""
@@ -60,14 +57,14 @@ class ListSlice:
 
 
 @dataclass(frozen=True, slots=True)
-class Window(Generic[T]):
+class Window[T]:
     items: tuple[T, ...]
     total: int
     """The length of the whole list."""
 
 
 @dataclass(frozen=True, slots=True)
-class Receipt(Generic[T]):
+class Receipt[T]:
     """The result of a write, and its position in the replicated log."""
 
     item: T
@@ -96,7 +93,7 @@ class ImportCounts:
     unchanged: int
 
 
-def from_message(kind: type[T], message: Message, **given: object) -> T:
+def from_message[T](kind: type[T], message: Message, **given: object) -> T:
     """Convert a protobuf message into the dataclass `kind`.
 
     Fields correspond by name, or by the name in their metadata ("message"). A nested dataclass that the
@@ -112,13 +109,13 @@ def from_message(kind: type[T], message: Message, **given: object) -> T:
     return kind(**result)
 
 
-def to_message(kind: type[M], value: Any, **given: object) -> M:
+def to_message[M: Message](kind: type[M], value: Any, **given: object) -> M:
     """Convert a dataclass into a message that has all its fields, and the `given` ones."""
     message: Any = kind
     return cast(M, message(**_message_fields(value, kind.DESCRIPTOR) | given))
 
 
-def message_with(kind: type[M], **values: object) -> M:
+def message_with[M: Message](kind: type[M], **values: object) -> M:
     """A message that has only these fields. Their values can be dataclasses."""
     message: Any = kind
     descriptors = kind.DESCRIPTOR.fields_by_name

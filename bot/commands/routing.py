@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
-from typing import Any, TypedDict, TypeVar, Unpack
+from typing import Any, TypedDict, Unpack
 
 from bot.chat import Chat
 from bot.client import Event
@@ -33,9 +33,6 @@ from bot.replies import button
 from protos.lms_pb2 import EventKind
 from protos.shared.topics import TOPIC_OF_EVENT
 
-Handler = TypeVar("Handler", bound=Run)
-Item = TypeVar("Item")
-Performer = TypeVar("Performer", bound=Perform)
 AnyArg = Arg | Callable[[Calendar], Arg]
 """An argument with a date is a function of the course's calendar."""
 
@@ -54,7 +51,7 @@ class Notice:
     invites_reply: bool = False
 
 
-Notify = Callable[[Event, Item, Calendar], Notice | None]
+type Notify[Item] = Callable[[Event, Item, Calendar], Notice | None]
 """Gets the event, its item, and the calendar when it is read. Returns None if the user needs no message."""
 
 
@@ -107,7 +104,7 @@ class Router:
     notifications: dict[EventKind.ValueType, Notification] = field(default_factory=dict)
     _declared: list[tuple[Command, tuple[AnyArg, ...]]] = field(default_factory=list)
 
-    def command(
+    def command[Handler: Run](
         self,
         name: str,
         summary: LazyText,
@@ -125,7 +122,7 @@ class Router:
 
         return declare
 
-    def released(self, name: str, *options: ButtonOption) -> Callable[[Handler], Handler]:
+    def released[Handler: Run](self, name: str, *options: ButtonOption) -> Callable[[Handler], Handler]:
         """Keeps options of `/name` working that only earlier releases send. A call with one of them goes to
         the function, which translates it. The command must have been declared."""
 
@@ -138,7 +135,7 @@ class Router:
 
         return declare
 
-    def action(
+    def action[Performer: Perform](
         self,
         name: str,
         roles: frozenset[Role],
@@ -155,13 +152,13 @@ class Router:
 
         return declare
 
-    def query(
+    def query[Performer: Perform](
         self, name: str, roles: frozenset[Role], *, adapt: Adapt | None = None
     ) -> Callable[[Performer], Performer]:
         """Declares an action that only reads. It does not wait for the chat's turn."""
         return self.action(name, roles, adapt=adapt, writes=False)
 
-    def notification(
+    def notification[Item](
         self, item: type[Item], *kinds: EventKind.ValueType
     ) -> Callable[[Notify[Item]], Notify[Item]]:
         """Makes the function write the notification for these kinds of events, which are about an `item`.

@@ -183,7 +183,9 @@ class Table(Block):
         widths = [max(map(len, column)) for column in zip(self.head, *self.rows, strict=True)]
         if sum(widths) + 2 * (len(widths) - 1) > ALIGNED_CHARACTERS_MAX:
             return Listing([Row(first, self._labelled(cells)) for first, *cells in self.rows]).text
-        aligned = ("  ".join(map(str.ljust, row, widths)).rstrip() for row in (self.head, *self.rows))
+        aligned = (
+            "  ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in (self.head, *self.rows)
+        )
         return code("\n".join(aligned))
 
     def _labelled(self, cells: Sequence[str]) -> list[str]:

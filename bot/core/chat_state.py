@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from bot.core.files.converted_files import ConvertedFiles
 from bot.core.i18n import _, set_language, set_time_zone, using_language, using_time_zone
@@ -305,9 +305,6 @@ class StoredDraft:
     """A digest of what this chat has last sent about its request."""
 
 
-_Owned = TypeVar("_Owned", Dialog, StoredDraft)
-
-
 @dataclass(frozen=True, slots=True)
 class Prompt:
     """What a line without a command has answered for some time (bot.core.dispatch.prompts).
@@ -539,7 +536,7 @@ def with_username(state: ChatState, username: str) -> ChatState:
     """The state after the user was renamed. Open dialogs and buttons still belong to them, and those of the
     chat's earlier users do not. Without a session, all are theirs."""
 
-    def renamed(dialog: _Owned) -> _Owned:
+    def renamed[Owned: (Dialog, StoredDraft)](dialog: Owned) -> Owned:
         return replace(dialog, username=username) if state.username in {"", dialog.username} else dialog
 
     return replace(

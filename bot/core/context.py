@@ -3,9 +3,7 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 FIRST_SENT: ContextVar[float] = ContextVar("first_sent", default=0.0)
 """While a command runs again with the same request: when that was first sent, in seconds since the epoch.
@@ -32,7 +30,7 @@ PROGRESS_LINE: ContextVar[Callable[[str], None] | None] = ContextVar("progress_l
 
 
 @contextmanager
-def using(variable: ContextVar[T], value: T) -> Iterator[None]:
+def using[T](variable: ContextVar[T], value: T) -> Iterator[None]:
     token = variable.set(value)
     try:
         yield

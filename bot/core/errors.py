@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager
-from typing import TypeVar
 
 from bot.core.i18n import AnyText
 from bot.core.phrases import capitalize
@@ -13,8 +12,6 @@ from bot.core.references import plain_titles
 from protos.shared.logs import Logger
 
 log = Logger(__name__)
-
-T = TypeVar("T")
 
 
 class LmsError(Exception):
@@ -45,7 +42,7 @@ class LmsError(Exception):
         return plain_titles(str(self.message))
 
 
-async def unless_failed(call: Awaitable[T]) -> T | None:
+async def unless_failed[T](call: Awaitable[T]) -> T | None:
     """The result of a call that the command can do without. None if it fails, which is only logged."""
     try:
         return await call

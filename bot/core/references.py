@@ -13,12 +13,9 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Span, label, rewritten, strings_in
-
-T = TypeVar("T")
 
 LABEL_CHARACTERS_MAX = 48
 """The longest title that a button shows in full."""
@@ -154,7 +151,7 @@ def _changed(reply: Reply, change: Callable[[str, bool], str]) -> Reply:
     def in_string(text: str) -> str:
         return change(text, False) if has_references(text) else text
 
-    def spans(text: T) -> T:
+    def spans[T](text: T) -> T:
         return rewritten(text, {Span: in_span, Button: in_button, str: in_string})
 
     poll, topic, unfinished = reply.poll, reply.in_group.topic, reply.unfinished

@@ -6,7 +6,6 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable
 from itertools import count
-from typing import TypeVar
 
 from bot.core.messages import (
     ChatGone,
@@ -16,7 +15,6 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-T = TypeVar("T")
 
 RETRY_SECONDS = 300.0
 FALLBACK_SECONDS = 60.0
@@ -25,7 +23,7 @@ BACKOFF_SECONDS_MIN = 1.0
 BACKOFF_SECONDS_MAX = 10.0
 
 
-async def send_with_retry(*ways: Callable[[], Awaitable[T]]) -> T | None:
+async def send_with_retry[T](*ways: Callable[[], Awaitable[T]]) -> T | None:
     """Call the first of `ways` until it succeeds, for RETRY_SECONDS, and return its result, or None.
 
     The others are fallbacks. They are tried if the service rejects the first one, or after FALLBACK_SECONDS.

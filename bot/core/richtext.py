@@ -14,13 +14,12 @@ from enum import Enum
 from functools import cache
 from itertools import accumulate, chain, groupby, pairwise
 from operator import attrgetter, is_
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from bot.core.i18n import AnyText
 from documents.formulas import FORMULA
 from documents.text_files import without_control_characters as without_control_characters  # noqa: PLC0414
 
-T = TypeVar("T")
 Marks = tuple[tuple[int, int], ...]
 """The start and end of each highlighted part of a text, in order and without overlap."""
 
@@ -225,7 +224,7 @@ def compacted(text: Text) -> Text:
     return Text(tuple(parts))
 
 
-def rewritten(value: T, changes: Mapping[type, Callable[[Any], Any]]) -> T:
+def rewritten[T](value: T, changes: Mapping[type, Callable[[Any], Any]]) -> T:
     """The text or block with changes at any depth. A value of a type in `changes` is replaced by the result
     of that function. A None in a sequence is left out. What has no change is not copied."""
     kind: type = str if isinstance(value, str) else type(value)
@@ -234,7 +233,7 @@ def rewritten(value: T, changes: Mapping[type, Callable[[Any], Any]]) -> T:
         new = change(value)
     elif (read_parts := _parts_reader(kind)) and (before := read_parts(value)):
         after = [rewritten(each, changes) for each in before]
-        if not all(map(is_, before, after)):
+        if not all(map(is_, before, after, strict=False)):
             new = tuple(each for each in after if each is not None) if before is value else kind(*after)
     return new  # type: ignore[no-any-return]
 

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from bot import arguments
 from bot.chat import Chat
@@ -42,8 +42,6 @@ from documents import large_files
 from documents.addresses import PHOTOS
 from documents.model import DOUBTFUL
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, FILE_BYTES_MAX, FILES_MAX
-
-T = TypeVar("T")
 
 COPY_SECONDS = 5.0
 """A card waits so long for a students' copy that the nodes are still making."""
@@ -102,7 +100,7 @@ def saved_card(
     return as_saved(card(headline, *details, buttons=buttons, files=files), receipt)
 
 
-async def previewed(write: Awaitable[T]) -> T | None:
+async def previewed[T](write: Awaitable[T]) -> T | None:
     """Awaits a write of `chat.lms.previewing`. None if it is refused: the write itself reports why."""
     try:
         return await write
@@ -135,7 +133,7 @@ def in_rows(buttons: Sequence[Button], width: int = 1) -> tuple[tuple[Button, ..
 
 
 @dataclass(frozen=True, slots=True)
-class ListPage(Generic[T]):
+class ListPage[T]:
     items: Sequence[T]
     """The items of this page."""
     total: int
@@ -164,7 +162,7 @@ class ListPage(Generic[T]):
         return card(headline, *details, *self.place, buttons=buttons, pager=self.pager)
 
 
-def paginate(
+def paginate[T](
     items: Sequence[T], page: int | None, command: str, *words: str, size: int = PAGE_ITEMS
 ) -> ListPage[T]:
     """One page of the items that `/command word word` lists. Too high a number gives the last page."""
@@ -174,7 +172,7 @@ def paginate(
     return _list_page(items[(number - 1) * size : number * size], len(items), number, pages, command, *words)
 
 
-async def read_page(
+async def read_page[T](
     fetch: Callable[[ListSlice], Awaitable[Window[T]]],
     page: int | None,
     command: str,
@@ -218,7 +216,7 @@ def _count_pages(total: int, size: int) -> int:
     return max(1, -(-total // size))
 
 
-def _list_page(
+def _list_page[T](
     shown: Sequence[T], total: int, number: int, pages: int, command: str, *words: str
 ) -> ListPage[T]:
     if pages == 1:

@@ -48,7 +48,7 @@ def show_links(chat: Chat, start_code: str, file_stem: str) -> ShownLinks:
     if len(addresses) > 1:
         notes.append(_("The second QR code is for the browser."))
     names = (f"{file_stem}.png", f"{file_stem}-browser.png")
-    return ShownLinks(lines, tuple(map(qr_code, names, addresses)), tuple(map(italic, notes)))
+    return ShownLinks(lines, tuple(map(qr_code, names, addresses, strict=False)), tuple(map(italic, notes)))
 
 
 def browser_link(chat: Chat, start_code: str) -> str:

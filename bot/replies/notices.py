@@ -4,19 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from datetime import datetime
-from typing import TypeVar
 
 from bot.client import Event, TextEdit
 from bot.core.messages import Button
 from bot.core.phrases import cut, open_item
 from bot.core.richtext import Text, quote
 
-T = TypeVar("T")
-
 EXCERPT_CHARACTERS_MAX = 300
 
 
-def of_event(event: Event, messages: Sequence[T], when: Callable[[T], datetime | None]) -> T | None:
+def of_event[T](event: Event, messages: Sequence[T], when: Callable[[T], datetime | None]) -> T | None:
     """The message that the event is about, not a later one; None if something was closed without a
     message."""
     found = [

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
-from typing import TypeVar
 
 from bot.client import User
 from bot.core import phrases
@@ -13,10 +12,8 @@ from bot.core.richtext import Content
 from protos.shared.name_order import by_family_name
 from protos.shared.person_names import people_fitting
 
-T = TypeVar("T")
 
-
-def in_name_order(
+def in_name_order[T](
     items: Iterable[T], person: Callable[[T], tuple[str, str]], words: str | None = None
 ) -> list[T]:
     """`person` returns the name and the username of an item. With `words`, only those whom they fit."""

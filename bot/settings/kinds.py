@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot import arguments
 from bot.arguments import assignment_rules, late_penalties
@@ -17,14 +17,12 @@ from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.i18n import N_, LazyText, _, ngettext
 
-T = TypeVar("T")
-
 EXCERPT_CHARACTERS_MAX = 80
 CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f\u2028\u2029]")
 
 
 @dataclass(frozen=True, slots=True)
-class ValueKind(Generic[T]):
+class ValueKind[T]:
     """No function gets None, which stands for a missing value."""
 
     parse: Callable[[str], T]

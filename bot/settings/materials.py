@@ -91,4 +91,5 @@ def content_of(material: Material) -> NewMaterial:
     """The request that would publish this material again."""
     names = (field.name for field in fields(NewMaterial))
     stored = {name: getattr(material, name) for name in names if hasattr(material, name)}
-    return NewMaterial(**stored | {"file": material.file or File()})
+    stored["file"] = material.file or File()
+    return NewMaterial(**stored)

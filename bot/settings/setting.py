@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from bot import arguments
 from bot.arguments.weeks import Weeks
@@ -16,9 +16,6 @@ from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.inputs import Kind
 from bot.core.i18n import LazyText, _
 from bot.settings.kinds import DateKind, FileDates, ValueKind
-
-Record = TypeVar("Record")
-"""A frozen dataclass with the values of settings, such as AssignmentContent."""
 
 NONE = "none"
 _NONE_WORDS = arguments.NONE_WORDS | {"-"}
@@ -91,7 +88,7 @@ class Setting:
             value = getattr(value, name)
         return not value if self.is_negated else value
 
-    def put(self, record: Record, value: object) -> Record:
+    def put[Record](self, record: Record, value: object) -> Record:
         """Returns the record with this value. A part of something that the record lacks is dropped."""
         changed: Record = _replaced(record, self.field, not value if self.is_negated else value)
         return changed

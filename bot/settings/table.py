@@ -14,7 +14,7 @@ from bot.core.blocks import FactPair
 from bot.core.dates import Calendar
 from bot.core.declarations.args import Arg
 from bot.core.i18n import AnyText, _
-from bot.settings.setting import Record, Setting
+from bot.settings.setting import Setting
 
 
 class SettingTable:
@@ -60,11 +60,11 @@ class SettingTable:
         """Those of a command's values that are settings, and are not missing."""
         return {name: values[name] for name in self.names if values.get(name) is not None}
 
-    def with_values(self, record: Record, values: Mapping[str, object]) -> Record:
+    def with_values[Record](self, record: Record, values: Mapping[str, object]) -> Record:
         """Returns the record with the given values. The other settings stay."""
         return self.replaced(record, self.given(values))
 
-    def with_words(self, record: Record, words: Mapping[str, object], calendar: Calendar) -> Record:
+    def with_words[Record](self, record: Record, words: Mapping[str, object], calendar: Calendar) -> Record:
         """Returns the record with the values of these words. Raises BadArgument."""
         values = {}
         for name, typed in self.given(words).items():
@@ -81,7 +81,7 @@ class SettingTable:
         pairs = (setting.fact(record, calendar) for setting in self)
         return [(label, value) for label, value in pairs if value]
 
-    def changes(self, before: Record, after: Record, calendar: Calendar) -> list[str]:
+    def changes[Record](self, before: Record, after: Record, calendar: Calendar) -> list[str]:
         """A line such as "Attempts: 1 → 2" for each setting that differs."""
         return [
             change_line(setting.short_label, setting.shown(before, calendar), setting.shown(after, calendar))
@@ -94,14 +94,14 @@ class SettingTable:
         values = {setting.key: setting.to_file(setting.of(record), weeks) for setting in self}
         return {key: value for key, value in values.items() if value is not None}
 
-    def merged(self, old: Record, new: Record, origin_keys: Collection[str]) -> Record:
+    def merged[Record](self, old: Record, new: Record, origin_keys: Collection[str]) -> Record:
         """Returns `old` with the values that `new` has for these settings."""
         for setting in self.without_parts():
             if setting.origin_key in origin_keys:
                 old = setting.put(old, setting.of(new))
         return old
 
-    def replaced(self, record: Record, values: Mapping[str, object]) -> Record:
+    def replaced[Record](self, record: Record, values: Mapping[str, object]) -> Record:
         """Sets these values, of which None removes one. A part stays if only its whole is replaced."""
         changed = record
         for setting in self:

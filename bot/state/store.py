@@ -746,7 +746,7 @@ def _stored_state(token: str, username: str, role: str, state: str) -> ChatState
     lack the newer fields."""
     document = json.loads(state)
     known = {name: value for name, value in document.items() if name in ChatState.__dataclass_fields__}
-    nested = {
+    nested: dict[str, Any] = {
         "session": _session(token, username, role, document) if token else None,
         "dialog": document["dialogue"] and _dialog(document["dialogue"]),
         "waiting": document["waiting"] and _dialog(document["waiting"]),
@@ -772,7 +772,8 @@ def _dialog(document: dict[str, Any]) -> Dialog:
         "unclear": tuple(NameQuestion(**each) for each in document.get("unclear", ())),
     }
     if batch := document.get("batch"):
-        nested["batch"] = Batch(**_with_tuples(batch) | {"checked": tuple(map(_dialog, batch["checked"]))})
+        checked: dict[str, Any] = {"checked": tuple(map(_dialog, batch["checked"]))}
+        nested["batch"] = Batch(**_with_tuples(batch) | checked)
     for name, group in (("shown", Shown), ("timing", Timing)):
         # Up to 0.6.0, their fields were those of the dialog.
         former = {each: document.pop(each) for each in group.__dataclass_fields__ if each in document}

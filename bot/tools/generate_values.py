@@ -29,7 +29,6 @@ _IMPORTED_FROM = {
     "Enum": "enum",
     "Literal": "typing",
     "TYPE_CHECKING": "typing",
-    "TypeAlias": "typing",
     "TypedDict": "typing",
     "Post": "bot.client.contract",
     "LazyText": "bot.core.i18n",
@@ -197,7 +196,7 @@ def _readable() -> str:
     names = "\n    | ".join(
         sorted(each.name for each in _types_of(fields) if each.name not in _FOR_RELEASED_CLIENTS)
     )
-    return f'Readable: TypeAlias = """(\n    {names}\n)"""\n'
+    return f"type Readable = (\n    {names}\n)\n"
 
 
 def _type(field: Any) -> tuple[str, str]:

@@ -6,7 +6,7 @@ import ast
 import re
 import warnings
 from collections.abc import Iterable
-from typing import Final, TypeAlias
+from typing import Final
 
 from documents.exercises.cases import file_cases
 from documents.exercises.java_marks import JavaMarks
@@ -24,7 +24,7 @@ from documents.exercises.trees import Files, folder_of, name_of, stem_of, text_o
 from protos import lms_pb2 as lms
 from protos.shared.pytest_files import PYTEST_SETTINGS
 
-Visibility: TypeAlias = lms.TestVisibility.ValueType
+type Visibility = lms.TestVisibility.ValueType
 """A higher value is shown later."""
 
 VISIBILITIES: Final = {
@@ -173,7 +173,7 @@ def parsed(source: bytes) -> ast.Module:
     try:
         with warnings.catch_warnings(action="ignore"):
             return ast.parse(source if len(source) <= _PARSED_BYTES_MAX else b"")
-    except (SyntaxError, ValueError, RecursionError, MemoryError):
+    except SyntaxError, ValueError, RecursionError, MemoryError:
         return ast.parse("")
 
 

@@ -40,7 +40,7 @@ def _declarations(jar: bytes, names: Collection[str]) -> Iterator[str]:
         name = _class_name(member.path)
         try:
             yield _ClassFile(archive.read(member)).source(name)
-        except (ArchiveError, LookupError, ValueError, RecursionError, struct.error):
+        except ArchiveError, LookupError, ValueError, RecursionError, struct.error:
             yield _unreadable(name)
 
 

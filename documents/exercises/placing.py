@@ -105,7 +105,7 @@ def _all_files(
 
 def _shared_folders(origin: str, path: str) -> int:
     """Counts the folders above the file that have the same names in both paths."""
-    return sum(takewhile(bool, map(eq, origin.split("/")[-2::-1], path.split("/")[-2::-1])))
+    return sum(takewhile(bool, map(eq, origin.split("/")[-2::-1], path.split("/")[-2::-1], strict=False)))
 
 
 def _fit(origin: str, path: str) -> tuple[int, bool, int]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from itertools import takewhile
-from typing import Final, TypeAlias
+from typing import Final
 
 from documents.exercises import (
     access,
@@ -34,7 +34,7 @@ from documents.exercises.trees import (
 from protos import lms_pb2 as lms
 from protos.limits import STUDENT_FILES_MAX
 
-Kind: TypeAlias = lms.TestKind.ValueType
+type Kind = lms.TestKind.ValueType
 
 NOTEBOOKS: Final = (lms.TEST_KIND_NBGRADER, lms.TEST_KIND_OTTER)
 _OWN_COMMANDS: Final = (lms.TEST_KIND_REPORT, lms.TEST_KIND_SCRIPT)

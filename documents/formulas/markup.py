@@ -164,7 +164,7 @@ def index_text(text: str, before: str, *, is_raised: bool) -> str:
     is not 109, and a raised st after e is not est."""
     index = text.strip()
     small = index.translate(_RAISED if is_raised else _LOWERED)
-    if _WITH_DIGIT.search(index) and all(map(str.__ne__, index, small)):
+    if _WITH_DIGIT.search(index) and all(map(str.__ne__, index, small, strict=False)):
         return small
     is_sign = index in {"+", "-", "−"}
     if (_NO_INDEX.fullmatch(index) and not is_sign) or (is_raised and is_ordinal(before, index)):

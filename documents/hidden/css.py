@@ -146,7 +146,7 @@ def hidden_markup(
                         matched.add(outer.etree_element)
                 if markup.getparent() in suspects or any(map(state.get, _INHERITED)):
                     suspects.add(markup)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         is_complete = False
     found = {}
     for markup, state in states.items():

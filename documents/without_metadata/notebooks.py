@@ -35,7 +35,7 @@ def _language(metadata: dict[str, Any]) -> dict[str, Any]:
 
 
 def _bare_cell(cell: dict[str, Any]) -> dict[str, Any]:
-    bare = {key: cell[key] for key in _OF_CELL if key in cell} | {"metadata": {}}
+    bare: dict[str, Any] = {key: cell[key] for key in _OF_CELL if key in cell} | {"metadata": {}}
     if "outputs" in cell:
         bare["outputs"] = [*map(_bare_output, cell["outputs"])]
     if attached := cell.get("attachments"):

@@ -25,7 +25,7 @@ from dataclasses import is_dataclass
 from enum import Enum
 from functools import cache, partial
 from pathlib import Path
-from typing import IO, TypeVar, cast
+from typing import IO, cast
 
 from documents.confinement import NEEDS, can_confine
 from documents.errors import CRASHED, TOO_BIG, TOO_SLOW, ExtractionError
@@ -36,7 +36,6 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-T = TypeVar("T")
 
 ROOT = Path(__file__).resolve().parents[2]
 """The folder with our packages: site-packages, or a clone."""
@@ -99,11 +98,11 @@ class _Worker(subprocess.Popen[bytes]):
 
 def _pipe(stack: ExitStack) -> tuple[IO[bytes], IO[bytes]]:
     """Returns the ends for reading and writing. The stack closes them without a flush, which could block."""
-    reading, writing = (stack.enter_context(end) for end in map(io.FileIO, os.pipe(), "rw"))
+    reading, writing = (stack.enter_context(end) for end in map(io.FileIO, os.pipe(), "rw", strict=False))
     return io.BufferedReader(reading), io.BufferedWriter(writing)
 
 
-def run(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
+def run[T](job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
     """The result of the job, which consists of plain values, dataclasses and enums. The worker keeps the
     job's module and `imports` loaded. Call it in a thread. Raises ExtractionError for every failure,
     except that of a LargeFile or an Output in the job."""
@@ -113,7 +112,7 @@ def run(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] =
         return _exchange(process, job, limits, imports)
 
 
-async def run_async(job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
+async def run_async[T](job: partial[T], limits: Limits = USUAL_LIMITS, imports: Sequence[str] = ()) -> T:
     """Like `run`. Cancelling it kills the worker."""
     with _worker() as process:
         return await asyncio.wrap_future(_threads.submit(_exchange, process, job, limits, imports))
@@ -168,13 +167,13 @@ def _end(process: _Worker) -> None:
     process.control.close()
 
 
-def _exchange(process: _Worker, job: partial[T], limits: Limits, imports: Sequence[str]) -> T:
+def _exchange[T](process: _Worker, job: partial[T], limits: Limits, imports: Sequence[str]) -> T:
     """The alarms in the worker end the wait."""
     with process.new_job(pickle.dumps((limits, [job.func.__module__, *imports]))) as (jobs, responses):
         return _result_of(process, job, jobs, responses)
 
 
-def _result_of(process: _Worker, job: partial[T], jobs: IO[bytes], responses: IO[bytes]) -> T:
+def _result_of[T](process: _Worker, job: partial[T], jobs: IO[bytes], responses: IO[bytes]) -> T:
     def read(size: int) -> bytes:
         if size > RESPONSE_BYTES_MAX or len(content := responses.read(size)) < size:
             raise EOFError

@@ -45,7 +45,7 @@ def _set(limit: int, value: int) -> bool:
     try:
         lowest = min([value, *(each for each in resource.getrlimit(limit) if each != resource.RLIM_INFINITY)])
         resource.setrlimit(limit, (lowest, lowest))
-    except (ValueError, OSError):
+    except ValueError, OSError:
         return False
     return True
 

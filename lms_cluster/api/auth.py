@@ -12,7 +12,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from hashlib import sha256
-from typing import TypeVar
 from unicodedata import normalize
 
 from argon2 import PasswordHasher
@@ -54,7 +53,6 @@ NONCE_BYTES = 32
 CHAT_HEADER = "homeroom-chat"
 COMPARE_HEADER = "homeroom-compare-password"
 
-T = TypeVar("T")
 _log = Logger(__name__)
 
 
@@ -154,7 +152,7 @@ class Passwords:
                 return self._hasher.verify(password_hash, form)
         return False
 
-    async def _in_thread(self, work: Callable[[], T]) -> T:
+    async def _in_thread[T](self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._threads, work)
 
 

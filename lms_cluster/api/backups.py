@@ -80,9 +80,7 @@ class Backups:
         self._admission = Admission(1, "BACKUP_RUNNING", 5.0)
         remove(folder.glob(f"{PREFIX}*"))
 
-    async def backup(
-        self, deadline: Deadline, *, database_only: bool
-    ) -> AsyncGenerator[lms.BackupResponse, None]:
+    async def backup(self, deadline: Deadline, *, database_only: bool) -> AsyncGenerator[lms.BackupResponse]:
         """Streams the header, then the file. Raises LmsError, StorageFailed."""
         # The copy must not make the node refuse writes. One that refuses them already can still be saved.
         reserve = RESERVE_BYTES if self._free() >= RESERVE_BYTES else RESERVE_BYTES // 2

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import aclosing, suppress
 from datetime import timedelta
 from functools import wraps
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 import grpc
 from google.protobuf.message import Message
@@ -33,15 +33,12 @@ DRAIN_SECONDS = 5.0
 DRAIN_MESSAGES = 200
 """The most messages that are received after an error. The largest file has fewer."""
 
-Service = TypeVar("Service")
-Request = TypeVar("Request", bound=Message)
-Response = TypeVar("Response")
 Context = grpc.aio.ServicerContext[Any, Any]
 
 _log = Logger(__name__)
 
 
-def unary(
+def unary[Service, Request: Message, Response](
     answer: Callable[[Service, Request, Context], Awaitable[Response]],
 ) -> Callable[[Service, Request, Context], Awaitable[Response]]:
     """Decorates a unary method: checks the request, and turns exceptions into a status."""
@@ -57,7 +54,7 @@ def unary(
     return method
 
 
-def client_streaming(
+def client_streaming[Service, Request: Message, Response](
     answer: Callable[[Service, AsyncIterator[Request], Context], Awaitable[Response]],
 ) -> Callable[[Service, AsyncIterator[Request], Context], Awaitable[Response]]:
     """Decorates a method with a stream of requests: checks each one, and turns exceptions into a status."""
@@ -73,7 +70,7 @@ def client_streaming(
     return method
 
 
-def server_streaming(
+def server_streaming[Service, Request: Message, Response](
     answer: Callable[[Service, Request, Context], AsyncIterator[Response]],
 ) -> Callable[[Service, Request, Context], AsyncIterator[Response]]:
     """Decorates a method that streams responses: checks the request, and turns exceptions into a status."""
@@ -91,7 +88,7 @@ def server_streaming(
     return method
 
 
-async def _checked(requests: AsyncIterator[Request]) -> AsyncIterator[Request]:
+async def _checked[Request: Message](requests: AsyncIterator[Request]) -> AsyncIterator[Request]:
     async for request in requests:
         check_request(request)
         yield request

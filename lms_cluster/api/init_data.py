@@ -29,7 +29,7 @@ def verified(launch: MiniAppLaunch) -> VerifiedLaunch:
             telegram_sha256=telegram_digest(launch.bot_label, json.loads(fields["user"])["id"]),
             launched_ms=int(fields["auth_date"]) * 1000 + 999,
         )
-    except (InvalidSignature, KeyError, TypeError, ValueError):
+    except InvalidSignature, KeyError, TypeError, ValueError:
         raise lms_error("LAUNCH_INVALID") from None
 
 

@@ -8,7 +8,7 @@ import secrets
 from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Final, TypeVar
+from typing import Final
 
 from lms_cluster.bucket.client import (
     CONNECTIONS,
@@ -29,7 +29,6 @@ BUSY_CALL_SECONDS: Final = 40.0
 """While the bucket asks for pauses. It covers the client's BACK_OFF_SECONDS and its last pause."""
 RETRY_SECONDS: Final = 2.0
 
-T = TypeVar("T")
 _log = Logger(__name__)
 
 
@@ -161,7 +160,7 @@ class Bucket:
         if self._client:
             self._client.close()
 
-    async def _call(self, call: Callable[[BucketClient], T]) -> T:
+    async def _call[T](self, call: Callable[[BucketClient], T]) -> T:
         self.require_answers()
         async with self._free_threads:  # waiting behind other calls is no failure of the bucket
             self.require_answers()
@@ -173,7 +172,7 @@ class Bucket:
                 self.note_failure(str(failure))
                 raise _down() from None
 
-    async def _run(self, call: Callable[[BucketClient], T]) -> T:
+    async def _run[T](self, call: Callable[[BucketClient], T]) -> T:
         if self._client is None:
             raise BucketFailed("the node was started without [bucket]")
         slow_downs = self._client.slow_downs

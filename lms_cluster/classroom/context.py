@@ -6,7 +6,7 @@ import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from typing import Any, TypeVar
+from typing import Any
 
 from peewee import SQL, Expression, Model, ModelSelect, NodeList
 
@@ -24,7 +24,6 @@ from storage.state.models.course import TermStudent
 from storage.state.models.people import User
 from storage.state.sets import values
 
-Row = TypeVar("Row", bound=Model)
 Key = int | str
 """The key of an item: a number or a username."""
 
@@ -160,11 +159,11 @@ class Search:
             return Assignment.select(Assignment.past_term).where(Assignment.number == number).scalar() or 0
         return self.filter.past_term or self.principal.left_term
 
-    def since(self, query: ModelSelect[Row], time_ms: Any) -> ModelSelect[Row]:
+    def since[Row: Model](self, query: ModelSelect[Row], time_ms: Any) -> ModelSelect[Row]:
         """Applies Filter.since to the column `time_ms`."""
         return query.where(time_ms >= self.since_ms) if self.since_ms else query
 
-    def of_assignment(self, query: ModelSelect[Row], assignment: Any) -> ModelSelect[Row]:
+    def of_assignment[Row: Model](self, query: ModelSelect[Row], assignment: Any) -> ModelSelect[Row]:
         """Applies Filter.assignment_id to the column `assignment`."""
         id_ = self.filter.assignment_id
         return query.where(assignment == ids.ASSIGNMENT.number(id_)) if id_ else query
@@ -174,7 +173,7 @@ class Search:
         is_beyond = isinstance(self.after, str) and self.after >= id_
         return (self.keys is None or id_ in self.keys) and not is_beyond
 
-    def in_sections(
+    def in_sections[Row: Model](
         self, query: ModelSelect[Row], person: Any, past_term: int | None = None
     ) -> ModelSelect[Row]:
         """Applies Filter.sections to the column `person`."""
@@ -183,7 +182,9 @@ class Search:
         term = self.past_term if past_term is None else past_term
         return query.where(person.in_(members(self.filter.sections, term)))
 
-    def page(self, query: ModelSelect[Row], key: Any, total: int | None = None) -> ModelSelect[Row]:
+    def page[Row: Model](
+        self, query: ModelSelect[Row], key: Any, total: int | None = None
+    ) -> ModelSelect[Row]:
         """Applies the term, `keys`, and `window` or `after` and `limit`. `key` is the column with the items'
         keys. Queries of grades and regrade requests are joined with Assignment. `total`: the number of all
         items, if it is known without counting."""
@@ -196,7 +197,7 @@ class Search:
             query = query.where(key > self.after)
         return query.order_by(key).limit(self.limit)
 
-    def rows(self, select: Callable[[Search], ModelSelect[Row]], key: Any) -> list[Row]:
+    def rows[Row: Model](self, select: Callable[[Search], ModelSelect[Row]], key: Any) -> list[Row]:
         """The rows of `page(select(self), key)`, for frequent reads. The first page without a filter, and a
         read by keys, use one statement for all readers with the same rights. There `select` must read nothing
         and not use the time. It may compare a column with the username, and test whether there are keys."""
@@ -209,7 +210,7 @@ class Search:
             page.rows_with(username=self.principal.username, keys=json.dumps(self.keys), limit=self.limit)
         )
 
-    def matching(self, query: ModelSelect[Row], key: Any) -> ModelSelect[Row]:
+    def matching[Row: Model](self, query: ModelSelect[Row], key: Any) -> ModelSelect[Row]:
         """Applies the term and `keys`."""
         table = key.model
         if "past_term" in table._meta.fields:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
@@ -44,18 +44,17 @@ class Effect:
 
 
 FindEffects = Callable[[Any, ApplyContext], Iterable[Effect]]
-_Find = TypeVar("_Find", bound=FindEffects)
 
 EFFECTS: dict[str, FindEffects] = {}
 """By the field of Command."""
 
 
-def effects_of(*commands: str) -> Callable[[_Find], _Find]:
+def effects_of[Find: FindEffects](*commands: str) -> Callable[[Find], Find]:
     """Declares the function that finds the effects of these commands. It runs before the command, and only
     reads. It leaves out the clock, new ids, the request's files, and all that would not change a decision.
     The state machine adds the scores that change as a consequence, and held work that a release ignores."""
 
-    def declare(find: _Find) -> _Find:
+    def declare(find: Find) -> Find:
         function: FindEffects = find
         for command in commands:
             register(EFFECTS, command, function)

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from peewee import Model
+
 from lms_cluster.errors import LmsError, lms_error
 from protos.shared import fixed_unicode
-from storage.state.connection import Row
 from storage.state.sets import rows_by_key
 
 _DIGITS_MAX = 15
@@ -34,7 +35,7 @@ class IdKind:
     def unknown(self, id_: str) -> LmsError:
         return lms_error("NO_SUCH_ITEM", kind=self.noun, id=id_)
 
-    def existing(self, model: type[Row], id_: str) -> Row:
+    def existing[Row: Model](self, model: type[Row], id_: str) -> Row:
         """The row with the number in this id. Raises LmsError NO_SUCH_ITEM."""
         number = self.number(id_)
         if number is None or (row := rows_by_key(model, [number]).get(number)) is None:

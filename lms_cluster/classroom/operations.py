@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from enum import Enum
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 from zoneinfo import ZoneInfo
 
 from google.protobuf.message import Message
@@ -33,10 +33,6 @@ from protos import lms_pb2 as lms
 Handler = Callable[[Any, ApplyContext], lms.PostResponse]
 Finder = Callable[[Search], list[lms.Item]]
 Preparation = Callable[[Any, ZoneInfo], lms.PostResponse]
-_Handler = TypeVar("_Handler", bound=Handler)
-_Finder = TypeVar("_Finder", bound=Finder)
-_Key = TypeVar("_Key")
-_Value = TypeVar("_Value")
 
 
 class AuditPolicy(Enum):
@@ -101,7 +97,7 @@ class CommandType:
         if self.roles is CLUSTER and self.audit is AuditPolicy.BY_NAME:
             self.audit = AuditPolicy.NOT
 
-    def __call__(self, handler: _Handler) -> _Handler:
+    def __call__[HandlerT: Handler](self, handler: HandlerT) -> HandlerT:
         self.handler = handler
         register(COMMANDS, self.name, self)
         for name in self.posted:
@@ -176,7 +172,7 @@ class Collection:
         self.noun = self.noun or (self.ids.noun if self.ids else "")
         self.filters = frozenset(self.filters)
 
-    def __call__(self, find: _Finder) -> _Finder:
+    def __call__[FinderT: Finder](self, find: FinderT) -> FinderT:
         self.find = find
         register(COLLECTIONS, self.kind, self)
         return find
@@ -211,7 +207,7 @@ command = CommandType
 collection = Collection
 
 
-def register(registry: dict[_Key, _Value], key: _Key, value: _Value) -> None:
+def register[Key, Value](registry: dict[Key, Value], key: Key, value: Value) -> None:
     """Refuses a second declaration, so that the order of imports cannot decide which one counts."""
     if key in registry:
         raise ValueError(f"{key} is declared twice")

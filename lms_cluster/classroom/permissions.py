@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cache
-from typing import Final, TypeAlias
+from typing import Final
 
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
@@ -17,7 +17,7 @@ from storage.state.connection import PARAMETER, CompiledStatement
 from storage.state.models.people import Session, User
 
 Roles = frozenset[lms.Role.ValueType]
-Permission: TypeAlias = lms.Permission.ValueType
+type Permission = lms.Permission.ValueType
 
 CLUSTER: Final = None
 """Instead of roles, for a command of the cluster itself."""

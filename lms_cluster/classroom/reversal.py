@@ -9,7 +9,7 @@ import hashlib
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from google.protobuf.message import Message
 
@@ -28,8 +28,6 @@ ENTRIES_MAX = 100_000
 """A write can be undone for this many log entries, as long as a retry of it gets its outcome."""
 LIFETIME_MS = UNDO_DAYS * DAY_MS
 
-_Key = TypeVar("_Key")
-_Value = TypeVar("_Value")
 
 _insert = CompiledStatement(insert_of(Reversal))
 _delete_expired = CompiledStatement(
@@ -38,7 +36,7 @@ _delete_expired = CompiledStatement(
 
 
 @dataclass(frozen=True, eq=False)
-class Restorable(Generic[_Key, _Value]):
+class Restorable[Key, Value]:
     """A kind of value that an undo restores. All commands that change such values share it.
 
     Keys and values are None, booleans, integers, texts, or tuples of these. A value is what somebody has set.
@@ -46,15 +44,15 @@ class Restorable(Generic[_Key, _Value]):
 
     name: str
     """A key of VALUES in protos/effects/."""
-    read: Callable[[Sequence[_Key]], Mapping[_Key, _Value]]
+    read: Callable[[Sequence[Key]], Mapping[Key, Value]]
     """Returns the current values. A key that it leaves out has the value None."""
-    restore: Callable[[Mapping[_Key, _Value], ApplyContext], None]
+    restore: Callable[[Mapping[Key, Value], ApplyContext], None]
     """Gets the earlier values of the keys that the write has changed, and notifies those whom they concern.
     It can raise LmsError."""
-    describe: Callable[[Mapping[_Key, _Value]], Iterable[Effect]]
+    describe: Callable[[Mapping[Key, Value]], Iterable[Effect]]
     """Says what `restore` does, with sentences of RESTORED in protos/effects/. It also runs after the undo.
     The sentences are not stored, so they can change in any release."""
-    warn: Callable[[Mapping[_Key, _Value], ApplyContext], Iterable[Effect]] | None = None
+    warn: Callable[[Mapping[Key, Value], ApplyContext], Iterable[Effect]] | None = None
     """Returns the effects of `restore`."""
     way_on: str = "edit"
     """What to do if an undo is refused: a key of WORDS["way_on"] in protos/texts.py."""
@@ -62,7 +60,7 @@ class Restorable(Generic[_Key, _Value]):
     def __post_init__(self) -> None:
         register(RESTORABLES, self.name, self)
 
-    def at(self, keys: Iterable[_Key]) -> Keys:
+    def at(self, keys: Iterable[Key]) -> Keys:
         return Keys(self, sorted(set(keys), key=json.dumps))
 
     def changed_since(self, author: str = "") -> LmsError:
@@ -86,7 +84,6 @@ class Change(NamedTuple):
 
 
 FindKeys = Callable[[Any, ApplyContext], Iterable[Keys]]
-_Find = TypeVar("_Find", bound=FindKeys)
 Values = list[tuple[Keys, Mapping[Any, Any]]]
 
 RESTORABLES: dict[str, Restorable[Any, Any]] = {}
@@ -94,12 +91,12 @@ REVERSES: dict[str, FindKeys] = {}
 """By the field of Command."""
 
 
-def reverse_of(*commands: str) -> Callable[[_Find], _Find]:
+def reverse_of[Find: FindKeys](*commands: str) -> Callable[[Find], Find]:
     """Declares the function that names the values which these commands may change, in the order in which they
     are restored. It runs before the command, and only reads. The values must cover all that the request does.
     If it yields nothing, that request cannot be undone."""
 
-    def declare(find: _Find) -> _Find:
+    def declare(find: Find) -> Find:
         function: FindKeys = find
         for command in commands:
             register(REVERSES, command, function)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from enum import IntEnum, auto
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from google.protobuf.message import Message
 
@@ -12,7 +12,6 @@ from lms_cluster.classroom.operations import register
 from protos.command_pb2 import Command
 
 FindDue = Callable[[int], Iterable[Message]]
-_FindDue = TypeVar("_FindDue", bound=FindDue)
 
 
 class Stage(IntEnum):
@@ -35,13 +34,13 @@ SCHEDULED: dict[str, ScheduledWork] = {}
 """By the field of Command."""
 
 
-def when_due(command: str, stage: Stage) -> Callable[[_FindDue], _FindDue]:
+def when_due[FindDueT: FindDue](command: str, stage: Stage) -> Callable[[FindDueT], FindDueT]:
     """Declares the function that gets the time in milliseconds, and returns a message for each such command
     that is due. The leader calls it every few seconds, so it must be cheap, and only read.
 
     Two leaders can propose the same work, so the command must check again whether it is due."""
 
-    def declare(find_due: _FindDue) -> _FindDue:
+    def declare(find_due: FindDueT) -> FindDueT:
         register(SCHEDULED, command, ScheduledWork(stage, command, find_due))
         return find_due
 

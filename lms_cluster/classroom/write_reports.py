@@ -6,7 +6,6 @@ Apply finds the facts. The accepting node adds the sentences, so that their word
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import TypeVar
 
 from google.protobuf.message import Message
 
@@ -31,8 +30,6 @@ from protos.limits import RESTORES_DESCRIBED_MAX
 from storage.state.events import Audience, drop_events_of_entry, entry_has_events
 from storage.state.row_changes import RowChanges
 
-T = TypeVar("T")
-
 declare_event(lms.EVENT_KIND_TAKEN_BACK, of=lms.KIND_MATERIAL, mail=None, find=lambda search: [])
 
 
@@ -43,7 +40,7 @@ def gets_report(declared: CommandType, context: ApplyContext) -> bool:
     return is_by_staff and bool(declared.posted) and context.version >= UNDO_VERSION
 
 
-def run_with_report(
+def run_with_report[T](
     run: Callable[[], tuple[lms.PostResponse, T]], command: Command, context: ApplyContext
 ) -> tuple[lms.PostResponse, T]:
     """Stores what the command replaces, and adds the report to its response. A command that changes none of

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 
 import grpc
 from grpc_health.v1 import health_pb2, health_pb2_grpc
@@ -37,8 +37,6 @@ from lms_cluster.runner.sandbox import SandboxError
 from protos import lms_pb2 as lms
 from protos.problems import NODE_DOWN
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
-
-T = TypeVar("T")
 
 DEFAULT_TITLE = "Homeroom"
 RUN_FOLDER = "run"
@@ -288,7 +286,7 @@ class LocalCluster:
         leader = leader_of(self.operator().statuses())
         return leader.node_id if leader else None
 
-    def wait_for(
+    def wait_for[T](
         self, result_of: Callable[[], T | None], failure: str, seconds: float, *needed: Process
     ) -> T:
         """Polls for a true result. Raises ClusterError after `seconds`, or if a needed process has ended."""

@@ -98,7 +98,7 @@ class Process:
         """The pid of the running process. None if it has ended, even if another process has its pid now."""
         try:
             pid = int(self._pid_file.read_text())
-        except (FileNotFoundError, ValueError):
+        except FileNotFoundError, ValueError:
             return None
         with contextlib.suppress(ChildProcessError):
             os.waitpid(pid, os.WNOHANG)  # otherwise a dead child process still has a pid
@@ -172,7 +172,7 @@ def _command_line(pid: int) -> str | None:
         if state in "ZX" and int(fields[THREADS]) <= 1:
             return None
         return (proc / "cmdline").read_bytes().decode(errors="replace").replace("\0", " ")
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return None
 
 

@@ -46,7 +46,7 @@ class WebAddress:
                 connection.request("GET", path)
                 response = connection.getresponse()
                 return response.read() if response.status == HTTPStatus.OK else None
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             return None
 
 
@@ -66,7 +66,7 @@ class WebChat:
             return WebAddress(**json.loads(self._address_file.read_text(encoding="utf-8")))
         except FileNotFoundError:
             return None
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             raise ConfigError(f"{self._address_file} is damaged. Delete it to get a new address.") from None
 
     def start(self, public_url: str | None) -> WebAddress:

@@ -86,7 +86,7 @@ def _read_authority(key_file: Path, certificate_file: Path) -> tuple[ec.Elliptic
     try:
         key = serialization.load_pem_private_key(key_file.read_bytes(), None)
         authority = x509.load_pem_x509_certificate(certificate_file.read_bytes())
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise CommandFailed(f"{key_file} or {certificate_file} is damaged: restore it from a copy") from None
     if not isinstance(key, ec.EllipticCurvePrivateKey) or key.public_key() != authority.public_key():
         raise CommandFailed(f"{key_file} is not the key of {certificate_file}; nothing was changed")

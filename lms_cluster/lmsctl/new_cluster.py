@@ -181,7 +181,7 @@ def _prepare(arguments: argparse.Namespace) -> None:
         config = load_config(file)
         if tls:
             write_certificates(folder, config)
-    except (CommandFailed, ConfigError):
+    except CommandFailed, ConfigError:
         shutil.rmtree(folder)
         raise
     write_new_secret(folder / SECRET_FILE)

@@ -103,7 +103,7 @@ def _send(config: MailConfig, composed: ComposedMail) -> bool:
             connection.open()
             connection.begin()
             connection.send(composed.recipient, composed.message)
-    except (ServerProblem, MailRefused):
+    except ServerProblem, MailRefused:
         _log.warning("an alert cannot be mailed")
         return False
     return True

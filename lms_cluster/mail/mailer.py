@@ -16,7 +16,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from lms_cluster.api.auth import digest, new_token
 from lms_cluster.api.limits import Deadline
@@ -58,7 +58,6 @@ SLOW_SECONDS = 3.0
 """How long the other mails wait for the server's reply to one. A mail keeps its connection for at most
 STEP_SECONDS, so this also limits the waiting connections, to 20."""
 
-_T = TypeVar("_T")
 _log = Logger(__name__)
 
 
@@ -275,9 +274,9 @@ async def _refusal_of(connection: Connection, composed: ComposedMail) -> MailRef
     return None
 
 
-async def in_thread(call: Callable[[], _T]) -> _T:
+async def in_thread[T](call: Callable[[], T]) -> T:
     """Not in an executor, for whose threads the process would wait when it ends."""
-    result: Future[_T] = Future()
+    result: Future[T] = Future()
     result.set_running_or_notify_cancel()
 
     def run() -> None:
@@ -292,7 +291,7 @@ async def in_thread(call: Callable[[], _T]) -> _T:
     return await asyncio.wrap_future(result)
 
 
-async def _finish(work: Coroutine[Any, Any, _T]) -> _T:
+async def _finish[T](work: Coroutine[Any, Any, T]) -> T:
     """Runs the work, which gets FINISH_SECONDS more after a cancellation."""
     task = asyncio.create_task(work)
     try:

@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import grpc
 
@@ -41,7 +41,6 @@ FETCH_SECONDS: Final = 15.0
 CATCH_UP_SECONDS: Final = 3.0
 REPORT_SECONDS: Final = 10.0
 
-T = TypeVar("T")
 _log = Logger(__name__)
 
 
@@ -241,7 +240,7 @@ class Contents:
     def has_room(self, size: int) -> bool:
         return free_bytes(self.folder) - size >= RESERVE_BYTES
 
-    async def _view(self, view: Callable[[], T]) -> T:
+    async def _view[T](self, view: Callable[[], T]) -> T:
         """Not in the reader's threads, so that downloads delay no list."""
 
         def read() -> T:

@@ -15,7 +15,6 @@ from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
-from typing import TypeVar
 from zoneinfo import ZoneInfo
 
 from google.protobuf.message import Message
@@ -60,8 +59,6 @@ would hand Python's lock to each other at every SQL statement."""
 CATCH_UP_SECONDS = 0.3
 IN_TOUCH_SECONDS = 3.0
 """For so long after a barrier, a node trusts the sessions that it knows."""
-
-T = TypeVar("T")
 
 
 def new_command(request_id: str, token_sha256: bytes) -> Command:
@@ -259,7 +256,7 @@ class Reader:
         """The time for reads. It decides what is shown, never what is replicated."""
         return int(self._clock() * 1000)
 
-    async def read(self, view: Callable[[], T]) -> T:
+    async def read[T](self, view: Callable[[], T]) -> T:
         """Calls `view` in a thread, within one snapshot."""
         async with self._free_threads:
             await asyncio.sleep(0)  # so that one turn of the loop waits for THREADS reads at most
@@ -267,7 +264,7 @@ class Reader:
             has_ended = wait([running], STANDSTILL_SECONDS).done
             return running.result() if has_ended else await asyncio.wrap_future(running)
 
-    def read_now(self, view: Callable[[], T]) -> T:
+    def read_now[T](self, view: Callable[[], T]) -> T:
         """Calls `view` on this thread, for short reads."""
         with (
             self._classroom.reading(),
@@ -297,7 +294,7 @@ class Reader:
 
         return await self.check_before_write(checked, deadline)
 
-    async def check_before_write(self, check: Callable[[], T], deadline: Deadline) -> T:
+    async def check_before_write[T](self, check: Callable[[], T], deadline: Deadline) -> T:
         """Runs a short check that apply repeats. So a recent barrier is enough, except for a refusal. Without
         any, retries during an outage would use up the author's hourly limits. Raises LmsError."""
         if self._in_touch.remaining():

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable, Sequence
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 import grpc
 from google.rpc.error_details_pb2 import ErrorInfo
@@ -21,7 +21,6 @@ from protos.shared.tls import Certificate, open_channel
 if TYPE_CHECKING:
     from protos.runner_pb2_grpc import RunnerServiceAsyncStub
 
-T = TypeVar("T")
 
 CALL_SECONDS: Final = 30.0
 DOWNLOAD_SECONDS: Final = 120.0
@@ -88,7 +87,7 @@ class ClusterClient:
     def _options(self, seconds: float = CALL_SECONDS) -> dict[str, Any]:
         return {"metadata": self._metadata, "timeout": seconds}
 
-    async def _call(self, method: Callable[[RunnerServiceAsyncStub], Awaitable[T]]) -> T:
+    async def _call[T](self, method: Callable[[RunnerServiceAsyncStub], Awaitable[T]]) -> T:
         pause = 0.0
         while True:
             address = self._leader

@@ -102,7 +102,7 @@ def _control_score(
     control = replace(space.with_work({**space.work, **work}), provided={**space.provided, **provided})
     try:
         return sum(test.score for test in tested(control).tests)
-    except (BrokenTests, Stopped):
+    except BrokenTests, Stopped:
         return 0
 
 

@@ -63,5 +63,5 @@ def _cells(notebook: bytes) -> list[bytes]:
     try:
         cells = [each for each in json.loads(notebook)["cells"] if each["cell_type"] == "code"]
         return [re.sub(r"(?m)^[%!].*", "", "".join(each["source"])).encode() for each in cells]
-    except (ValueError, LookupError, TypeError, RecursionError):
+    except ValueError, LookupError, TypeError, RecursionError:
         return []

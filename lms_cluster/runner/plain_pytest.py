@@ -175,7 +175,7 @@ def _events(content: bytes) -> Iterator[list[str]]:
     for line in content.splitlines():
         try:
             event = json.loads(line)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return
         if not isinstance(event, list) or [type(part) for part in event] != [str] * 4:
             return

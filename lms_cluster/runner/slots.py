@@ -7,7 +7,7 @@ import traceback
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from threading import Event
-from typing import Final, TypeVar
+from typing import Final
 
 from cachetools import LRUCache
 
@@ -18,8 +18,6 @@ from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
 from protos import runner_pb2 as api
 from protos.shared.logs import Logger
-
-T = TypeVar("T")
 
 CACHED_TESTS: Final = 4
 PAUSE_SECONDS: Final = 5.0
@@ -49,7 +47,7 @@ class Runner:
                 tasks = [asyncio.create_task(each) for each in (self._test(run, threads), self._renew(run))]
                 try:
                     has_failed = await _first_to_end(tasks)
-                except (ClaimLost, TimeoutError):
+                except ClaimLost, TimeoutError:
                     log.info("claim lost")
                 else:
                     await asyncio.sleep(PAUSE_SECONDS if has_failed else 0)
@@ -68,7 +66,7 @@ class Runner:
             arguments = (run, await self._download(run), self._sandboxes[run.settings.environment], cancelled)
             report = await asyncio.get_running_loop().run_in_executor(threads, report_of, *arguments)
             await self._client.report(run.claim, report)
-        except (ClaimLost, NotAdmitted):
+        except ClaimLost, NotAdmitted:
             raise
         except Exception as error:  # one run must not stop the others
             # The message of another error could quote a student's text.
@@ -96,7 +94,7 @@ class Runner:
         return contents
 
 
-async def _first_to_end(tasks: Sequence[asyncio.Task[T]]) -> T:
+async def _first_to_end[T](tasks: Sequence[asyncio.Task[T]]) -> T:
     """Cancels the others."""
     try:
         done, _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)

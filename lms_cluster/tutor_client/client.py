@@ -8,7 +8,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterable, Sequence
 from contextlib import suppress
 from operator import attrgetter
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import grpc
 
@@ -37,8 +37,7 @@ from protos.tutor_pb2 import (
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
 
-T = TypeVar("T")
-Call = Callable[["TutorServiceAsyncStub", float], Awaitable[T]]
+type Call[T] = Callable[[TutorServiceAsyncStub, float], Awaitable[T]]
 """Gets a server, and the seconds that others have already taken."""
 
 ANSWER_SECONDS = 60.0
@@ -200,7 +199,7 @@ class TutorClient:
     async def close(self) -> None:
         await asyncio.gather(*(each.close() for each in self.servers))
 
-    async def _call(self, call: Call[T], question: str = "") -> T:
+    async def _call[T](self, call: Call[T], question: str = "") -> T:
         """Raises TutorFailed if the cause is in the request, and TutorUnavailable otherwise."""
         try:
             return await self._first(call, question)
@@ -208,7 +207,7 @@ class TutorClient:
             failed = error.code() in {*FAILURES, grpc.StatusCode.INVALID_ARGUMENT}
             raise (TutorFailed if failed else TutorUnavailable)(error.code().name) from error
 
-    async def _first(self, call: Call[T], question: str) -> T:
+    async def _first[T](self, call: Call[T], question: str) -> T:
         """The first response of a server. Without one, raises the AioRpcError of the first server."""
         key, began = question_key(question), time.monotonic()
         errors = []

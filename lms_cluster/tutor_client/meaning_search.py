@@ -11,7 +11,7 @@ import time
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import NamedTuple, Protocol, TypeVar
+from typing import NamedTuple, Protocol
 
 from cachetools import LRUCache
 
@@ -33,8 +33,6 @@ from raft import Role
 from raft.runtime.raft_node import RaftNode
 from storage.state.history import applied_index
 
-T = TypeVar("T")
-
 INDEXED_AT_ONCE = 8
 """Few, so that questions do not wait long for a batch."""
 INDEX_SECONDS = 60.0
@@ -53,7 +51,7 @@ _log = Logger(__name__)
 class Read(Protocol):
     """Runs a view on the node's state, as `Reader.read` does."""
 
-    def __call__(self, view: Callable[[], T], /) -> Awaitable[T]: ...
+    def __call__[T](self, view: Callable[[], T], /) -> Awaitable[T]: ...
 
 
 class _SearchResult(NamedTuple):

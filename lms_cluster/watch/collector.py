@@ -114,7 +114,7 @@ class Collector:
     def _follow_configuration(self) -> None:
         try:
             access = self._load_access()
-        except (ConfigError, OSError):
+        except ConfigError, OSError:
             return  # somebody is editing it
         if access.addresses != self._access.addresses:
             self._access = access

@@ -230,7 +230,7 @@ def _parse_action(body: bytes) -> tuple[str, int | None, int | None]:
     """Raises _Refused."""
     try:
         request = json.loads(body)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         request = None
     if isinstance(request, dict):
         action, node, other = (request.get(key) for key in ("action", "node", "other"))
@@ -253,7 +253,7 @@ def _seconds(query: dict[str, str], name: str, default: float | None) -> float:
     """Raises _Refused."""
     try:
         value = float(query[name]) if name in query or default is None else default
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         value = math.nan
     if math.isnan(value):
         raise _Refused(HTTPStatus.BAD_REQUEST, f"{name} must be a time in Unix seconds.")

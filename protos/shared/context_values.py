@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from contextvars import ContextVar
-from typing import Any, Generic, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
-class ContextValue(Generic[T]):
+class ContextValue[T]:
     """A class, because `contextlib.contextmanager` is slower, and apply enters several for each log entry."""
 
     __slots__ = ("_token", "_value", "_variable")

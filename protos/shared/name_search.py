@@ -12,11 +12,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
 from itertools import accumulate, groupby, islice, product
-from typing import TypeVar
 
 from protos.shared.text_caches import text_cache
-
-Key = TypeVar("Key")
 
 CHARACTERS_MAX = 600
 """A longer text is no name, even if its accents are separate characters."""
@@ -88,14 +85,14 @@ def fit(typed: str, name: str) -> Fit:
     return max(_fit(one, other) for one in _spellings(typed) for other in _spellings(name))
 
 
-def best(fits: Mapping[Key, Fit], least: Fit = Fit.INSIDE) -> list[Key]:
+def best[Key](fits: Mapping[Key, Fit], least: Fit = Fit.INSIDE) -> list[Key]:
     """The keys with the best fit. A part of a word is as good as another, and so is a choice of words."""
     top = max(fits.values(), default=Fit.NONE)
     needed = max(least, {Fit.BEGINNING: Fit.INSIDE, Fit.PHRASE: Fit.WORDS}.get(top, top))
     return [key for key, each in fits.items() if each >= needed]
 
 
-def called(typed: str, names: Mapping[Key, str], least: Fit = Fit.INSIDE) -> list[Key]:
+def called[Key](typed: str, names: Mapping[Key, str], least: Fit = Fit.INSIDE) -> list[Key]:
     """The keys of the names that fit best."""
     return best({key: fit(typed, name) for key, name in names.items()}, least)
 

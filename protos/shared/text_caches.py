@@ -6,10 +6,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import lru_cache
 from threading import Lock
-from typing import Any, Protocol, TypeVar, cast
+from typing import Any, Protocol, cast
 from weakref import WeakSet
-
-_Function = TypeVar("_Function", bound=Callable[..., Any])
 
 
 class _Cache(Protocol):
@@ -20,13 +18,13 @@ _caches: WeakSet[_Cache] = WeakSet()
 _lock = Lock()
 
 
-def text_cache(size: int) -> Callable[[_Function], _Function]:
+def text_cache[Function: Callable[..., Any]](size: int) -> Callable[[Function], Function]:
     """An `lru_cache` that `clear_text_caches` clears."""
 
-    def decorate(function: _Function) -> _Function:
+    def decorate(function: Function) -> Function:
         cached = lru_cache(size)(function)
         clear_after_erasures(cached)
-        return cast("_Function", cached)
+        return cast("Function", cached)
 
     return decorate
 

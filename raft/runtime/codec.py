@@ -358,6 +358,6 @@ def decode_snapshot_answer(received: wire.InstallSnapshotResponse) -> SnapshotAn
 def _snapshot(received: wire.Snapshot) -> Snapshot:
     try:
         membership = Membership.decode(received.membership)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise Malformed("snapshot has no valid membership") from None
     return Snapshot(_number(received.index), _number(received.term), membership)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from queue import SimpleQueue
 from threading import Lock, Thread
-from typing import Any, Final, Generic, TypeVar, TypeVarTuple
+from typing import Any, Final
 
 from protos.shared.logs import Logger
 from raft.runtime.metrics import Metrics
@@ -19,13 +19,11 @@ SLOW_COMMITS_MAX: Final = 8
 TRANSFER_PAUSE_SECONDS: Final = 30.0
 """The minimum time between two transfers because of a slow disk, in case all disks are slow."""
 
-Arguments = TypeVarTuple("Arguments")
-Result = TypeVar("Result")
 
 log = Logger(__name__)
 
 
-class _Job(Generic[Result]):
+class _Job[Result]:
     """One call in a DaemonThread. `running` is held until it has ended."""
 
     __slots__ = ("_arguments", "_error", "_result", "_work", "future", "is_blocking", "running")
@@ -74,7 +72,9 @@ class DaemonThread:
         self._thread: Thread | None = None
         self._is_shut_down = False
 
-    def run(self, work: Callable[[*Arguments], Result], *arguments: *Arguments) -> Future[Result]:
+    def run[*Arguments, Result](
+        self, work: Callable[[*Arguments], Result], *arguments: *Arguments
+    ) -> Future[Result]:
         """Call it on an event loop. Raises RuntimeError after shutdown."""
         if self._is_shut_down:
             raise RuntimeError(f"{self._name} is shut down")

@@ -18,7 +18,7 @@ from collections.abc import (
 )
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
-from typing import Any, Final, Protocol, TypeAlias
+from typing import Any, Final, Protocol
 
 import grpc
 
@@ -67,7 +67,7 @@ Request = StreamedRequest | RequestVote | TimeoutNow
 Reply = AppendEntriesReply | ProposeReply | ReadIndexReply | RequestVoteReply
 StreamedReply = AppendEntriesReply | ProposeReply | ReadIndexReply
 Metadata = tuple[tuple[str, str], ...]
-_Method: TypeAlias = "grpc.aio.StreamStreamMultiCallable[Any, Any]"
+type _Method = grpc.aio.StreamStreamMultiCallable[Any, Any]
 
 RETRY_SECONDS_FIRST: Final = 0.05
 RETRY_SECONDS_MAX: Final = 0.5
@@ -270,7 +270,7 @@ class GrpcSnapshotStream:
     async def send(self, part: SnapshotPart) -> None:
         try:
             await self._call.write(encode_snapshot_part(part))
-        except (grpc.aio.AioRpcError, asyncio.InvalidStateError):
+        except grpc.aio.AioRpcError, asyncio.InvalidStateError:
             raise await self._why_ended() from None
 
     async def receive(self) -> SnapshotAnswer:
@@ -508,7 +508,7 @@ class PeerTransport:
         if self._receive is not None and not (self._cut and message.from_ in self._cut):
             self._receive(message)
 
-    def serve_snapshot(self, parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
+    def serve_snapshot(self, parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer]:
         """Called by RaftServicer. Raises StreamRefused."""
         if self._serve_snapshot is None:
             raise StreamRefused("not running")

@@ -11,7 +11,7 @@ from collections.abc import AsyncGenerator, AsyncIterator, Callable
 from contextlib import aclosing
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
 import google_crc32c
 
@@ -48,8 +48,7 @@ PART_SECONDS_MAX: Final = 30.0
 KEPT_SECONDS: Final = 600.0
 """A partly received snapshot is kept this long."""
 
-Result = TypeVar("Result")
-CompleteSnapshot = Callable[[Path], AsyncGenerator[None, None]]
+CompleteSnapshot = Callable[[Path], AsyncGenerator[None]]
 
 log = Logger(__name__)
 
@@ -172,7 +171,7 @@ class SnapshotReceiver:
         """Its file must be kept until `finish`."""
         self._expiry = self._expire_later()
 
-    async def serve(self, parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
+    async def serve(self, parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer]:
         """Serve one stream. Raises StreamRefused."""
         offer = await _next_part(parts)
         if not isinstance(offer, SnapshotOffer):
@@ -237,7 +236,7 @@ class SnapshotReceiver:
         if self.pending_install is not None:
             self.pending_install.answer.cancel()
 
-    async def _completion(self, file: IncomingFile) -> AsyncGenerator[None, None]:
+    async def _completion(self, file: IncomingFile) -> AsyncGenerator[None]:
         if self.complete is None:
             return
         try:
@@ -289,7 +288,7 @@ class SnapshotReceiver:
             raise StreamRefused(str(mistake)) from None
         return await pending_install.answer
 
-    async def _run(self, work: Callable[..., Result], *arguments: object) -> Result:
+    async def _run[Result](self, work: Callable[..., Result], *arguments: object) -> Result:
         """Run `work` in the file thread, one task at a time."""
         if self._is_closed:
             raise StreamRefused("stopping")
@@ -310,7 +309,7 @@ async def _next_part(parts: AsyncIterator[SnapshotPart]) -> SnapshotPart:
     try:
         async with asyncio.timeout(PART_SECONDS_MAX):
             return await anext(parts)
-    except (StopAsyncIteration, TimeoutError):
+    except StopAsyncIteration, TimeoutError:
         raise StreamRefused("timeout or end of stream") from None
 
 

@@ -73,7 +73,7 @@ class SnapshotStream(Protocol):
     async def close(self) -> None: ...
 
 
-ServeSnapshot = Callable[[AsyncIterator[SnapshotPart]], AsyncGenerator[SnapshotAnswer, None]]
+ServeSnapshot = Callable[[AsyncIterator[SnapshotPart]], AsyncGenerator[SnapshotAnswer]]
 """The receiver's end of one stream. Raises StreamRefused, which is passed on to the sender."""
 
 

@@ -68,7 +68,7 @@ class PackReader:
             path, offset, size = self._places[key]
             with path.open("rb", buffering=0) as file:
                 data = os.pread(file.fileno(), size, offset)
-        except (KeyError, OSError):
+        except KeyError, OSError:
             return None
         return data if hashlib.sha256(data).digest() == key else None
 

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from peewee import BigIntegerField, Field, Model, TextField
-
-_Field = TypeVar("_Field", bound=Field)
 
 
 class UsernameField(TextField):
@@ -23,7 +21,7 @@ else:
         """When something happened, in Unix milliseconds. `reset_time` moves it back."""
 
 
-def since(version: int, field: _Field) -> _Field:
+def since[FieldT: Field](version: int, field: FieldT) -> FieldT:
     """A column that this version of the schema added to a table. It needs a default, or `null=True`."""
     field.since = version  # type: ignore[attr-defined]
     return field

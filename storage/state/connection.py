@@ -15,7 +15,7 @@ from contextvars import ContextVar
 from functools import cache
 from pathlib import Path
 from threading import Lock
-from typing import Any, Final, Generic, Self, TypeVar
+from typing import Any, Final, Self
 
 from peewee import OP, SQL, DatabaseProxy, Expression, Field, Model, ModelSelect, Query, SqliteDatabase
 
@@ -31,7 +31,6 @@ PARAMETER: Final = SQL("?")
 """A placeholder in a CompiledStatement. Its value goes to SQLite without the field's conversion."""
 LIST_PARAMETER: Final = SQL("(SELECT value FROM json_each(?))")
 """A placeholder for `column.in_` in a CompiledSelect. Its value is a list of numbers or texts."""
-Row = TypeVar("Row", bound=Model)
 
 _context: ContextVar[SqliteDatabase | None] = ContextVar("classroom database", default=None)
 _dialect = Connection(":memory:")
@@ -88,7 +87,7 @@ class BaseModel(Model):
             ):
                 row: Self | None = _select_by_key(cls).row(key.db_value(value))
                 if row is None:
-                    raise cls.DoesNotExist(f"no {cls.__name__} has this key")  # type: ignore[attr-defined]
+                    raise cls.DoesNotExist(f"no {cls.__name__} has this key")
                 return row
         return super().get(*query, **filters)
 
@@ -211,7 +210,7 @@ def insert_of(model: type[BaseModel]) -> Any:
     return model.insert(dict.fromkeys(model._meta.sorted_fields, PARAMETER))
 
 
-class CompiledSelect(CompiledStatement, Generic[Row]):
+class CompiledSelect[Row: Model](CompiledStatement):
     """A CompiledStatement for frequent reads that return models. Values that are not parameters become part
     of the statement."""
 
@@ -249,7 +248,7 @@ class CompiledSelect(CompiledStatement, Generic[Row]):
         return bound_database().execute_sql(self._sql, plain)
 
 
-def _row_maker(reader: Any, model: type[Row]) -> Callable[[Any], Row]:
+def _row_maker[Row: Model](reader: Any, model: type[Row]) -> Callable[[Any], Row]:
     """Peewee sets each field of a row through its descriptor, which takes longer than the statement."""
     make: Callable[[Any], Row] = reader.process_row
     if getattr(reader, "constructor", None) is not model:

@@ -10,14 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
-from typing import Final, TypeVar
+from typing import Final
 
 from google.protobuf.message import Message
 from peewee import BlobField, Field, ForeignKeyField, Model, TextField
 
 from storage.state.columns import UsernameField
-
-_Field = TypeVar("_Field", bound=Field)
 
 
 class Content(Enum):
@@ -66,36 +64,36 @@ SHARED: Final = "shared"
 """Instead of Owned: the rows belong to the course. They stay when their author is erased."""
 
 
-def written(field: _Field, message: type[Message] | None = None) -> _Field:
+def written[FieldT: Field](field: FieldT, message: type[Message] | None = None) -> FieldT:
     """Text that somebody typed, or a serialized `message` with such text. An erasure replaces the person's
     name in it, in the rows of everybody."""
     field.message = message  # type: ignore[attr-defined]
     return _holds(Content.WRITTEN, field)
 
 
-def verbatim(field: _Field) -> _Field:
+def verbatim[FieldT: Field](field: FieldT) -> FieldT:
     """The content of a file. It never changes, and goes when the file goes."""
     return _holds(Content.VERBATIM, field)
 
 
-def impersonal(field: _Field) -> _Field:
+def impersonal[FieldT: Field](field: FieldT) -> FieldT:
     """Ids, digests and values from a fixed set."""
     return _holds(Content.IMPERSONAL, field)
 
 
-def secret(field: _Field, restored: OnRestore) -> _Field:
+def secret[FieldT: Field](field: FieldT, restored: OnRestore) -> FieldT:
     """Hashes and codes that give access. They are never exported. A backup can have secrets that were used or
     revoked later, so each says what a restore does with it."""
     field.on_restore = restored  # type: ignore[attr-defined]
     return _holds(Content.SECRET, field)
 
 
-def special(field: _Field) -> _Field:
+def special[FieldT: Field](field: FieldT) -> FieldT:
     """Personal data in a format of its own. The erasure has a step for the column."""
     return _holds(Content.SPECIAL, field)
 
 
-def _holds(content: Content, field: _Field) -> _Field:
+def _holds[FieldT: Field](content: Content, field: FieldT) -> FieldT:
     field.content = content  # type: ignore[attr-defined]
     return field
 

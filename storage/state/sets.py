@@ -13,17 +13,15 @@ from collections import defaultdict, namedtuple
 from collections.abc import Iterable, Sequence
 from functools import cache
 from itertools import chain, islice
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
-from peewee import SQL, Expression, Field, ModelSelect, Query
+from peewee import SQL, Expression, Field, Model, ModelSelect, Query
 
 from storage.sqlite import execute_many
-from storage.state.connection import LIST_PARAMETER, BaseModel, CompiledSelect, Row, bound_database
+from storage.state.connection import LIST_PARAMETER, BaseModel, CompiledSelect, bound_database
 
 ROWS_AT_ONCE: Final = 500
 """The rows in one INSERT. SQLite allows 32,766 values."""
-_Key = TypeVar("_Key")
-_Value = TypeVar("_Value")
 
 
 def among(column: Any, values: Iterable[int | str]) -> Expression:
@@ -45,7 +43,7 @@ def values(query: Query) -> list[Any]:
     return [value for (value,) in tuples(query)]
 
 
-def rows_by_key(model: type[Row], keys: Iterable[int]) -> dict[int, Row]:
+def rows_by_key[Row: Model](model: type[Row], keys: Iterable[int]) -> dict[int, Row]:
     """The instances that have one of these primary keys, in the order of the keys' values."""
     return {row.get_id(): row for row in _select_by_keys(model).rows(list(keys))}
 
@@ -56,7 +54,7 @@ def _select_by_keys(model: Any) -> CompiledSelect[Any]:
     return CompiledSelect(model.select().where(key.in_(LIST_PARAMETER)).order_by(key))
 
 
-def grouped(pairs: Iterable[tuple[_Key, _Value]]) -> defaultdict[_Key, list[_Value]]:
+def grouped[Key, Value](pairs: Iterable[tuple[Key, Value]]) -> defaultdict[Key, list[Value]]:
     """The values of each key, in their order."""
     groups = defaultdict(list)
     for key, value in pairs:
@@ -64,7 +62,7 @@ def grouped(pairs: Iterable[tuple[_Key, _Value]]) -> defaultdict[_Key, list[_Val
     return groups
 
 
-def records(query: ModelSelect[Row]) -> list[Row]:
+def records[Row: Model](query: ModelSelect[Row]) -> list[Row]:
     """Read-only stand-ins for the model's instances: named tuples of the selected columns. A foreign key is
     there only as its id, such as `student_id`."""
     names = tuple(getattr(field, "object_id_name", field.name) for field in query.selected_columns)

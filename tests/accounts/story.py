@@ -8,7 +8,7 @@ from copy import deepcopy
 from hashlib import sha256
 from pathlib import Path
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 from protos import lms_pb2 as lms
 from storage.state.models.mail import OwedMail
@@ -16,7 +16,6 @@ from storage.state.models.people import Session
 from tests.accounts.oracle import DAY_MS, Account, Identity, Link, Oracle
 from tests.accounts.site import Site
 
-T = TypeVar("T")
 NAMES = ("ann", "ben", "cem", "dee", "eli", "fay", "gus")
 STEP_MS = 660_000
 """No sign-in or authentication of an earlier step counts as recent."""
@@ -70,7 +69,7 @@ class Story:
 
     # --- material for the steps ---
 
-    def pick(self, choices: Sequence[T]) -> T:
+    def pick[T](self, choices: Sequence[T]) -> T:
         """Prefers the latest ones, which are more often valid."""
         if not choices:
             raise NotPossible

@@ -118,12 +118,13 @@ def test_a_common_mistake_gets_a_beginners_words(line: str, cause: str) -> None:
         'import os\nprint(f"{1 +\n    2}")',
         'import os\nprint(1,\n    rt"{os}")',
         "def first[\n    T\n](item: T): pass",
+        "lazy import os\nprint([*part for part in os.environ])",
         "class Node:\n    def next(self) -> Node: pass",
         "size: int = 3\nfor n in range(size):\n    print(n)",
         "import os\nsizes = [1,\n2]",
     ],
 )
-def test_correct_code_gets_no_report_even_if_it_needs_a_newer_python(code: str) -> None:
+def test_correct_code_gets_no_report(code: str) -> None:
     assert faults_in_file(code.encode("utf-8-sig")) == []
     for message in MESSAGES:
         assert faults_in_message(message.format(code)) == []

@@ -11,7 +11,7 @@ from datetime import timedelta
 from enum import Enum
 from itertools import combinations
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from lms_cluster.config import CLUSTER_FILE, add_node_table
 from lms_cluster.dev_cluster.cluster import ClusterError, LocalCluster
@@ -23,8 +23,6 @@ from tests.chaos.record import Record
 from tests.classday.node import SimulatedClock
 from tests.storage.faults.forgetful_disk import ForgetfulDisk
 from tests.system.forked import ForkedCluster, ForkedNode
-
-T = TypeVar("T")
 
 READY_SECONDS = 60.0
 WATCH_SECONDS = 0.2
@@ -249,5 +247,5 @@ class ChaosCluster:
         (self.local.folder / f"{node_id}.toml").write_text(text)
 
 
-async def _blocking(call: Callable[..., T], *arguments: Any) -> T:
+async def _blocking[T](call: Callable[..., T], *arguments: Any) -> T:
     return await asyncio.to_thread(call, *arguments)

@@ -9,7 +9,6 @@ from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from itertools import count
 from random import Random
-from typing import TypeVar
 
 from bot.client import LmsClient, LmsError, NewUser
 from lms_cluster.node.health import Alarm
@@ -21,8 +20,6 @@ from tests.chaos.node import DIES_BEFORE_ROW, DIES_BEFORE_SYNC, FULL
 from tests.chaos.record import Record
 from tests.storage.faults.own_copies import CHUNK_BYTES, chunks_of, intact_chunks
 from tests.waiting import eventually_in_thread
-
-T = TypeVar("T")
 
 RETRY_SECONDS = 0.2
 SECONDS_MAX = 120.0
@@ -160,7 +157,7 @@ class FileFaults:
         assignment = self._classroom.files_assignment
         return (await self._insist(lambda: student.submit(request_id, assignment, "", (file,)))).item.id
 
-    async def _insist(self, call: Callable[[], Awaitable[T]]) -> T:
+    async def _insist[T](self, call: Callable[[], Awaitable[T]]) -> T:
         """Raises an LmsError that no fault explains. The phase has the deadline."""
         while True:
             since = time.monotonic()

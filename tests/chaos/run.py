@@ -13,7 +13,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.client import LmsClient
 from tests.chaos.chats import Chats, Figures
@@ -26,8 +26,6 @@ from tests.chaos.record import Record
 from tests.chaos.schedule import Fault, schedule
 from tests.chaos.verdict import judge
 from tests.chaos.workload import HOT_GRADES, HOT_SECONDS, Workload
-
-T = TypeVar("T")
 
 PHASE_SECONDS_MAX = 600.0
 """For the start, for the end of the last faults, for those of files, and for the checks."""
@@ -111,7 +109,7 @@ class ChaosRun:
         self._write_verdict(str(self.outcome))
         return self.outcome
 
-    async def _phase(self, name: str, work: Coroutine[Any, Any, T], seconds: float) -> T | None:
+    async def _phase[T](self, name: str, work: Coroutine[Any, Any, T], seconds: float) -> T | None:
         """None after a violation. Does not wait for cancelled work, which can hang too."""
         self._write_verdict(f"the run did not get beyond {name}")
         task = asyncio.create_task(work)

@@ -8,7 +8,6 @@ import itertools
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from random import Random
-from typing import TypeVar
 
 from bot.client import Grade as StoredGrade
 from bot.client import LmsClient, LmsError, Submission
@@ -18,8 +17,7 @@ from tests.chaos.grades import CHANGED, Change, Grade, Look
 from tests.chaos.record import OUTCOME_UNKNOWN, Record
 from tests.simulation.linearizability import UNKNOWN, Operation
 
-T = TypeVar("T")
-Act = Callable[[LmsClient], Awaitable[T]]
+type Act[T] = Callable[[LmsClient], Awaitable[T]]
 
 ROAMING = 3
 """The number of clients that know all nodes, like the product's. In addition, there is one client per node
@@ -206,7 +204,7 @@ class Workload:
 
     # --- client behaviour ---
 
-    async def _insist(self, client: LmsClient, act: Act[T]) -> T:
+    async def _insist[T](self, client: LmsClient, act: Act[T]) -> T:
         """Some clients cancel the call. Half of those without a definite result retry through another
         node, with the same request id. Raises LmsError; the outcome is unknown unless the retry has
         clarified it."""
@@ -225,7 +223,7 @@ class Workload:
             # Even "nothing was saved" only refers to this attempt, not to the first one.
             raise (unknown if self.record.is_explained(error, since) else error) from None
 
-    async def _try(self, client: LmsClient, act: Act[T], patience: float | None) -> T:
+    async def _try[T](self, client: LmsClient, act: Act[T], patience: float | None) -> T:
         """Call with a timeout, after which the outcome is unknown. Raises LmsError."""
         try:
             async with asyncio.timeout(patience):

@@ -67,7 +67,7 @@ class Grammar:
             }
             try:
                 choices = await arg.choices(conversation, complete)
-            except (BadValue, LmsError):
+            except BadValue, LmsError:
                 choices = []
             if choices:
                 return self._random.choice(choices).value

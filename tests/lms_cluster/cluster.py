@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 from unittest.mock import patch
 from uuid import uuid4
 from zoneinfo import ZoneInfo
@@ -53,7 +53,6 @@ from tests.waiting import eventually
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub, LmsServiceAsyncStub
 
-T = TypeVar("T")
 
 NODES = ("n1", "n2", "n3")
 SECONDS = 60.0
@@ -65,7 +64,7 @@ PEOPLE: dict[str, Role.ValueType] = {
 }
 
 
-async def transferred(transfer: Callable[[], Awaitable[T]]) -> T:
+async def transferred[T](transfer: Callable[[], Awaitable[T]]) -> T:
     """Repeats a transfer of leadership that was given up, as on a machine that stalls."""
 
     async def attempt() -> T | None:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path
-from typing import TypeVar
 
 import grpc
 import pytest
@@ -29,7 +28,6 @@ from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
-T = TypeVar("T")
 
 PARKING = "An automobile may stand behind the library."
 QUESTION = "Where do I leave my car?"
@@ -46,7 +44,7 @@ async def tutor() -> AsyncIterator[SmallTutor]:
 
 @pytest.fixture
 async def search(course: Course, tutor: SmallTutor) -> AsyncIterator[MeaningSearch]:
-    async def read(view: Callable[[], T]) -> T:
+    async def read[T](view: Callable[[], T]) -> T:
         with course.classroom.reading():
             return view()
 

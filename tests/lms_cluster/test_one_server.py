@@ -263,7 +263,7 @@ def launch(folder: Path, root: Path, words: str) -> str:
 def test_install_replaces_the_programs_until_a_course_has_started(folder, tmp_path, words, left, version):
     script(tmp_path / "bin/lmsctl", 'echo old "$@"')
     script(tmp_path / "new", 'echo new "$@"')
-    script(tmp_path / "bin/python3", '[ "$1" != --version ] || echo Python 3.11.2')
+    script(tmp_path / "bin/python3.15", '[ "$1" != --version ] || echo Python 3.15.1')
     script(tmp_path / "bin/python", f'[ "$2" != pip ] || cp {tmp_path}/new {tmp_path}/bin/lmsctl')
     (tmp_path / left).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / left).touch()
@@ -283,6 +283,6 @@ def test_install_reads_its_arguments_before_it_downloads(folder, tmp_path, monke
     monkeypatch.chdir(folder)
     script(tmp_path / "bin/lmsctl", "echo went on")
     python = f'[ "$2" != venv ] || exit 1; PYTHONPATH={ROOT} exec {sys.executable} -S "$@"'
-    script(tmp_path / "bin/python3", f'[ "$1" != -c ] || exit 0; {python}')
+    script(tmp_path / "bin/python3.15", f'[ "$1" != -c ] || exit 0; {python}')
     output = launch(folder, tmp_path, f"install {words}")
     assert said in output and "went on" not in output and "creating" not in output

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from itertools import product
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import Message
 
@@ -16,7 +16,6 @@ from protos.command_pb2 import Command, Outcome
 from tests.lms_cluster.course import PEOPLE, Course
 from tests.secrecy.model import Marker, Person, Publication, Question, Rule, Task, Thread, Work
 
-T = TypeVar("T")
 MINUTE_MS = 60_000
 _LETTERS = "bcfghjkmnptvw"
 """No digits, because the spelling correction ignores them, and no letters that a stemmer removes."""
@@ -101,7 +100,7 @@ class Story:
     def chance(self, probability: float = 0.5) -> bool:
         return self.random.random() < probability
 
-    def pick(self, choices: Iterable[T]) -> T:
+    def pick[T](self, choices: Iterable[T]) -> T:
         if not (listed := list(choices)):
             raise NotPossible
         return self.random.choice(listed)

@@ -76,7 +76,7 @@ class Tally:
         print(f"{self.seeds} seeds, {self.ticks} ticks, {faults} faults, {self.violations} violations")
 
 
-def _reports(run: Callable[[int], Report], seeds: Iterator[int], jobs: int) -> Generator[Report, None, None]:
+def _reports(run: Callable[[int], Report], seeds: Iterator[int], jobs: int) -> Generator[Report]:
     if jobs == 1:
         for seed in seeds:
             yield run(seed)

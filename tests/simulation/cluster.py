@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from raft import Membership, NodeId
 from tests.simulation.checkers import Checkers
@@ -26,8 +26,6 @@ POLL_SECONDS: Final = 0.02
 CALL_SECONDS: Final = 2.0
 NEVER: Final = 2**30
 """A value that no register ever has."""
-
-Result = TypeVar("Result")
 
 
 class Violated(AssertionError):
@@ -103,7 +101,7 @@ class Cluster:
 
     # Running
 
-    def run(self, story: Coroutine[Any, Any, Result]) -> Result | None:
+    def run[Result](self, story: Coroutine[Any, Any, Result]) -> Result | None:
         """Run `story` to its end, or until the first violation, and then return None."""
         with sealed(self.loop, Random(f"{self.seed} entropy")), _silence():
             playing = self.loop.create_task(story)
@@ -121,7 +119,7 @@ class Cluster:
         for node in self.nodes.values():
             node.start()
 
-    async def until(self, holds: Callable[[], Result | None], seconds: float = 20.0) -> Result:
+    async def until[Result](self, holds: Callable[[], Result | None], seconds: float = 20.0) -> Result:
         """Wait until `holds` returns something other than None and False. Raises Violated."""
         end = self.loop.now + seconds
         while True:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 from random import Random
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 from unittest.mock import patch
 from zoneinfo import ZoneInfo
 
@@ -46,8 +46,6 @@ CALL_SECONDS: Final = 3.0
 SNAPSHOT_PART_BYTES: Final = 128 * 1024
 ZONE: Final = ZoneInfo("UTC")
 
-T = TypeVar("T")
-
 
 @dataclass(frozen=True, slots=True)
 class Services:
@@ -59,7 +57,7 @@ class Services:
     transfers: FileTransfers
 
 
-async def _read_in_simulated_thread(reader: Reader, view: Callable[[], T]) -> T:
+async def _read_in_simulated_thread[T](reader: Reader, view: Callable[[], T]) -> T:
     """A real node's loop waits for its thread. A simulated thread runs only when the loop goes on."""
     return await asyncio.get_running_loop().run_in_executor(reader._threads, reader.read_now, view)
 
@@ -100,7 +98,7 @@ class FileNodes:
         self._is_calm = True
         self._full.clear()
 
-    async def call(self, node: SimulatedNode, work: Callable[[Services], Coroutine[Any, Any, T]]) -> T:
+    async def call[T](self, node: SimulatedNode, work: Callable[[Services], Coroutine[Any, Any, T]]) -> T:
         """Runs `work` in the node's process. Raises LmsError."""
         if node.process is not None and node.is_running:
             task = self._cluster.loop.spawn(node.process, work(self.services[node.id]))

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Callable, Coroutine
 from functools import partial
 from itertools import count
 from random import Random
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.permissions import principal_of
@@ -30,8 +30,6 @@ PASSING: Final = frozenset(
     | {"FILE_INCOMPLETE"}  # an erasure has deleted a chunk of an upload that was not acknowledged
 )
 SECONDS_MAX: Final = 200.0
-
-T = TypeVar("T")
 
 
 class FileUsers:
@@ -115,7 +113,7 @@ class FileUsers:
 
         return await self._insist(propose)
 
-    async def _insist(
+    async def _insist[T](
         self, work: Callable[[Services], Coroutine[Any, Any, T]], node: SimulatedNode | None = None
     ) -> T:
         """Through `node`, or through any that knows a leader."""

@@ -9,10 +9,7 @@ from __future__ import annotations
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import Any, Final, Protocol, TypeVar
-
-Input_contra = TypeVar("Input_contra", contravariant=True)
-State = TypeVar("State", bound=Hashable)
+from typing import Any, Final, Protocol
 
 
 class Outcome(Enum):
@@ -38,16 +35,16 @@ class Operation:
     output: Any = UNKNOWN
 
 
-class Model(Protocol[Input_contra, State]):
+class Model[Input, State: Hashable](Protocol):
     """The sequential behaviour of one object."""
 
-    def key(self, input: Input_contra) -> Hashable:  # noqa: A002 - the field of Operation
+    def key(self, input: Input) -> Hashable:  # noqa: A002 - the field of Operation
         """The object that the operation uses."""
         ...
 
     def initial(self, key: Any) -> State: ...
 
-    def step(self, state: State, input: Input_contra) -> tuple[State, object]:  # noqa: A002
+    def step(self, state: State, input: Input) -> tuple[State, object]:  # noqa: A002
         """Returns the new state and the output."""
         ...
 

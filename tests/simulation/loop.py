@@ -14,14 +14,12 @@ from concurrent.futures import Executor
 from contextlib import suppress
 from contextvars import Context, copy_context
 from heapq import heappop, heappush
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from tests.simulation.process import PROCESS, Process
 
 CLOCK_RESOLUTION: Final = 1e-9
 """Added to every timer, so that clock conversion never lets one fire too early."""
-
-Result = TypeVar("Result")
 
 
 class Stuck(Exception):
@@ -73,7 +71,7 @@ class SimulatedLoop(asyncio.BaseEventLoop):
         self._put(when if process is None else when / process.clock_rate, timer)
         return timer
 
-    def run_in_executor(  # type: ignore[override]
+    def run_in_executor[Result](  # type: ignore[override]
         self, executor: Executor | None, func: Callable[..., Result], *args: Any
     ) -> Future[Result]:
         """The process's disk determines the duration. The work happens at the end of it, at once."""
@@ -100,13 +98,13 @@ class SimulatedLoop(asyncio.BaseEventLoop):
     def after(self, delay: float, callback: Callable[..., object], *args: Any) -> None:
         self._put(self.now + delay, Handle(callback, args, self, _NOBODY))
 
-    def spawn(self, process: Process, work: Coroutine[Any, Any, Result]) -> Task[Result]:
+    def spawn[Result](self, process: Process, work: Coroutine[Any, Any, Result]) -> Task[Result]:
         """Run `work`, and everything that it starts, in `process`."""
         context = copy_context()
         context.run(PROCESS.set, process)
         return self.create_task(work, context=context)
 
-    def in_thread(self, work: Callable[..., Result], *args: Any) -> Result:
+    def in_thread[Result](self, work: Callable[..., Result], *args: Any) -> Result:
         """Call `work` as a thread: `time.sleep` only delays this call."""
         self._is_in_thread = True
         try:
@@ -135,7 +133,7 @@ class SimulatedLoop(asyncio.BaseEventLoop):
                     task.get_coro().close()
         self._tasks.clear()
 
-    def _remembered_task(
+    def _remembered_task[Result](
         self, loop: AbstractEventLoop, work: Coroutine[Any, Any, Result], context: Context | None = None
     ) -> Task[Result]:
         task = Task(work, loop=loop, context=context)

@@ -9,14 +9,12 @@ from concurrent.futures import Executor
 from contextlib import suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
     from tests.simulation.loop import SimulatedLoop
 
 PROCESS: Final[ContextVar[Process | None]] = ContextVar("process", default=None)
-
-Result = TypeVar("Result")
 
 
 @dataclass(slots=True)
@@ -56,7 +54,7 @@ class Process:
             self._waiting_for_stall = deque()
             loop.after(seconds, self._go_on, loop)
 
-    def submit(
+    def submit[Result](
         self,
         loop: SimulatedLoop,
         executor: Executor | None,

@@ -121,7 +121,7 @@ class SnapshotPipe:
         while True:
             yield await self._parts.get()
 
-    async def _serve(self, answers: AsyncGenerator[SnapshotAnswer, None]) -> None:
+    async def _serve(self, answers: AsyncGenerator[SnapshotAnswer]) -> None:
         try:
             async with aclosing(answers):
                 async for answer in answers:

@@ -201,7 +201,7 @@ async def _progress(cluster: Cluster, healed: list[SimulatedNode], promise: str)
                 continue
             try:
                 await cluster.touch(node)
-            except (NotProposed, OutcomeUnknown):
+            except NotProposed, OutcomeUnknown:
                 continue
             return
         await asyncio.sleep(STEP_SECONDS)

@@ -35,7 +35,7 @@ async def serves(cluster: Cluster, nodes: list[SimulatedNode], seconds: float) -
                 try:
                     async with asyncio.timeout(end - cluster.loop.now):
                         await cluster.ask(node, Write("served", 1))
-                except (OutcomeUnknown, TimeoutError):
+                except OutcomeUnknown, TimeoutError:
                     continue
                 return
         await asyncio.sleep(TICK_SECONDS)

@@ -39,7 +39,7 @@ async def change(cluster: Cluster, wish: MembershipChange, voters: set[NodeId]) 
             return
         try:
             await leader.raft_node.change_membership(wish, 3.0)
-        except (NotProposed, OutcomeUnknown):
+        except NotProposed, OutcomeUnknown:
             await asyncio.sleep(0.1)
     raise AssertionError(f"the voters did not become {voters}")
 
@@ -58,7 +58,7 @@ async def add_learners(cluster: Cluster, *names: NodeId) -> None:
         wish = MembershipChange(add_learners=tuple((name, name) for name in missing))
         try:
             await leader.raft_node.change_membership(wish, 3.0)
-        except (NotProposed, OutcomeUnknown):
+        except NotProposed, OutcomeUnknown:
             await asyncio.sleep(0.1)
     await cluster.until(lambda: all(cluster.nodes[name].log.hard_state().synced for name in names))
 

@@ -60,7 +60,7 @@ class TutorLine:
                 for task in (there, back):
                     task.cancel()
                 await asyncio.gather(there, back, return_exceptions=True)
-        except (OSError, TimeoutError):
+        except OSError, TimeoutError:
             return
         finally:
             for each in writers:

@@ -94,7 +94,7 @@ class ChatServer:
         play = self.plays.pop(0) if self.plays else self._whole
         try:
             await play(response)
-        except (asyncio.CancelledError, ConnectionError):
+        except asyncio.CancelledError, ConnectionError:
             self.closed.set()
             raise
         return response

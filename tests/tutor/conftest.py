@@ -187,7 +187,7 @@ def context_of(passages: Sequence[Passage]) -> tutor_pb2.Context:
 @asynccontextmanager
 async def serving(
     pipeline: Pipeline, limit: int = 4, loader: HubLoader | None = None
-) -> AsyncIterator[tuple["TutorServiceAsyncStub", Running]]:
+) -> AsyncIterator[tuple[TutorServiceAsyncStub, Running]]:
     """A running server on a free port, and a stub for it."""
     running = await listen("127.0.0.1", 0, limit, loader)
     try:

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from random import Random
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from google.protobuf.timestamp_pb2 import Timestamp
 
@@ -17,7 +17,6 @@ from protos import lms_pb2 as lms
 from protos.shared.discovery import import_modules
 from tests.lms_cluster.course import Course, at
 
-T = TypeVar("T")
 HOUR_MS = 3_600_000
 STUDENTS = ("ann", "bob", "cid", "dan")
 READERS = ("root", "grace", "tom", *STUDENTS)
@@ -41,7 +40,7 @@ class Scene:
     def send(self, author: str = "grace", **data: Any) -> lms.PostResponse:
         return self.course.accepted(author, None, **data)
 
-    def pick(self, *choices: T) -> T:
+    def pick[T](self, *choices: T) -> T:
         return self.random.choice(choices)
 
     def students(self, count: int) -> list[str]:

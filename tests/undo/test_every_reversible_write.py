@@ -8,7 +8,7 @@ from contextlib import closing
 from difflib import unified_diff
 from pathlib import Path
 from random import Random
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -29,7 +29,6 @@ from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
-T = TypeVar("T")
 CASES = all_cases()
 
 
@@ -126,7 +125,7 @@ class ReplicatedCourse(Course):
                 return [
                     Outcome.FromString((await node.propose(command.SerializeToString(), SECONDS)).response)
                 ]
-            except (NotProposed, OutcomeUnknown):
+            except NotProposed, OutcomeUnknown:
                 return []
 
         return (await eventually(attempt))[0]
@@ -137,7 +136,7 @@ class ReplicatedCourse(Course):
         self._leader = await eventually(self._cluster.leader)
         await self._cluster.start_node(old)
 
-    def _run(self, call: Coroutine[Any, Any, T]) -> T:
+    def _run[T](self, call: Coroutine[Any, Any, T]) -> T:
         return asyncio.run_coroutine_threadsafe(call, self._loop).result(3 * SECONDS)
 
 

@@ -133,6 +133,6 @@ def cpu_quota(cgroups: Path = CGROUPS) -> float | None:
             allowed, period = " ".join((cgroups / name).read_text() for name in names).split()
             if allowed.isdecimal():
                 return int(allowed) / int(period)
-        except (OSError, ValueError, ZeroDivisionError):
+        except OSError, ValueError, ZeroDivisionError:
             continue
     return None

@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 
 from tutor.text import sentences
 
@@ -31,14 +31,12 @@ _TURNS_MAX = 4
 _TURN_CHARS_MAX = 300
 """An earlier message and its reply are each cut to this length."""
 
-_Turn = TypeVar("_Turn")
-
 
 def copying_task(query: str) -> str:
     return f"{_TASK}\n\nQuestion: {query}"
 
 
-def first_and_last(turns: Sequence[_Turn]) -> list[_Turn]:
+def first_and_last[Turn](turns: Sequence[Turn]) -> list[Turn]:
     """The turns for a prompt: the first, which names the subject, and the last ones."""
     return [*turns[:1], *turns[1:][1 - _TURNS_MAX :]]
 
@@ -188,7 +186,7 @@ def _choice(data: bytes) -> tuple[dict[str, Any], object]:
         delta = choices[0].get("delta") or {}
         delta.get("content")
         return delta, choices[0].get("finish_reason")
-    except (ValueError, TypeError, LookupError, AttributeError, RecursionError):
+    except ValueError, TypeError, LookupError, AttributeError, RecursionError:
         raise MalformedReply("an event is no chat completion") from None
 
 

@@ -15,7 +15,7 @@ from collections.abc import AsyncGenerator, Coroutine, Iterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, replace
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import urlsplit
 
 import httpx
@@ -64,7 +64,6 @@ _CAUSES: dict[type[BaseException], str] = {
     ssl.SSLError: "it does not speak https",
 }
 
-_T = TypeVar("_T")
 
 log = Logger(__name__)
 
@@ -410,10 +409,10 @@ def _tls_context() -> ssl.SSLContext:
     return context
 
 
-def _run(work: Coroutine[Any, Any, _T], seconds: float, stop: Stop) -> _T:
+def _run[T](work: Coroutine[Any, Any, T], seconds: float, stop: Stop) -> T:
     """Runs `work` in an event loop. Cancels it before raising TimeoutError or Stopped."""
 
-    async def watched() -> _T:
+    async def watched() -> T:
         async with asyncio.timeout(seconds):
             task = asyncio.ensure_future(work)
             try:
@@ -452,7 +451,7 @@ async def _unsupported(response: httpx.Response) -> str:
     try:
         error = json.loads(b"".join([chunk async for chunk in _bounded(response, MAX_LIST_BYTES)]))["error"]
         return str(error["param"]) if error["code"] in ("unsupported_parameter", "unsupported_value") else ""
-    except (MalformedReply, ValueError, LookupError, TypeError, RecursionError):
+    except MalformedReply, ValueError, LookupError, TypeError, RecursionError:
         return ""
 
 

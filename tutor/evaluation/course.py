@@ -11,7 +11,6 @@ from contextlib import asynccontextmanager, closing, contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TypeVar
 
 from documents.errors import ExtractionError
 from documents.formats import Format, format_of
@@ -40,8 +39,6 @@ from tutor.pipeline import Pipeline
 from tutor.service.codec import question
 from tutor.service.server import listen
 from tutor.types import Passage, Question
-
-T = TypeVar("T")
 
 AUTHOR = "author"
 MEDIA_TYPE = "application/octet-stream"
@@ -124,7 +121,7 @@ def markdown_passages(pages: Sequence[str]) -> tuple[Passage, ...]:
     return tuple(passages)
 
 
-async def read(view: Callable[[], T]) -> T:
+async def read[T](view: Callable[[], T]) -> T:
     return view()
 
 

@@ -7,15 +7,13 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path, PurePosixPath
-from typing import Any, TypeVar
+from typing import Any
 
 from documents.text import clean
 from tutor.errors import SetupError
 from tutor.evaluation.course import Course, markdown_sections
 from tutor.text import sentences
 from tutor.types import Passage
-
-T = TypeVar("T")
 
 UNSPECIFIED = "unspecified"
 SENTENCE_CHARS_MIN = 20
@@ -60,7 +58,7 @@ def read_questions(path: Path) -> tuple[LabelledQuestion, ...]:
     return tuple(read_rows(path, "question", _question).values())
 
 
-def read_rows(path: Path, noun: str, parse: Callable[[dict[str, Any], str], T]) -> dict[str, T]:
+def read_rows[T](path: Path, noun: str, parse: Callable[[dict[str, Any], str], T]) -> dict[str, T]:
     """Reads one JSON object from each line that is not empty, and returns the results of `parse` by id.
 
     `parse` gets the object and its id, and may raise ValueError, KeyError and TypeError. `noun` names a row

@@ -219,7 +219,9 @@ def _replies_by_file(
         with open_course(folder, tutor, only) as course:
             asked = QuestionSet(course, [each for each in questions if each.file == only])
             for system in systems_for(course):
-                replies.setdefault(system.name, []).extend(map(Reply, asked.labelled, asked.respond(system)))
+                replies.setdefault(system.name, []).extend(
+                    map(Reply, asked.labelled, asked.respond(system), strict=False)
+                )
     return replies
 
 

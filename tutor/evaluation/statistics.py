@@ -8,15 +8,12 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import groupby
-from typing import TypeVar
 
 RESAMPLES = 1_000
 SEED = 20260101
 
 _WORD = re.compile(r"\w+")
 _ARTICLES = frozenset({"a", "an", "the"})
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +87,7 @@ def risk_at(curve: Sequence[Risk], coverage: float) -> Risk | None:
     return next((point for point in curve if point.coverage >= coverage - 1e-9), None)
 
 
-def bootstrap(
+def bootstrap[T](
     samples: Sequence[T], statistic: Callable[[Sequence[T]], float | None]
 ) -> tuple[float, float] | None:
     """The 95 % percentile bootstrap interval of `statistic` (Efron, 1979), with a fixed seed.

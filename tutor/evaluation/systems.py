@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 from itertools import groupby
 from pathlib import Path
-from typing import IO, Protocol, TypeVar, cast
+from typing import IO, Protocol, cast
 
 import grpc
 
@@ -31,8 +31,6 @@ from tutor.pipeline import Pipeline, Text
 from tutor.selection import SUGGESTIONS_MAX
 from tutor.types import Answer, Mode, Passage, Question, Quote, Study
 from tutor.units import Unit, under_heading, units, windows
-
-T = TypeVar("T")
 
 UNTUNED_WINDOWS = 20
 """The untuned reranker reads so many of the closest windows."""
@@ -221,7 +219,7 @@ class TwoStageBaseline:
         return _response(ranked, _coverage(question.query, ranked[0][0]) if ranked else 0.0, started, shown)
 
 
-def _best_first(things: Sequence[T], scores: Sequence[float]) -> list[T]:
+def _best_first[T](things: Sequence[T], scores: Sequence[float]) -> list[T]:
     return [things[at] for at in sorted(range(len(things)), key=lambda at: -scores[at])]
 
 

@@ -4,7 +4,6 @@ import hashlib
 import math
 from collections.abc import Iterable, Sequence
 from dataclasses import asdict, fields
-from typing import TypeVar
 
 from google.protobuf.message import Message
 
@@ -58,7 +57,6 @@ STUDIES = {tutor_pb2.Study.Value(f"STUDY_{each.name}"): each for each in Study}
 WRITER_STATES = {each: tutor_pb2.WriterState.Value(f"WRITER_STATE_{each.name}") for each in WriterState}
 
 Request = tutor_pb2.GetLLMAnswerRequest | tutor_pb2.StreamLLMAnswerRequest
-_Value = TypeVar("_Value", Basis, Exchange, Passage, Place)
 
 
 def violations(request: Request) -> dict[str, str]:
@@ -197,7 +195,9 @@ def explaining(given: tutor_pb2.Explaining, query: str = "") -> Explaining:
     )
 
 
-def values(kind: type[_Value], messages: Iterable[Message]) -> tuple[_Value, ...]:
+def values[Value: (Basis, Exchange, Passage, Place)](
+    kind: type[Value], messages: Iterable[Message]
+) -> tuple[Value, ...]:
     """Converts messages whose fields have the same names as those of `kind`."""
     names = [field.name for field in fields(kind)]
     return tuple(kind(*(getattr(message, name) for name in names)) for message in messages)

@@ -282,7 +282,7 @@ class TutorServicer(TutorServiceServicer):
         try:
             async with asyncio.timeout(seconds):
                 written = [await self._queue.write(writer, slot.basis) for slot in answer.slots]
-        except (TimeoutError, QueueFull):
+        except TimeoutError, QueueFull:
             return replace(answer, slots=())
         return with_short_answers(answer, written, writer.name)
 

@@ -99,7 +99,8 @@ def measure_similar(index: Index) -> tuple[float, float]:
     lines = np.repeat(range(len(groups)), [*map(len, groups)])
     similar = np.triu(similarities_of(index, questions, questions, Stop()) >= SIMILAR_MIN, 1)
     same = np.triu(lines[:, None] == lines, 1)
-    return float((similar & same).sum() / max(1, similar.sum())), float((similar & same).sum() / same.sum())
+    found = int((similar & same).sum())
+    return found / max(1, int(similar.sum())), found / int(same.sum())
 
 
 def read_same_questions(file: Path) -> list[list[str]]:

@@ -12,7 +12,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
-from typing import TypeVar
 
 import torch
 
@@ -33,13 +32,12 @@ BERT_OPTIONS = {
     "attention_probs_dropout_prob": 0.0,
 }
 
-T = TypeVar("T")
 
 BatchLoss = Callable[[int], tuple[torch.Tensor, int]]
 """Returns the loss of a step's batch, and its number of tokens."""
 
 
-def sorted_batches(
+def sorted_batches[T](
     draw: Callable[[random.Random, int], T], length: Callable[[T], int], size: int
 ) -> Callable[[int], list[T]]:
     """Returns each step's batch, whose examples have a similar length. `draw` returns an example, given a
@@ -57,11 +55,11 @@ def sorted_batches(
     return lambda step: draw_group(step // SORTED_BATCHES)[step % SORTED_BATCHES]
 
 
-def in_batches(examples: list[T], size: int) -> list[list[T]]:
+def in_batches[T](examples: list[T], size: int) -> list[list[T]]:
     return [examples[first : first + size] for first in range(0, len(examples), size)]
 
 
-def each_once(examples: Sequence[T]) -> Callable[[random.Random, int], T]:
+def each_once[T](examples: Sequence[T]) -> Callable[[random.Random, int], T]:
     """A `draw` for `sorted_batches` that shuffles all examples in each epoch."""
 
     @lru_cache(maxsize=2)

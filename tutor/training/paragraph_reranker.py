@@ -21,7 +21,7 @@ from tutor.training import SEED
 from tutor.training.courses import written_courses
 from tutor.training.data import ANSWERS, HARD_NEGATIVES, read_pairs
 from tutor.training.lecture_questions import Message, Notes, book_notes, lecture_notes
-from tutor.training.loop import Schedule, T, begin_run, train
+from tutor.training.loop import Schedule, begin_run, train
 from tutor.training.reranker import load_trainable, outputs_for, pack, unpack
 from tutor.training.reranker_data import Pair
 from tutor.units import under_heading, windows
@@ -83,7 +83,7 @@ def tune_on_paragraphs(
     def loss(step: int) -> tuple[torch.Tensor, int]:
         source = random.Random(f"{SEED}:{step}")  # noqa: S311
 
-        def drawn(some: Sequence[T], count: int) -> list[T]:
+        def drawn[T](some: Sequence[T], count: int) -> list[T]:
             return source.sample(some, min(count, len(some)))
 
         groups = [each.pairs(source) for some, count in in_each_step for each in drawn(some, count)]

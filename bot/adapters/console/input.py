@@ -130,7 +130,7 @@ class LineCompleter(Completer):
 
     async def get_completions_async(
         self, document: Document, complete_event: CompleteEvent
-    ) -> AsyncGenerator[Completion, None]:
+    ) -> AsyncGenerator[Completion]:
         for found in await self._complete(document.text_before_cursor):
             yield Completion(escape(found.text), -found.replaces, display_meta=beginning(found.meaning))
 
@@ -199,7 +199,7 @@ def _has_input(stream: BufferedIOBase) -> bool:
     """Whether a read would not wait. That of a file, or of a stream in memory, never does."""
     try:
         return bool(select.select([stream], [], [], 0)[0])
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return True
 
 
@@ -273,7 +273,7 @@ async def _complete_path(typed: str, quoted: bool) -> Sequence[Suggestion]:
     try:
         async with asyncio.timeout(LISTING_SECONDS_MAX):
             found = await asyncio.to_thread(listed)
-    except (OSError, ValueError, RuntimeError, TimeoutError):
+    except OSError, ValueError, RuntimeError, TimeoutError:
         # RuntimeError: expanduser() found no such user.
         return ()
     replaces = len(typed) + (1 if quoted else 0)

@@ -9,7 +9,6 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
 from html import escape
-from typing import TypeVar
 
 from telegram import InlineKeyboardButton, InlineKeyboardMarkup, ReplyParameters, WebAppInfo
 from telegram.constants import ParseMode
@@ -23,7 +22,6 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-T = TypeVar("T")
 
 RETRY_PAUSES_SECONDS = (0.5, 2.0)
 BUTTON_BYTES_MAX = 64
@@ -72,7 +70,7 @@ _TAGS = {
 }
 
 
-async def with_retry(call: Callable[[], Awaitable[T]]) -> T:
+async def with_retry[T](call: Callable[[], Awaitable[T]]) -> T:
     """Retry `call` after network errors.
 
     A message may be sent twice, if the first request arrived; that is better than none. The rate limiter
@@ -89,7 +87,7 @@ async def with_retry(call: Callable[[], Awaitable[T]]) -> T:
     return await _once(call)
 
 
-async def _once(call: Callable[[], Awaitable[T]]) -> T:
+async def _once[T](call: Callable[[], Awaitable[T]]) -> T:
     try:
         return await call()
     except Forbidden as gone:
@@ -106,7 +104,7 @@ class ChatCalls:
     def __init__(self) -> None:
         self._moved: dict[str, int] = {}
 
-    async def with_retry(self, chat: str, call: Callable[[int], Awaitable[T]]) -> T:
+    async def with_retry[T](self, chat: str, call: Callable[[int], Awaitable[T]]) -> T:
         """Calls `call` with the chat's current id, with retries. If its topic is closed, writes outside of
         it."""
         try:
@@ -122,7 +120,7 @@ class ChatCalls:
             self._moved[chat] = moved.new_chat_id
         return await with_retry(lambda: call(self._moved[chat]))
 
-    async def formatted(
+    async def formatted[T](
         self, chat: str, text: Text, show: Callable[[int, str, str | None], Awaitable[T]]
     ) -> T:
         """Call `show` with the chat's id, the text as HTML and the parse mode, or with plain text if Telegram

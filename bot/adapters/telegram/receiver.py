@@ -384,7 +384,7 @@ class _Handler(RequestHandler):
             return
         try:
             update = json.loads(self.request.body)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             update = None
         if not self._backlog.take(update):
             self.set_header("Retry-After", str(RETRY_AFTER_SECONDS))

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequen
 from dataclasses import replace
 from functools import partial
 from itertools import count, groupby
-from typing import Literal, Protocol, TypeVar
+from typing import Literal, Protocol
 
 from telegram import (
     Bot,
@@ -36,7 +36,6 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-T = TypeVar("T")
 Kind = Literal["picture", "video", "document"]
 
 
@@ -75,7 +74,7 @@ class ReplySender:
         poll also its `poll_key`."""
         return await self._with_mini_app(chat, with_readable_formulas(reply), partial(self._send, chat))
 
-    async def _with_mini_app(self, chat: str, reply: Reply, show: Callable[[Reply], Awaitable[T]]) -> T:
+    async def _with_mini_app[T](self, chat: str, reply: Reply, show: Callable[[Reply], Awaitable[T]]) -> T:
         """An address that Telegram refuses must not cost the message."""
         if self._mini_app is not None and int(chat) > 0:
             try:
@@ -330,7 +329,7 @@ class Uploads:
         self._keep(key, message)
         return str(message.message_id)
 
-    async def _by_id_or_upload(self, keys: Sequence[str], send: Callable[[], Awaitable[T]]) -> T:
+    async def _by_id_or_upload[T](self, keys: Sequence[str], send: Callable[[], Awaitable[T]]) -> T:
         """Call `send` again, with the files' content, if Telegram rejects their ids."""
         try:
             return await send()

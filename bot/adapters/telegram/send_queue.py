@@ -78,7 +78,7 @@ class SendQueue:
         is_sent = True
         try:
             yield
-        except (BadRequest, ChatMigrated, Forbidden, RetryAfter):
+        except BadRequest, ChatMigrated, Forbidden, RetryAfter:
             is_sent = False
             raise
         finally:

@@ -126,7 +126,7 @@ class ActionRoutes:
                     return await adapter.engine.save_field(
                         self._field_times.dated(incoming, body), state, call
                     )
-        except (TimeoutError, LmsError):
+        except TimeoutError, LmsError:
             self._field_times.note_outage(browser.chat, sent_at)
             raise
 

@@ -11,7 +11,7 @@ from contextvars import Context, ContextVar
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from itertools import takewhile
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.adapters.local import is_notification
 from bot.adapters.web import drawing, forms, tasks
@@ -66,8 +66,6 @@ from bot.state.history import Json, Message
 from bot.state.kept_files import NoRoom
 from bot.state.store import BotStore
 from documents.large_files import Content
-
-T = TypeVar("T")
 
 QUOTED_CHARACTERS_MAX = 100
 RECENT_MESSAGES = 4
@@ -320,7 +318,7 @@ class WebAdapter:
 
         return self._start(incoming.chat, run())
 
-    def _start(self, chat: str, work: Coroutine[None, None, T]) -> asyncio.Task[T]:
+    def _start[T](self, chat: str, work: Coroutine[None, None, T]) -> asyncio.Task[T]:
         task = asyncio.create_task(work, context=Context())
         self._running[chat], self._quick_until[chat] = task, time.monotonic() + QUICK_SECONDS
 

@@ -6,7 +6,7 @@ import asyncio
 import json
 import re
 from html import escape
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import quote
 
 from aiohttp import web
@@ -14,8 +14,6 @@ from aiohttp import web
 from bot.core.i18n import AnyText, _, current_language
 from bot.core.references import plain_titles
 from documents.addresses import recording_type
-
-T = TypeVar("T")
 
 BODY_BYTES_MAX = 100 * 1024
 BODY_SECONDS = 30.0
@@ -86,14 +84,14 @@ async def body_of(request: web.Request) -> dict[str, Any]:
         raise Refusal(413, _("That text is too long. Please send it as a file.")) from None
     except TimeoutError:
         raise Refusal(408, _("The connection is too slow. Please try again."), 1) from None
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise bad_request() from None
     if not isinstance(body, dict):
         raise bad_request()
     return body
 
 
-def field_of(body: dict[str, Any], name: str, default: T) -> T:
+def field_of[T](body: dict[str, Any], name: str, default: T) -> T:
     """The field, which must have the type of the default. Raises Refusal."""
     value = body.get(name)
     if value is None:

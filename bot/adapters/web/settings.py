@@ -120,5 +120,5 @@ def normalized_url(url: str, setting: str) -> str:
 def _demo_accounts(path: Path) -> tuple[DemoAccount, ...]:
     try:
         return tuple(DemoAccount(**each) for each in json.loads(path.read_text("utf-8")))
-    except (TypeError, ValueError):
+    except TypeError, ValueError:
         raise ConfigError(f"{path} must be a JSON list with username, name, role and password") from None

@@ -116,7 +116,7 @@ def _gone() -> Refusal:
 def _explained(file: FileRef) -> Iterator[None]:
     try:
         yield
-    except (TimeoutError, ConnectionError, web.RequestPayloadError):
+    except TimeoutError, ConnectionError, web.RequestPayloadError:
         raise Refusal(408, _("The connection is too slow. Please try again."), 1) from None
     except FileNotFoundError:
         raise _gone() from None

@@ -69,9 +69,17 @@ def set_cookie(
     if not is_mini_app(request):
         response.set_cookie(name, cookie, max_age=seconds, **cookie_attributes(settings))
         return
-    # A frame gets no other cookie. Python knows Partitioned only from 3.14.
-    header = f"{name}={cookie}; Path={settings.prefix}/; Secure; HttpOnly; SameSite=None; Partitioned"
-    response.headers.add("Set-Cookie", header + (f"; Max-Age={seconds}" if in_own_app else ""))
+    # A frame gets no other cookie.
+    response.set_cookie(
+        name,
+        cookie,
+        max_age=seconds if in_own_app else None,
+        path=f"{settings.prefix}/",
+        secure=True,
+        httponly=True,
+        samesite="None",
+        partitioned=True,
+    )
 
 
 async def renew_cookie(request: web.Request, response: web.Response, *, in_own_app: bool = False) -> None:

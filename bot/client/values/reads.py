@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING
-from typing import TypeAlias
 from typing import TypedDict
 
 if TYPE_CHECKING:
@@ -110,7 +109,7 @@ class Filter(TypedDict, total=False):
     comment_id: str
 
 
-Readable: TypeAlias = """(
+type Readable = (
     Announcement
     | Assignment
     | Audit
@@ -165,4 +164,4 @@ Readable: TypeAlias = """(
     | Tutoring
     | User
     | Week
-)"""
+)

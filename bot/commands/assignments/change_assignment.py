@@ -351,7 +351,7 @@ async def try_change(
     """Returns the request with the method that its card names for graded work, and what it would do."""
     try:
         return await try_with_method(chat, change, method, argument)
-    except (BadArgument, BadArguments):
+    except BadArgument, BadArguments:
         # If the points that were given exceed the new maximum, the card offers to scale them.
         return await try_with_method(chat, change, Rescoring.SCALE, argument)
 

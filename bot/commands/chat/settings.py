@@ -308,7 +308,7 @@ async def _mail_setting(chat: Chat) -> tuple[list[str], list[Button]]:
     try:
         async with asyncio.timeout(ACCOUNT_SECONDS):
             user = await chat.lms.account()
-    except (LmsError, TimeoutError):
+    except LmsError, TimeoutError:
         return [], []
     if not is_mailable(user.email):
         return [_("No e-mail: the class list has no usable address for you. Ask an administrator.")], []

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate
 
 from bot.chat import Chat
 from bot.core.chat_state import Dialog
@@ -15,9 +15,6 @@ from bot.core.declarations.replaceable import HasRegistry, Replaceable
 from bot.core.messages import Reply
 from bot.core.registry import Registry
 
-C = TypeVar("C", bound=HasRegistry)
-P = ParamSpec("P")
-R = TypeVar("R")
 ChangeCommand = Callable[[Command], Command]
 ChangeArg = Callable[[Arg], Arg]
 ChangeReply = Callable[[Chat, Dialog, Reply], Awaitable[Reply]]
@@ -56,7 +53,7 @@ class Translations:
         self._replies.append(change)
         return change
 
-    def instead_of(
+    def instead_of[C: HasRegistry, **P, R](
         self, function: Replaceable[C, P, R]
     ) -> Callable[[Callable[Concatenate[C, P], R]], Callable[Concatenate[C, P], R]]:
         """For a script, the decorated function is called in the place of `function`."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Sequence
 from functools import wraps
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from bot.arguments import translated
 from bot.chat import Chat
@@ -18,7 +18,6 @@ from bot.core.i18n import N_, _
 
 SCORES_SHOWN = 5
 
-Values = TypeVar("Values")
 
 parse_deduct = translated({Deduct.NEW: N_("yes"), Deduct.NONE: N_("no"), Deduct.ALL: N_("all")})
 
@@ -28,7 +27,7 @@ class PenaltyQuestion(NamedTuple):
     choices: Sequence[Choice] = ()
 
 
-def deduct_option(ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
+def deduct_option[Values](ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
     @wraps(ask)
     async def parts(chat: Chat, values: Values) -> PartQuestion | None:
         return (await ask(chat, values)).part

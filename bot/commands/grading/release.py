@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Sequence
-from typing import TypedDict, TypeVar
+from typing import TypedDict
 
 from bot import arguments
 from bot.arguments.all_assignments import ALL, all_choice, or_all
@@ -43,8 +43,6 @@ from bot.core.richtext import bold
 from bot.replies import card, previewed, saved_card
 from bot.replies.early_reading import work_after_solution
 from bot.replies.grade_lines import grade_details, grade_points
-
-T = TypeVar("T")
 
 VERSION_TO_RELEASE = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
@@ -124,7 +122,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
     )
 
 
-async def _with_effects(release: Awaitable[T]) -> tuple[T | None, Preview]:
+async def _with_effects[T](release: Awaitable[T]) -> tuple[T | None, Preview]:
     with collecting_previews() as previews:
         return await previewed(release), Preview.sum_of(previews)
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.chat import Chat
 from bot.client import Assignment
@@ -17,10 +16,8 @@ from bot.commands.grading_queue.work import Work, work_at
 from bot.core.declarations.actions import ActionRefused
 from bot.core.declarations.roles import STAFF
 
-Request = TypeVar("Request", bound=requests.PieceRequest)
 
-
-async def _take(
+async def _take[Request: requests.PieceRequest](
     chat: Chat, step: Callable[[Chat, Work, Request], Awaitable[Outcome]], request: Request
 ) -> DeskResult:
     work = await work_at(chat, request.piece)

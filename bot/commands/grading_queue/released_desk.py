@@ -6,7 +6,7 @@ from __future__ import annotations
 import secrets
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, fields, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.arguments.places import place_word
 from bot.chat import Chat
@@ -20,8 +20,6 @@ from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.core.richtext import plain
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,5 +125,5 @@ def _work(shown: desk_block.DeskWork, work: Work) -> _Work:
     )
 
 
-def _extended(value: Any, subclass: Callable[..., T], **added: object) -> T:
+def _extended[T](value: Any, subclass: Callable[..., T], **added: object) -> T:
     return subclass(**{each.name: getattr(value, each.name) for each in fields(value)} | added)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Awaitable
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.arguments.piece_scope import Scope
 from bot.chat import Chat
@@ -27,10 +26,8 @@ from bot.core.previews.effects import CONSENT, EffectsChanged
 from bot.replies import saved_card
 from bot.replies.grade_lines import grade_points
 
-T = TypeVar("T")
 
-
-async def attempt(chat: Chat, work: Work, step: Awaitable[T]) -> T | Outcome:
+async def attempt[T](chat: Chat, work: Work, step: Awaitable[T]) -> T | Outcome:
     """Awaits any step. If the piece has changed or is gone, returns what the grader must see instead."""
     try:
         with ignoring("ABORTED"):

@@ -420,7 +420,7 @@ def _grade(line: str, assignment: Assignment) -> GivenGrade | None:
     try:
         points, feedback = split_answer(points_arg(required=True), line)
         marks = parse_marks(points)
-    except (BadLine, BadValue):
+    except BadLine, BadValue:
         if re.match(r"[\d¼-¾][\d.,+/%]*(\s|$)", line):
             raise BadValue(_how_to_type_points(assignment)) from None
         return None

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TypeVar
 
 from bot.arguments.titles import title_of
 from bot.chat import Chat
@@ -34,8 +33,6 @@ from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.settings.materials import content_of
 from documents.addresses import recording_type
-
-_Named = TypeVar("_Named", File, FileRef)
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,7 +87,7 @@ class Upload:
         return await chat.lms.post(request_id, self.content)
 
 
-def main_files(files: Sequence[_Named]) -> list[_Named]:
+def main_files[Named: (File, FileRef)](files: Sequence[Named]) -> list[Named]:
     """Leaves out the captions of the recordings among the files."""
     paired = captions_by_recording(file.name for file in files)
     return [file for file in files if not any(file.name in names for names in paired.values())]

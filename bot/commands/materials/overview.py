@@ -92,7 +92,7 @@ async def material_groups(
     own = await own_work(chat) if tasks else OwnWork({}, {}, frozenset())
     return [
         Listing(
-            [*map(with_cells, _rows(chat, group, own), map(kind_of, group.items))],
+            [*map(with_cells, _rows(chat, group, own), map(kind_of, group.items), strict=False)],
             group.name,
             item_columns(),
             _("This week") if group in current else "",

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.chat import Chat
 from bot.client import (
@@ -71,8 +71,6 @@ _WITHOUT_WORK = frozenset({"ask", "followup", "note_look", "personal", "rate", "
 _IN_THREADS = frozenset(
     {"change_thread", "edit_post", "mark_threads_read", "post", "reply_in_thread", "start_thread", "thread"}
 )
-
-Item = TypeVar("Item", Announcement, Assignment, Material, StaffAnswer)
 
 
 @dataclass(frozen=True, slots=True)
@@ -259,7 +257,9 @@ def _outdates_answers(event: Event, kept: Sequence[StaffAnswer]) -> bool:
     return thread.answered_by_staff or any(each.id == thread.id for each in kept)
 
 
-def _with(items: Sequence[Item], item: Item) -> list[Item]:
+def _with[Item: (Announcement, Assignment, Material, StaffAnswer)](
+    items: Sequence[Item], item: Item
+) -> list[Item]:
     return list(({each.id: each for each in items} | {item.id: item}).values())
 
 

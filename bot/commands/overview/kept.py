@@ -3,12 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 
-class Kept(Generic[T]):
+class Kept[T]:
     def __init__(self) -> None:
         self.value: T | None = None
         self._changes = 0

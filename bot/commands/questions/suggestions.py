@@ -6,7 +6,6 @@ import asyncio
 from collections.abc import Awaitable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import TypeVar
 
 from bot.chat import Chat
 from bot.client import Citation, PostState, Thread, TutorPassage
@@ -22,14 +21,12 @@ from bot.core.richtext import Content, bold, quote
 from bot.replies import button
 from protos.tutor_index import abridged
 
-T = TypeVar("T")
-
 SIMILAR_MAX = 3
 WAIT_SECONDS = 5.0
 EXCERPT_CHARACTERS = 160
 
 
-async def in_time(call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | None:
+async def in_time[T](call: Awaitable[T], seconds: float = WAIT_SECONDS) -> T | None:
     with suppress(TimeoutError):
         return await asyncio.wait_for(unless_failed(call), seconds)
     return None

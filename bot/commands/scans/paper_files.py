@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from itertools import accumulate
-from typing import TypeVar
 
 from bot.client import LmsClient
 from bot.core.files.file_content import Spool
@@ -17,15 +16,13 @@ from documents.large_files import Content, LargeFile, Output
 from documents.scans.model import CUTTING, Cut, cut_papers
 from documents.worker.limits import Limits
 
-T = TypeVar("T")
-
 LIMITS = Limits(wall_seconds=180, cpu_seconds=90)
 
 _threads = ThreadPoolExecutor(3, "scans")
 """A stack takes one, so pictures and corrections always have a turn."""
 
 
-async def in_worker(job: partial[T], *imports: str) -> T:
+async def in_worker[T](job: partial[T], *imports: str) -> T:
     """Raises ExtractionError."""
     return await asyncio.wrap_future(_threads.submit(worker.run, job, LIMITS, imports))
 

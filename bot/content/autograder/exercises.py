@@ -175,7 +175,7 @@ async def hand_in_lines(chat: Chat, assignment: Assignment, files: Sequence[File
                     for number, file in enumerate(files)
                 ]
                 work = await asyncio.to_thread(place, sent, text, assignment.student_files, READ_BYTES_MAX)
-    except (FileUnavailable, TimeoutError):
+    except FileUnavailable, TimeoutError:
         return [_("The tests need {files}.", files=label(", ".join(assignment.student_files)))]
     except ArchiveError as error:
         if error.fault in (Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS):

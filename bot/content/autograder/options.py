@@ -127,7 +127,7 @@ def _kind(word: str) -> TestKind:
 def _score(word: str) -> int:
     try:
         score = round(float(word.replace(",", ".")) * SCORE_UNIT)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         score = -1
     if not 0 <= score <= SCORE_MAX:
         raise BadValue(phrases.out_of_range(word, 0, SCORE_MAX // SCORE_UNIT))

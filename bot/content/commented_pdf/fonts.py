@@ -88,7 +88,7 @@ def _characters(path: Path) -> frozenset[int]:
         with ttLib.TTFont(path, fontNumber=0, lazy=True) as font:
             font.setGlyphOrder([])  # reading the names of the glyphs would take most of the time
             return frozenset(font.getBestCmap() or ())
-    except (OSError, KeyError, ttLib.TTLibError):
+    except OSError, KeyError, ttLib.TTLibError:
         return frozenset()
 
 

@@ -10,7 +10,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from difflib import get_close_matches
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.content.course_folder.folder import COURSE_FILE, FolderFile
 from bot.core import phrases
@@ -20,8 +20,6 @@ from bot.core.messages import file_too_large
 from bot.settings.kinds import FileDates
 from bot.settings.table import SettingTable
 from documents import text_files
-
-T = TypeVar("T")
 
 TEXT_BYTES_MAX = 1024 * 1024
 PROBLEMS_SHOWN = 15
@@ -107,14 +105,14 @@ class Table:
     def wrong(self, key: str, why: str) -> None:
         self.problems.add(self.place(key), why)
 
-    def get(self, key: str, parse: Callable[[str], T]) -> T | None:
+    def get[T](self, key: str, parse: Callable[[str], T]) -> T | None:
         """Numbers, dates and true or false are parsed as their text, so quotes make no difference."""
         value = self.values.get(key)
         with self.problems.at(self.place(key)):
             return None if value is None else _parsed(value, parse)
         return None
 
-    def all(self, key: str, parse: Callable[[str], T]) -> list[T]:
+    def all[T](self, key: str, parse: Callable[[str], T]) -> list[T]:
         """Parses each value of a list. A single value counts as a list of one."""
         value = self.values.get(key, [])
         with self.problems.at(self.place(key)):
@@ -205,7 +203,7 @@ def _too_many_digits() -> str:
     return _("A number has more than {count} digits.", count=DIGITS_MAX)
 
 
-def _parsed(value: object, parse: Callable[[str], T]) -> T:
+def _parsed[T](value: object, parse: Callable[[str], T]) -> T:
     """A text stays as typed. In a date or a number, any space counts as a usual one. Raises BadValue."""
     typed = _as_text(value)
     if _OTHER_SPACE.search(typed):

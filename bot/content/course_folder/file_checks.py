@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
 from pathlib import PurePosixPath
-from typing import Any, TypeVar
+from typing import Any
 
 from bot.content.course_folder.folder import FolderFile
 from bot.content.reading.reading import shown_text
@@ -21,8 +21,6 @@ from documents.large_files import Content
 from documents.student_copy import needs_worker
 from protos.limits import FILE_BYTES_MAX
 from protos.shared.text_caches import text_cache
-
-T = TypeVar("T")
 
 SECONDS_MAX = 120
 """The time limit for all files of a folder together."""
@@ -69,7 +67,7 @@ _first_text = partial(_text, pages=3, characters=20_000)
 _whole_text = partial(_text, pages=30, characters=100_000)
 
 
-def _results(job: Callable[[str, Content], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:
+def _results[T](job: Callable[[str, Content], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:
     deadline = time.monotonic() + SECONDS_MAX
     known = {file: _known(job, str(file.path), file.sha256) for file in files}
 

@@ -105,7 +105,7 @@ class Folder:
             self._matches[path] = [
                 file
                 for names, file in self._names
-                if len(names) >= len(parts) and all(map(fnmatchcase, names, parts))
+                if len(names) >= len(parts) and all(map(fnmatchcase, names, parts, strict=False))
             ]
         return self._matches[path]
 

@@ -12,7 +12,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from difflib import SequenceMatcher
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from bot.content.course_folder.answers import ABOUT_IDENTITY, Answer, Verb
 from bot.content.course_folder.origins import (
@@ -24,9 +24,6 @@ from bot.content.course_folder.origins import (
     encoded,
     remembered,
 )
-
-New = TypeVar("New")
-Old = TypeVar("Old")
 
 SIMILAR = 0.6
 """Two texts that share this part of their words may be the same task."""
@@ -43,7 +40,7 @@ def words_of(*texts: str) -> tuple[str, ...]:
 
 
 @dataclass(frozen=True)
-class _Guess(Generic[New, Old]):
+class _Guess[New, Old]:
     entry: Entry[New]
     item: Item[Old]
     similarity: float
@@ -63,7 +60,7 @@ class _Guess(Generic[New, Old]):
         )
 
 
-class Matching(Generic[New, Old]):
+class Matching[New, Old]:
     """An entry that is in none of `pairs`, `questions` and `waiting` is new."""
 
     def __init__(
@@ -249,7 +246,7 @@ def _resembles(entry: Entry[Any], item: Item[Any]) -> bool:
     return has_same_due or _title_similarity(entry, item) >= SIMILAR
 
 
-def _is_small_edit(guess: _Guess[New, Old], rivals: Iterable[_Guess[New, Old]]) -> bool:
+def _is_small_edit[New, Old](guess: _Guess[New, Old], rivals: Iterable[_Guess[New, Old]]) -> bool:
     """Whether the entry is a correction in place, and every rival differs more than twice as much. An item
     with an open question never counts, even when its rivals have gone."""
     origin = guess.item.origin

@@ -12,13 +12,10 @@ from collections.abc import Mapping
 from dataclasses import asdict, dataclass, is_dataclass
 from datetime import datetime
 from functools import cached_property
-from typing import Generic, TypeVar
 
 from bot.client import Origin
 from bot.settings.kinds import DateKind
 from bot.settings.table import SettingTable
-
-T = TypeVar("T")
 
 Settings = Mapping[str, str]
 """The value of each setting by its name, as a result of `digest` or `opening`."""
@@ -32,7 +29,7 @@ _OPEN = "open"
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Described(Generic[T]):
+class Described[T]:
     value: T
     kind: str = ""
     """An entry belongs only to an item of its kind: a quiz never becomes an essay."""
@@ -51,7 +48,7 @@ class Described(Generic[T]):
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Entry(Described[T]):
+class Entry[T](Described[T]):
     key: str
     """Names the entry in answers."""
     path: str
@@ -78,7 +75,7 @@ class Entry(Described[T]):
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)
-class Item(Described[T]):
+class Item[T](Described[T]):
     id: str
     origin: Origin | None
     name: str

@@ -63,7 +63,7 @@ def with_exports_read(folder: Folder) -> tuple[Folder, list[str]]:
                                 platform=platform,
                             )
                         )
-            except (KeyError, ValueError, etree.XMLSyntaxError):
+            except KeyError, ValueError, etree.XMLSyntaxError:
                 raise BadFiles(
                     _(
                         "This {platform} export is incomplete or damaged. Please export the course again.",

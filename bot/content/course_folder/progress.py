@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
 
 from bot.content.course_folder.folder import Folder
 from bot.core.i18n import _, ngettext
@@ -14,14 +13,12 @@ MANY_BYTES = 5 * 1024 * 1024
 REMINDER_SECONDS = 20
 STEPS_PER_REPORT = 50
 
-T = TypeVar("T")
-
 
 class Progress:
     def __init__(self, tell: Callable[[str], Awaitable[object]] | None = None) -> None:
         self._tell = tell
 
-    async def checking(self, folder: Folder, check: Callable[[], T]) -> T:
+    async def checking[T](self, folder: Folder, check: Callable[[], T]) -> T:
         """Runs the check of the folder's files in a thread."""
         files = folder.files.values()
         if not self._tell or (len(files) < MANY_FILES and sum(each.size for each in files) < MANY_BYTES):

@@ -15,7 +15,7 @@ from bot.content.course_folder.contents import Contents
 from bot.content.course_folder.embedding import Embedded
 from bot.content.course_folder.entries import described
 from bot.content.course_folder.folder import FolderFile
-from bot.content.course_folder.identity import Matching, New, Old
+from bot.content.course_folder.identity import Matching
 from bot.content.course_folder.lines import Line, Section, Step
 from bot.content.course_folder.origins import (
     PUBLISHED,
@@ -162,7 +162,7 @@ class Plan:
         if settings := ", ".join(dict.fromkeys(map(str, labels))):
             self.remarks.append(Line(Section.KEPT, name, [settings]))
 
-    async def match(
+    async def match[New, Old](
         self, entries: Sequence[Entry[New]], items: Sequence[Item[Old]]
     ) -> tuple[list[tuple[Entry[New], Item[Old] | None]], list[Item[Old]]]:
         """Returns the entries that may be applied, each with its item unless it is new, and the items that

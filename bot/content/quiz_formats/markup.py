@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from html import escape, unescape
-from typing import TypeAlias
 
 from lxml import etree
 
@@ -17,7 +16,7 @@ from documents.formats.html import html_blocks
 from documents.model import BLOCKS, Node, text_of
 from protos.shared import fences
 
-Element: TypeAlias = etree._Element
+type Element = etree._Element
 
 _QUESTIONS = frozenset({"question", "item", "bankentry_item", "sourcebank_ref"})
 _EMPHASIS = {"bold": "**", "highlighted": "**", "italic": "*"}

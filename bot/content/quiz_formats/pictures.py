@@ -102,7 +102,7 @@ def _as_jpeg(content: bytes) -> bytes:
     try:
         if picture := opened_picture(content):
             upright(picture, PIXELS_MAX).save(written, "JPEG", quality=85, comment=b"")
-    except (OSError, SyntaxError, ValueError, Image.DecompressionBombError):
+    except OSError, SyntaxError, ValueError, Image.DecompressionBombError:
         return b""
     return written.getvalue()
 

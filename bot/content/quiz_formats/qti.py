@@ -250,4 +250,4 @@ def _ranges(condition: Element) -> list[tuple[Decimal, Decimal]]:
     )
     if len(low) != len(high):
         raise BadValue(_("It has several right numbers."))
-    return [*map(between, low, high), *((number, Decimal(0)) for number in exact)]
+    return [*map(between, low, high, strict=False), *((number, Decimal(0)) for number in exact)]

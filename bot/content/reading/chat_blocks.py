@@ -118,7 +118,7 @@ def _table(parent: Element) -> list[Block]:
     texts = [[cell.text.plain.strip() for cell in row] for row in rows]
     widths = [max(map(len, column)) for column in zip(*texts, strict=True)]
     if sum(widths) + len(" | ") * len(widths) <= TABLE_COLUMNS_MAX or len(rows) == 1:
-        lines = "\n".join(" | ".join(map(str.ljust, row, widths)).rstrip() for row in texts)
+        lines = "\n".join(" | ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in texts)
         links = tuple(link for row in rows for cell in row for link in cell.links)
         return [Block(Kind.CODE, table(lines, texts), links=links)]
     labels = [bold(f"{shorten(name, TABLE_COLUMNS_MAX)}: ") if name else Text() for name in texts[0]]

@@ -14,7 +14,6 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import PurePosixPath
-from typing import TypeVar
 
 from bot.arguments.weeks import week_in
 from bot.chat import Chat
@@ -38,8 +37,6 @@ from bot.core.richtext import Text, italic
 from bot.replies import ONLY_ABOUT_FILE, button, doubtful_notes, download_file
 from documents.addresses import FIGURES, PAGES, PHOTOS, find_by_path, path_key, written_paths
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
-
-T = TypeVar("T")
 
 # The limits of one reply.
 LINKS_MAX = 40
@@ -120,7 +117,7 @@ class Display:
             lambda included: asyncio.to_thread(read, included), included_addresses
         )
 
-    async def with_includes(
+    async def with_includes[T](
         self, read: Callable[[Mapping[str, str]], Awaitable[T]], lacking: Callable[[T], Sequence[str]]
     ) -> T:
         """Reads the text again with the included files that it is `lacking`, which can include others."""

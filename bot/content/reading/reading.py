@@ -40,7 +40,7 @@ def shown_text(name: str, content: bytes) -> str:
     """The file as students get it; empty if it is broken."""
     try:
         return decoded(student_file(format_of(name), content).content)
-    except (CannotCheck, ValueError):
+    except CannotCheck, ValueError:
         return ""
 
 

@@ -167,7 +167,7 @@ def is_date(words: str, *, back: bool = False) -> bool:
         read_date(words, _SOME_TIME, END_OF_DAY, back=back)
     except BadValue:
         return True
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return False
     return True
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields
 from datetime import datetime
-from typing import Any, ClassVar, Self, TypeAlias
+from typing import Any, ClassVar, Self
 
 from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Input, Kind, Parser
@@ -45,7 +45,7 @@ class PartQuestion:
     """Tells whether the words after the answer are the command's optional text, as in "18 Well done"."""
 
 
-Declared: TypeAlias = Any
+type Declared = Any
 """The parsed values of a command's arguments, by name. Each handler and hook declares those that it reads in
 a TypedDict, and tests/bot/commands/test_argument_types.py compares that with the arguments."""
 Words = Mapping[str, str]
@@ -136,7 +136,7 @@ class Arg:
     """The value with which its field begins."""
 
     @classmethod
-    def like(cls, other: Arg, **changes: object) -> Self:
+    def like(cls, other: Arg, **changes: Any) -> Self:
         """Returns an argument of this class with the fields of `other`, except for the changes."""
         return cls(**{each.name: getattr(other, each.name) for each in fields(other)} | changes)
 

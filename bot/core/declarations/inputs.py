@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import Generic, TypeVar
 
 from bot.core.declarations.meanings import Meaning
 from bot.core.i18n import AnyText
-
-T_co = TypeVar("T_co", covariant=True)
 
 
 class Kind(Enum):
@@ -112,7 +109,7 @@ class Input:
 
 
 @dataclass(frozen=True, slots=True)
-class Parser(Generic[T_co]):
+class Parser[T_co]:
     """An Arg.parse that declares the field for its values."""
 
     read: Callable[[str], T_co]

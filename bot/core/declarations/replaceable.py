@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from typing import Any, Concatenate, Generic, ParamSpec, Protocol, TypeVar
+from typing import Any, Concatenate, Protocol
 
 
 class _Replacements(Protocol):
@@ -16,12 +16,7 @@ class HasRegistry(Protocol):
     def registry(self) -> _Replacements: ...
 
 
-C = TypeVar("C", bound=HasRegistry)
-P = ParamSpec("P")
-R = TypeVar("R")
-
-
-class Replaceable(Generic[C, P, R]):
+class Replaceable[C: HasRegistry, **P, R]:
     """Decorates a function whose first parameter is the chat. The function is written for people, and
     `bot.commands.for_scripts` has the one that runs for a script."""
 

@@ -8,7 +8,7 @@ from abc import ABC, abstractmethod
 from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import Any, Generic, Protocol, Self, TypeAlias, TypeVar
+from typing import Any, Protocol, Self
 
 from bot.core.chat_state import Account, ChatState, Dialog, Practice, Prompt, Session, Settings, set_locale
 from bot.core.dates import Calendar
@@ -44,12 +44,8 @@ class Client(Protocol):
     def read(self, file: StoredFile, /) -> AsyncGenerator[bytes]: ...
 
 
-Client_co = TypeVar("Client_co", bound=Client, covariant=True)
-Registry_co = TypeVar("Registry_co", covariant=True)
-
-
 @dataclass(frozen=True, slots=True)
-class Services(Generic[Client_co]):
+class Services[Client_co: Client]:
     """What the commands of all chats share."""
 
     client: Client_co
@@ -82,7 +78,7 @@ class Host:
     """Has the bot's copy of an upload deleted once no dialog needs it."""
 
 
-class RunningChat(ABC, Generic[Client_co, Registry_co]):
+class RunningChat[Client_co: Client, Registry_co](ABC):
     """A chat while one message is handled. The engine's subclass sends the replies.
 
     The client and the registry of the commands depend on this module, so their types are parameters.
@@ -346,5 +342,5 @@ class RunningChat(ABC, Generic[Client_co, Registry_co]):
         """Shows the reply in the place of the bot's message `replaced`, or as a new one if that is empty."""
 
 
-AnyChat: TypeAlias = RunningChat[Any, Any]
+type AnyChat = RunningChat[Any, Any]
 """The chat in the signature of a hook, which may declare it as `Chat`."""

@@ -181,7 +181,7 @@ class Cards:
                 await command.run(self._conversation, steps.values(command, draft, self._secrets))
         except EffectsChanged:
             draft = steps.with_refusal(draft, request.request_id)
-        except (LmsError, FileUnavailable):
+        except LmsError, FileUnavailable:
             if consent.refused_request == steps.refused_request(draft):
                 return drawn  # the next press reports it
             draft = steps.with_refusal(draft, consent.refused_request)

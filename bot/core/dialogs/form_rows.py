@@ -132,7 +132,7 @@ def _sent_rows(rows: Rows, word: str) -> list[Cells] | None:
 
 def _errors(rows: Rows, sent: Sequence[Cells]) -> list[list[str]]:
     above: list[set[object]] = [set() for _column in rows.columns]
-    return [[*map(partial(_error, cells), rows.columns, cells, above)] for cells in sent]
+    return [[*map(partial(_error, cells), rows.columns, cells, above, strict=False)] for cells in sent]
 
 
 def _error(row: Cells, column: Column, cell: str, above: set[object]) -> str:

@@ -39,7 +39,7 @@ class ValueChecks:
                 keep_part(part, arg, word)
         except BadValue:
             return False
-        except (LmsError, UnclearName):
+        except LmsError, UnclearName:
             return True
         return meant is arg and (part is not None or arg.takes(word))
 

@@ -136,7 +136,7 @@ async def _place_after(conversation: ChatConversation, command: Command, before:
     try:
         async with asyncio.timeout(LOOKUP_SECONDS_MAX):
             given = await conversation.arguments(command, before[: key.start() if key else None].strip())
-    except (BadLine, TimeoutError):
+    except BadLine, TimeoutError:
         return _Place()
     typed = [arg for arg in command.args if arg.is_word]
     free = [arg for arg in typed if arg.name not in given.words]

@@ -62,7 +62,7 @@ class Guesses:
         elif reading.sense is Sense.UNCLEAR:
             # The answers to a question about one request share an intent, and so would their request ids.
             suffixes = (f"/{number}" if reading.intent else "" for number in range(len(reading.others)))
-            await self._runner.send(reading.label, *map(self.button, reading.others, suffixes))
+            await self._runner.send(reading.label, *map(self.button, reading.others, suffixes, strict=False))
         elif reading.sense is Sense.QUESTION and (error := self._error_in(reading)):
             # No dialog is opened, because it would take the next message for the question.
             await self._runner.refuse(error)

@@ -6,13 +6,10 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TypeVar
 
 from cachetools import TTLCache
 
 from bot.core.messages import Incoming
-
-T = TypeVar("T")
 
 KEPT_SECONDS = 3600.0
 VALUES_MAX = 2_000
@@ -61,7 +58,7 @@ def message_to_go_on_with(last: LastMessage | None, press: Incoming) -> Incoming
     return last.held if press.press == f"{GO_ON}:{last.tag}" else None
 
 
-class RecentValues(TTLCache[str, T]):
+class RecentValues[T](TTLCache[str, T]):
     """Values that are forgotten after KEPT_SECONDS, for example one for each chat. They leave the memory with
     the next write, or with `expire`."""
 

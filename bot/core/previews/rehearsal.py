@@ -71,6 +71,6 @@ async def only_reads(run: Callable[[], Awaitable[object]]) -> bool:
     with using(REHEARSING, True), using(CONSENT, Consent()), collecting_previews():
         try:
             await run()
-        except (EndOfRehearsal, EffectsChanged):
+        except EndOfRehearsal, EffectsChanged:
             return False
     return True

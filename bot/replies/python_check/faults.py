@@ -49,7 +49,7 @@ class Fault:
 def faults_in_file(content: bytes) -> list[Fault]:
     try:
         code = decode_source(content)
-    except (SyntaxError, ValueError, LookupError):
+    except SyntaxError, ValueError, LookupError:
         return []
     return _faults(code, is_whole=True)
 
@@ -103,7 +103,7 @@ def _faults(code: str, *, is_whole: bool) -> list[Fault]:
             return _undefined_names(tree, lines)
     except SyntaxError as error:
         return _syntax_error(error, lines)
-    except (ValueError, RecursionError, MemoryError):
+    except ValueError, RecursionError, MemoryError:
         return []
 
 
@@ -121,8 +121,6 @@ def _undefined_names(tree: ast.Module, lines: list[str]) -> list[Fault]:
     if any(node.id in _DEFINE_NAMES for node in uses.values()):
         return []
     paths = Paths(tree, in_any_order=any(map(_CELL.match, lines)))
-    # Since Python 3.14, an annotation may name what is defined later.
-    tree.body[:0] = ast.parse("from __future__ import annotations").body
     messages = Checker(tree, builtins=_MORE_BUILTINS).messages
     unknown = [
         (each.lineno, each.col, *each.message_args) for each in messages if type(each) is UndefinedName

@@ -40,6 +40,6 @@ class Seal:
         """None for what another secret has sealed. Ignores the fields of later releases."""
         try:
             document = json.loads(self._cipher.decrypt(sealed, None))
-        except (InvalidTag, ValueError):
+        except InvalidTag, ValueError:
             return None
         return Content(**{name: document[name] for name in Content.__slots__ if name in document})

@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from random import Random
-from typing import TypeVar
 
 import torch
 from huggingface_hub import hf_hub_download
@@ -37,7 +36,6 @@ DOUBTFUL_COPIES = 5
 _SPECIAL_TOKENS = 4
 
 Batch = Sequence[tuple[list[int], Example]]
-_Step = TypeVar("_Step")
 
 
 class Classifier(torch.nn.Module):
@@ -146,11 +144,11 @@ def loss_of(model: Classifier, batch: Batch) -> torch.Tensor:
     return torch.nn.functional.binary_cross_entropy_with_logits(outputs, smoothed, counts)
 
 
-def fit(
+def fit[Step](
     model: Classifier,
-    steps: Sequence[_Step],
+    steps: Sequence[Step],
     rate: float,
-    loss_of: Callable[[Classifier, _Step], torch.Tensor],
+    loss_of: Callable[[Classifier, Step], torch.Tensor],
 ) -> None:
     optimiser = torch.optim.AdamW([each for each in model.parameters() if each.requires_grad], fused=True)
     for step, batch in enumerate(steps):

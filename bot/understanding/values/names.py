@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 from os.path import commonprefix
-from typing import TypeVar
 
 from bot.arguments.sections import sections_called
 from bot.core.date_reader import WEEKDAYS
@@ -25,8 +24,6 @@ from protos.shared.words import (
     stem,
     words_of,
 )
-
-Key = TypeVar("Key")
 
 _SECTION_NOUNS = words_of(
     "section sec group class cohort stream lot people folks students gruppe uebungsgruppe sektion kurs leute"
@@ -67,7 +64,7 @@ def _shares_part(typed: str, word: str) -> bool:
     )
 
 
-def _abbreviated(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
+def _abbreviated[Key](words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
     """Reads "rp1" for "Response Paper 1", and "tutorial 2" for "T2"."""
     if len(words) != 2 or not words[0].isalpha() or number(words[1]) is None:
         return []
@@ -85,7 +82,7 @@ def _abbreviated(words: Sequence[str], names: Mapping[Key, str]) -> list[Key]:
     return found
 
 
-def series_like(typed: str, titles: Mapping[Key, str]) -> list[Key]:
+def series_like[Key](typed: str, titles: Mapping[Key, str]) -> list[Key]:
     """The titles that share the noun of "the last journal" or "all sheets", if several do."""
     noun = "".join(content_words(typed)[-1:])
     if len(noun) < 3 or number(noun) or noun in READINGS or KINDS.get(noun) in {"assignment", *QUIZZES}:
@@ -94,7 +91,7 @@ def series_like(typed: str, titles: Mapping[Key, str]) -> list[Key]:
     return found if len(found) > 1 else []
 
 
-def _having(
+def _having[Key](
     words: Sequence[str],
     names: Mapping[Key, str],
     tests: Sequence[Callable[[str, str], bool]] = (_is_same, _resembles),
@@ -112,11 +109,11 @@ def _having(
     return []
 
 
-def names_like(typed: str, names: Mapping[Key, str]) -> list[Key]:
+def names_like[Key](typed: str, names: Mapping[Key, str]) -> list[Key]:
     return called(typed, names, Fit.ALL_WORDS) or _having(content_words(typed), names)
 
 
-def texts_about(typed: str, texts: Mapping[Key, str]) -> list[Key]:
+def texts_about[Key](typed: str, texts: Mapping[Key, str]) -> list[Key]:
     """The texts with the most of these words, and at least half of them."""
     words = content_words(typed)
     hits = [key for word in words for key in _having([word], texts)]

@@ -200,7 +200,7 @@ async def _meeting(chat: Chat, rows: Sequence[Mapping[str, str]], count: int | N
             chosen = [await selection_of(chat, parsed_conditions(each)) for each in together]
             with only_sections(await chosen_sections(chat, row.get(SECTION.name))):
                 students = await meeting_all(chat, chosen)
-        except (BadValue, BadArgument):
+        except BadValue, BadArgument:
             return []
         found += (each.username for each in students.rows[:count])
     return found

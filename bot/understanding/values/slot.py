@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from bot.chat import Chat
 from bot.client import Assignment, LmsError
@@ -17,7 +17,6 @@ from bot.core.declarations.understanding import Reading, Recent
 from bot.understanding.course import Course
 from bot.understanding.tags import Span
 
-T = TypeVar("T")
 Row = dict[str, str]
 """Words by argument."""
 
@@ -83,7 +82,7 @@ class Job:
         """The spans with a general tag. /approve has an argument that is called like one."""
         return [] if self.command.arg(tag) else [span for span in self.spans if span.arg == tag]
 
-    async def once(self, key: Hashable, read: Callable[[], Awaitable[T]]) -> T:
+    async def once[T](self, key: Hashable, read: Callable[[], Awaitable[T]]) -> T:
         if key not in self._read:
             self._read[key] = await read()
         return cast(T, self._read[key])

@@ -10,12 +10,10 @@ from functools import cached_property
 from itertools import pairwise
 from operator import attrgetter
 from statistics import median_low
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from documents.layout import BULLETS
 from protos.shared.scripts import gap_between
-
-T = TypeVar("T")
 
 SAME_LINE = 0.45
 """The most that baselines on one line differ. Like all distances between words and lines, in font sizes."""
@@ -165,7 +163,7 @@ class Page:
     """The quarter turns to the right that have made its text upright."""
 
 
-def split_at(items: Sequence[T], cuts: Iterable[int]) -> list[Sequence[T]]:
+def split_at[T](items: Sequence[T], cuts: Iterable[int]) -> list[Sequence[T]]:
     return [items[start:end] for start, end in pairwise([0, *cuts, len(items)])]
 
 

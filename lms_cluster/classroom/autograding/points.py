@@ -55,10 +55,8 @@ def _is_untouched() -> Expression:
     """A condition on Submission: nobody has added to its grade or released it."""
     version = GradeVersion.alias()
     by_person = ~version.by_tests | version.released_ms.is_null(False) | (version.feedback != "")
-    condition: Expression = ~fn.EXISTS(
-        version.select().where(version.submission == Submission.number, by_person)
-    )
-    condition &= ~was_released()
+    personal = version.select().where(version.submission == Submission.number, by_person)
+    condition = ~fn.EXISTS(personal) & ~was_released()
     for table in (RubricScore, FeedbackFile, GradeMark):
         condition &= ~fn.EXISTS(table.select().where(table.submission == Submission.number))
     return condition

@@ -57,8 +57,8 @@ class Waiting(NamedTuple):
 def is_runnable(now_ms: Any) -> Expression:
     """A condition on the rows of `runs`. It has `now_ms` twice."""
     has_turn = ~SubmissionRun.deferred | ((SubmissionRun.slot_ms <= now_ms) & can_count())
-    condition: Expression = (SubmissionRun.ticket > 0) & Assignment.withdrawn_ms.is_null()
-    condition &= has_turn & (SubmissionRun.retry_ms <= now_ms)
+    is_queued = (SubmissionRun.ticket > 0) & Assignment.withdrawn_ms.is_null()
+    condition: Expression = is_queued & (has_turn & (SubmissionRun.retry_ms <= now_ms))
     return condition
 
 
@@ -69,7 +69,8 @@ def runs(*columns: Any) -> ModelSelect[SubmissionRun]:
 
 def of_piece(piece: int) -> Expression:
     """A condition on Submission: it has this work."""
-    return (Submission.number == piece) | (Submission.team_submission == piece)
+    condition: Expression = (Submission.number == piece) | (Submission.team_submission == piece)
+    return condition
 
 
 _runnable = CompiledSelect(

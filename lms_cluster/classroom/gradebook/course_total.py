@@ -381,7 +381,8 @@ def _percent(share: Fraction | None) -> int | None:
 
 def _message(outcome: _Outcome) -> lms.CourseTotal:
     total = lms.CourseTotal(
-        percent_hundredths=_percent(outcome.total), groups=map(_group_total, outcome.groups, outcome.weights)
+        percent_hundredths=_percent(outcome.total),
+        groups=map(_group_total, outcome.groups, outcome.weights, strict=False),
     )
     of_groups = (change for group in outcome.groups for change in group.changes)
     for change in (*outcome.scores.changes, *of_groups, *outcome.changes):

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from peewee import JOIN, ModelSelect
+from peewee import JOIN, Model, ModelSelect
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.shown_questions import with_shown_question
@@ -22,7 +22,7 @@ from lms_cluster.classroom.questions.visibility import pseudonym_of
 from lms_cluster.classroom.text_versions import edits_of
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from storage.state.connection import LIST_PARAMETER, CompiledSelect, Row
+from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.people import User
 from storage.state.models.personal_messages import UnmatchedAnswer
@@ -40,7 +40,7 @@ from storage.state.models.tutor import (
 from storage.state.sets import grouped, rows_by_key
 
 
-def _of_threads(query: ModelSelect[Row]) -> CompiledSelect[Row]:
+def _of_threads[Row: Model](query: ModelSelect[Row]) -> CompiledSelect[Row]:
     """Selects the rows of a list of thread numbers, which is the parameter, in the order of their keys."""
     table: Any = query.model
     rows = query.where(table.thread.in_(LIST_PARAMETER))

@@ -239,8 +239,7 @@ def ahead_of(thread: Thread) -> int:
 def _pending() -> Expression:
     unanswered = (Thread.recipient == lms.RECIPIENT_TUTOR) & (Thread.answered == 0) & (Thread.resolved == 0)
     unanswered &= Thread.past_term == 0
-    without_answer: Expression = ~has_post(IS_ANSWER)
-    return unanswered & without_answer
+    return unanswered & ~has_post(IS_ANSWER)
 
 
 def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> list[Passage]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
 
-from peewee import Expression, fn
+from peewee import Negated, fn
 
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.draws import Draw, places_of
@@ -38,13 +38,12 @@ def attempt_parts(
     )
 
 
-def is_not_held() -> Expression:
+def is_not_held() -> Negated:
     """The condition for answers that belong to an attempt, finished or not."""
     held = Submission.select(Submission.number).where(
         Submission.number == QuizAnswer.submission, Submission.attempt < 0
     )
-    condition: Expression = ~fn.EXISTS(held)
-    return condition
+    return ~fn.EXISTS(held)
 
 
 def essay_name(place: int) -> str:

@@ -7,7 +7,6 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
-from typing import TypeVar
 
 from peewee import Case
 
@@ -29,8 +28,6 @@ from storage.state.sets import tuples, update_rows
 SIMILARITY_MIN = 0.6
 """A reworded text must be so similar to its old version to be recognized in another place."""
 
-_Value = TypeVar("_Value")
-
 
 @dataclass(frozen=True, slots=True)
 class Move:
@@ -50,7 +47,7 @@ class Move:
         return _in_order(moved, self.items) if self.items else sorted(moved)
 
 
-def _in_order(values: Sequence[_Value], places: Sequence[int]) -> list[_Value]:
+def _in_order[Value](values: Sequence[Value], places: Sequence[int]) -> list[Value]:
     return [values[places.index(place)] for place in range(len(places))]
 
 

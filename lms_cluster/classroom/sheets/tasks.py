@@ -107,7 +107,7 @@ def tasks_in(text: str, headings: Collection[str] = ()) -> list[Task]:
         if len(starts) > 1 and (pattern is _NAMED or len(starts) == len(found) or len(titles) < 2):
             first, *pieces = _cut(text, [0, *starts.values()])
             texts, rests = zip(*(_until_heading(each, headings) for each in pieces), strict=True)
-            return list(map(Task, starts, texts, [first, *rests]))[:TASKS_MAX]
+            return list(map(Task, starts, texts, [first, *rests], strict=False))[:TASKS_MAX]
     after_points = [0, *(each.end() for each in _AFTER_POINTS.finditer(text))]
     for pieces in (_cut(text, after_points)[:-1], _cut(text, titles), text.split("\n\n")):
         kept = [each for each in pieces if len(each.split()) >= TASK_WORDS_MIN and not _NO_TASK.match(each)]

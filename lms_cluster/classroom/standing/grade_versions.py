@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from peewee import SQL, Case, Expression, Function, NodeList, fn
 
@@ -74,10 +74,7 @@ class Scored(Protocol):
     def for_student(self) -> bool: ...
 
 
-_Scored = TypeVar("_Scored", bound=Scored)
-
-
-def counting_attempt(attempts: Sequence[_Scored], *, best: bool) -> _Scored:
+def counting_attempt[ScoredT: Scored](attempts: Sequence[ScoredT], *, best: bool) -> ScoredT:
     """Picks the grade that counts from a student's graded attempts, the oldest first. Of equal scores, the
     newest is the best. An excuse counts if no later attempt is graded. A grade for the student replaces those
     of earlier attempts."""

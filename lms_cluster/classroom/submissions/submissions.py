@@ -13,7 +13,7 @@ from functools import cache
 from itertools import islice
 from typing import NamedTuple
 
-from peewee import Expression, ModelSelect, fn
+from peewee import Expression, Model, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
@@ -23,7 +23,7 @@ from lms_cluster.classroom.assignments.assignments import (
     require_published,
 )
 from lms_cluster.classroom.assignments.shown_questions import questions_as_shown
-from lms_cluster.classroom.context import ApplyContext, Row, Search, without_index
+from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
@@ -482,7 +482,7 @@ def _by_family_name(numbers: ModelSelect[Submission], search: Search) -> list[tu
     return [(piece, number) for piece, number, _assignment, _student in rows]
 
 
-def of_students(query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
+def of_students[Row: Model](query: ModelSelect[Row], search: Search) -> ModelSelect[Row]:
     """Filters rows that are joined with Submission: by student, by assignment, and by what the principal may
     see. Lists cover the class of one term; an id finds everybody's."""
     if search.own:
@@ -662,9 +662,8 @@ def awaits_grade(released_only: bool = False) -> Expression:
     is_later = (_later.assignment == Submission.assignment) & (_later.student == Submission.student)
     is_later &= (without_index(_later.number) > Submission.number) & (without_index(_later.attempt) >= 0)
     graded = _graded(released_only).where(GradeVersion.submission == Submission.number)
-    condition: Expression = ~fn.EXISTS(graded)
-    condition &= Assignment.best_attempt | ~fn.EXISTS(_later.select(_later.number).where(is_later))
-    condition &= without_index(Submission.attempt) >= 0
+    counts = Assignment.best_attempt | ~fn.EXISTS(_later.select(_later.number).where(is_later))
+    condition: Expression = ~fn.EXISTS(graded) & counts & (without_index(Submission.attempt) >= 0)
     return condition & Assignment.withdrawn_ms.is_null()
 
 

@@ -69,7 +69,7 @@ def _resources(host: str, prefix: str, files: Mapping[str, str]) -> _Resources:
         if path.endswith(CLUSTER_FILE):
             try:
                 _add_nodes(used, host, text)
-            except (ValueError, KeyError, TypeError, AttributeError):
+            except ValueError, KeyError, TypeError, AttributeError:
                 raise CommandFailed(f"{path} on {host} is invalid. Correct it; nothing was changed") from None
         elif path.endswith((".service", "web.env")):
             used.ports.update(map(int, _PORT_OPTION.findall(text)))

@@ -21,7 +21,9 @@ from lms_cluster.lmsctl.errors import CommandFailed
 
 STEPS: Final = Path(__file__).with_name("steps.sh")
 FURTHER_STEPS: Final = tuple(
-    map(STEPS.with_name, ("progress.sh", "python.sh", "https_steps.sh", "upgrade_steps.sh", "server_steps.sh"))
+    map(
+        STEPS.with_name, ("progress.sh", "python.sh", "https_steps.sh", "upgrade_steps.sh", "server_steps.sh")
+    )
 )
 CHECKSUMS: Final = "/var/lib/{prefix}-deployed"
 """On each machine, has the checksums of the files that were copied to it."""

@@ -169,7 +169,7 @@ def jest_results(content: bytes) -> list[list[lms.TestCase]]:
                 for each in file["assertionResults"]
             ]
             files.append(tests or [_jest_test(path, "failed", file["message"])])
-    except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+    except ValueError, KeyError, TypeError, AttributeError, RecursionError:
         raise BrokenTests("Jest's report cannot be read. Grade the work yourself.") from None
     return files
 

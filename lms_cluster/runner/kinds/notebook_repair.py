@@ -122,7 +122,7 @@ def _read(content: bytes) -> tuple[list[_Cell], object] | None:
             name = str(marks.get("grade_id", "")) if is_marked else ""
             released = "".join(_HIDDEN.sub("", text).split())
             cells.append(_Cell(str(cell["cell_type"]), text, marks, name, released))
-    except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
+    except ValueError, KeyError, TypeError, AttributeError, RecursionError:
         return None
     return cells, notebook.get("metadata", {})
 

@@ -101,7 +101,7 @@ def run_otter(space: Workspace) -> lms.TestReport:
         source = dict(_otter_source(space.provided, submitted[0]))
         settings = json.loads(source.get("otter_config.json", b"{}"))
         kept = {key: value for key, value in settings.items() if key not in _SCALED}
-    except (ValueError, AttributeError, RecursionError):
+    except ValueError, AttributeError, RecursionError:
         raise BrokenTests("otter_config.json or the notebook of the tests is not valid.") from None
     if not below("tests/", source):
         raise BrokenTests("Otter's tests are missing. Run otter assign, and send its folder or its zip.")

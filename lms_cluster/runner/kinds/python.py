@@ -68,7 +68,7 @@ def _with_unloaded_tests(report: lms.TestReport, starter: Workspace, tests: Sequ
         return report
     try:
         control = _run(starter, starter.files, tests)
-    except (BrokenTests, Stopped):
+    except BrokenTests, Stopped:
         return report
     whole = lms.TestReport(
         tests=[test for test in report.tests if test.name not in tests],

@@ -10,7 +10,6 @@ import hashlib
 import secrets
 from collections.abc import Awaitable
 from datetime import UTC, datetime, timedelta
-from typing import TypeVar
 
 import pytest
 
@@ -37,8 +36,6 @@ from protos import lms_pb2
 from tests.bot.client.contract_of_grading import GradingContract
 from tests.released_client import Released
 from tests.world import descriptions, sign_in
-
-T = TypeVar("T")
 
 PAGE = b"# Quorums\n\nTwo majorities of the same servers always share a server.\n"
 
@@ -73,7 +70,7 @@ async def upload(client: LmsClient, token: str, name: str, content: bytes) -> Fi
     return await client.as_user(token).upload(name, "text/markdown", content)
 
 
-def ids(items: list[T]) -> list[str]:
+def ids[T](items: list[T]) -> list[str]:
     return [item.id for item in items]  # type: ignore[attr-defined]
 
 

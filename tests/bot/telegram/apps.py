@@ -11,12 +11,9 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from itertools import groupby
-from typing import TypeVar
 
 from bot.core.richtext import units
 from tests.bot.telegram.protocol import Json
-
-T = TypeVar("T")
 
 STYLES = {"**": "bold", "__": "italic", "||": "spoiler", "~~": "strikethrough"}
 _SEPARATORS = r"""\s.,:;<>|'"\[\]{}!?%^()\-+=`*~/"""
@@ -160,7 +157,7 @@ def delivered(text: str, app: App) -> tuple[str, list[Json]]:
     return shown, sorted(entities, key=lambda each: (each["offset"], -each["length"]))
 
 
-def _runs(values: list[T | None]) -> Iterator[tuple[T, int, int]]:
+def _runs[T](values: list[T | None]) -> Iterator[tuple[T, int, int]]:
     """Equal neighbours, with their start and end."""
     start = 0
     for value, equal in groupby(values):

@@ -184,7 +184,7 @@ class Delivery:
         try:
             async with session.post(self.webhook["url"], json=update, headers=headers) as answer:
                 return answer.status, float(answer.headers.get("Retry-After", self.pause_seconds))
-        except (aiohttp.ClientError, TimeoutError):
+        except aiohttp.ClientError, TimeoutError:
             return 0, self.pause_seconds
 
 

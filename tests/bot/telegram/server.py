@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path
-from typing import Self, TypeVar
+from typing import Self
 
 from aiohttp import web
 from aiohttp.typedefs import Handler
@@ -24,8 +24,6 @@ from tests.bot.telegram.protocol import BOT, BotMessage, Json, MessageDraft, Ref
 TOKEN = "4242:AAtest_token_that_no_log_may_show"
 PATIENCE_SECONDS = 120.0
 LOOK_SECONDS = 0.02
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +161,7 @@ class BotApiServer:
     def message(self, chat: int, message_id: int) -> BotMessage | None:
         return next((one for one in reversed(self.said) if (one.chat, one.id) == (chat, message_id)), None)
 
-    async def until(self, look: Callable[[], T | None]) -> T:
+    async def until[T](self, look: Callable[[], T | None]) -> T:
         """What `look` finds, looking again whenever the bot has called. Raises TimeoutError."""
         async with asyncio.timeout(PATIENCE_SECONDS):
             while not (found := look()):

@@ -361,7 +361,9 @@ async def test_a_bot_that_wakes_when_its_lease_may_be_gone_sends_nothing(
         await saved(client, lambda chat: bool(chat.cursor))
         may_ask.clear()
         await is_asking.wait()
-        monkeypatch.setattr(lease, "own_clocks", lambda: tuple(map(operator.add, clocks(), jump)))
+        monkeypatch.setattr(
+            lease, "own_clocks", lambda: tuple(map(operator.add, clocks(), jump, strict=False))
+        )
         monkeypatch.setattr(HttpClient, "do_request", watched)
         await announce(client, "Once.")
         await is_sending.wait()

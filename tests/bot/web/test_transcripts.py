@@ -86,7 +86,8 @@ class Speaker:
                 continue
             labels, data = [each["label"] for each in buttons], [each["data"] for each in buttons]
             self.recent.add(
-                str(message["id"]), Reply(plain(text_of(message)), (tuple(map(Button, labels, data)),))
+                str(message["id"]),
+                Reply(plain(text_of(message)), (tuple(map(Button, labels, data, strict=False)),)),
             )
             self.messages_by_data |= dict.fromkeys(data, message["id"])
             names = [file["name"] for file in message["files"]]

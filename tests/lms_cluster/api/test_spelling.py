@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
-from typing import Any, TypeVar
+from typing import Any
 
 import pytest
 
@@ -24,7 +24,6 @@ from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
-T = TypeVar("T")
 Correct = Callable[..., Coroutine[Any, Any, lms.CorrectSpellingResponse]]
 
 CLOCKS = "A Lamport clock counts events. The coordinator of a two-phase commit blocks when it fails."
@@ -44,7 +43,7 @@ async def correct(course: Course, tutor: SmallTutor) -> AsyncIterator[Correct]:
     """Corrects a text, within some seconds."""
     link = TutorClient(tutor.address)
 
-    async def read(view: Callable[[], T]) -> T:
+    async def read[T](view: Callable[[], T]) -> T:
         with course.classroom.reading():
             return view()
 
@@ -280,7 +279,7 @@ async def test_without_an_answer_of_the_tutor_the_words_of_the_course_decide(cou
     async def silence(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         """Takes the connection and says nothing."""
 
-    async def read(view: Callable[[], T]) -> T:
+    async def read[T](view: Callable[[], T]) -> T:
         with course.classroom.reading():
             return view()
 

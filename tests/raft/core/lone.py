@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from random import Random
-from typing import TypeVar
 
 from raft import (
     AppendEntries,
@@ -25,8 +24,6 @@ from raft import (
     Snapshot,
 )
 from tests.raft.core.disk import Disk
-
-M = TypeVar("M")
 
 
 class Lone:
@@ -155,7 +152,7 @@ class Lone:
         return next(each for each in self.node.status().peers if each.node_id == peer)
 
 
-def only(kind: type[M], messages: Iterable[object]) -> list[M]:
+def only[M](kind: type[M], messages: Iterable[object]) -> list[M]:
     return [message for message in messages if isinstance(message, kind)]
 
 

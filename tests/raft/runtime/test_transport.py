@@ -48,7 +48,7 @@ from tests.unreachable import UNREACHABLE
 from tests.waiting import DEADLINE_SECONDS, eventually
 
 
-async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
+async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer]:
     await anext(parts)  # as a node does: gRPC loses a status that arrives while the client writes
     raise StreamRefused("no snapshots here")
     yield
@@ -198,7 +198,7 @@ async def test_a_snapshot_has_a_stream_of_its_own_both_ways(pair: tuple[Endpoint
     n1, n2 = pair
     arrived: list[SnapshotPart] = []
 
-    async def serve(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer, None]:
+    async def serve(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer]:
         arrived.append(await anext(parts))
         yield ResumeAt(0)
         arrived.append(await anext(parts))

@@ -10,15 +10,12 @@ from __future__ import annotations
 import sqlite3
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Final, ParamSpec, TypeVar
+from typing import Any, Final
 
 import apsw
 from playhouse.apsw_ext import APSWDatabase
 
 from tests.storage.faults.vfs import FaultyVFS
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 _CLASSES: Final[dict[int, type[Exception]]] = {
     sqlite3.SQLITE_INTERNAL: sqlite3.InternalError,
@@ -123,7 +120,7 @@ class FaultyDatabase(APSWDatabase):  # type: ignore[misc]
         return connection
 
 
-def _as_sqlite3(call: Callable[P, T], *arguments: P.args, **named: P.kwargs) -> T:
+def _as_sqlite3[**P, T](call: Callable[P, T], *arguments: P.args, **named: P.kwargs) -> T:
     try:
         return call(*arguments, **named)
     except apsw.Error as error:

@@ -63,7 +63,7 @@ async def chat() -> AsyncIterator[ChatServer]:
 
 def tutoring(
     url: str, timeouts: Timeouts = PATIENT
-) -> AbstractAsyncContextManager[tuple["TutorServiceAsyncStub", Running]]:
+) -> AbstractAsyncContextManager[tuple[TutorServiceAsyncStub, Running]]:
     backend = OpenAIBackend(url, "large", KEY, timeouts=timeouts)
     return serving(GenerativePipeline(backend, weighted(coverage=4.0, words=1.0, retrieval=0.5)))
 
@@ -359,7 +359,7 @@ async def test_an_ignored_question_succeeds_once_the_model_is_loaded(
     chat.loaded.set()
 
 
-async def until_answered(stub: "TutorServiceAsyncStub") -> tutor_pb2.GetLLMAnswerResponse:
+async def until_answered(stub: TutorServiceAsyncStub) -> tutor_pb2.GetLLMAnswerResponse:
     """Like a node, which retries while the tutor is unavailable."""
 
     async def answer() -> tutor_pb2.GetLLMAnswerResponse | None:

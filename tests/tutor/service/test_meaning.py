@@ -49,7 +49,7 @@ LONGEST_PASSAGE = Passage(heading="a", text="a" * (INDEXED_CHARS_MAX - 1))
 
 
 @pytest.fixture
-async def stub(pipeline: Pipeline) -> AsyncIterator["TutorServiceAsyncStub"]:
+async def stub(pipeline: Pipeline) -> AsyncIterator[TutorServiceAsyncStub]:
     """The stub of a tutor whose index has TEXTS."""
     pipeline.index = Index(WordEmbedder())
     async with serving(pipeline) as (stub, _):
@@ -57,29 +57,29 @@ async def stub(pipeline: Pipeline) -> AsyncIterator["TutorServiceAsyncStub"]:
         yield stub
 
 
-async def call(stub: "TutorServiceAsyncStub", request: Message) -> None:
+async def call(stub: TutorServiceAsyncStub, request: Message) -> None:
     await getattr(stub, type(request).__name__.removesuffix("Request"))(request, timeout=60)
 
 
 async def search(
-    stub: "TutorServiceAsyncStub", query: str, keys: Sequence[bytes], limit: int = MATCHES_MAX
+    stub: TutorServiceAsyncStub, query: str, keys: Sequence[bytes], limit: int = MATCHES_MAX
 ) -> tuple[list[tuple[int, bool]], list[int]]:
     """The matches, and the missing keys."""
     found = await stub.SearchPassages(SearchPassagesRequest(query=query, keys=keys, limit=limit), timeout=60)
     return [(each.number, each.related) for each in found.matches], list(found.missing)
 
 
-async def test_finds_the_closest_passages_and_says_which_are_related(stub: "TutorServiceAsyncStub") -> None:
+async def test_finds_the_closest_passages_and_says_which_are_related(stub: TutorServiceAsyncStub) -> None:
     assert await search(stub, "wat is the boss", [RAIN, LEADER]) == ([(1, True), (0, False)], [])
     assert await search(stub, "ticker", [LEADER, RAIN, CLOCK], 1) == ([(2, True)], [])
 
 
-async def test_finds_only_the_passages_that_are_named(stub: "TutorServiceAsyncStub") -> None:
+async def test_finds_only_the_passages_that_are_named(stub: TutorServiceAsyncStub) -> None:
     assert await search(stub, "boss", [CLOCK]) == ([(0, False)], [])
     assert await search(stub, "boss", []) == ([], [])
 
 
-async def test_a_changed_passage_is_missing_until_it_is_added(stub: "TutorServiceAsyncStub") -> None:
+async def test_a_changed_passage_is_missing_until_it_is_added(stub: TutorServiceAsyncStub) -> None:
     changed = Passage(heading="Leader", text=TEXTS[0])
     keys = [passage_key(changed.heading, changed.text), CLOCK]
     assert await search(stub, "", keys, 0) == ([], [0])
@@ -89,7 +89,7 @@ async def test_a_changed_passage_is_missing_until_it_is_added(stub: "TutorServic
 
 
 async def test_the_id_of_the_index_changes_when_it_is_lost(
-    stub: "TutorServiceAsyncStub", pipeline: Pipeline
+    stub: TutorServiceAsyncStub, pipeline: Pipeline
 ) -> None:
     ids = []
     for index in (pipeline.index, pipeline.index, None, Index(WordEmbedder())):
@@ -101,7 +101,7 @@ async def test_the_id_of_the_index_changes_when_it_is_lost(
     assert await search(stub, "boss", [LEADER]) == ([], [0])
 
 
-async def test_finds_and_groups_questions_that_ask_the_same(stub: "TutorServiceAsyncStub") -> None:
+async def test_finds_and_groups_questions_that_ask_the_same(stub: TutorServiceAsyncStub) -> None:
     known = ["What is a clock?", "Who is the leader?", "wat is a ticker", ""]
     asked = FindSimilarQuestionsRequest(question="who is the boss", known=known)
     assert list((await stub.FindSimilarQuestions(asked, timeout=60)).numbers) == [1]
@@ -121,7 +121,7 @@ EMPTY = [
 ]
 
 
-async def test_empty_requests_and_those_at_the_limits_are_accepted(stub: "TutorServiceAsyncStub") -> None:
+async def test_empty_requests_and_those_at_the_limits_are_accepted(stub: TutorServiceAsyncStub) -> None:
     for request in (
         *EMPTY,
         IndexPassagesRequest(passages=[LONGEST_PASSAGE] * INDEXED_AT_ONCE_MAX),
@@ -151,7 +151,7 @@ async def test_empty_requests_and_those_at_the_limits_are_accepted(stub: "TutorS
     ids=lambda value: value if isinstance(value, str) else "",
 )
 async def test_an_invalid_field_is_rejected_by_name(
-    stub: "TutorServiceAsyncStub", bad: Message, field: str
+    stub: TutorServiceAsyncStub, bad: Message, field: str
 ) -> None:
     with pytest.raises(grpc.aio.AioRpcError) as refused:
         await call(stub, bad)
@@ -169,7 +169,7 @@ async def test_the_calls_fail_without_the_embedding_model(pipeline: Pipeline) ->
             assert detail(refused.value, error_details_pb2.ErrorInfo()).reason == "NO_INDEX"
 
 
-async def test_after_an_erasure_only_the_named_passages_stay(stub: "TutorServiceAsyncStub") -> None:
+async def test_after_an_erasure_only_the_named_passages_stay(stub: TutorServiceAsyncStub) -> None:
     await stub.Forget(ForgetRequest(kept_keys=[CLOCK]))
     assert (await stub.SearchPassages(SearchPassagesRequest(keys=[LEADER, CLOCK, RAIN]))).missing == [0, 2]
 
@@ -186,7 +186,7 @@ def caches_with(word: str) -> set[str]:
     }
 
 
-async def test_after_an_erasure_no_cache_has_the_words_of_a_question(stub: "TutorServiceAsyncStub") -> None:
+async def test_after_an_erasure_no_cache_has_the_words_of_a_question(stub: TutorServiceAsyncStub) -> None:
     context = Context(passages=[Passage(material_id="Q1", text="The leader is zqxbrother.")])
     await stub.GetLLMAnswer(
         GetLLMAnswerRequest(query_id="Q2", query="Is zqxbrother the leader?", context=context)

@@ -68,7 +68,7 @@ def asked(number: int) -> tutor_pb2.StreamLLMAnswerRequest:
 
 
 async def streamed(
-    stub: "TutorServiceAsyncStub", number: int, seconds: float = 60
+    stub: TutorServiceAsyncStub, number: int, seconds: float = 60
 ) -> list[tutor_pb2.StreamLLMAnswerResponse]:
     return [part async for part in stub.StreamLLMAnswer(asked(number), timeout=seconds)]
 

@@ -5,7 +5,7 @@ import logging
 import threading
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 import grpc
 import pytest
@@ -28,7 +28,6 @@ if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
 
 QUERY = "What is a Lamport clock?"
-Kind = TypeVar("Kind", bound=Message)
 
 
 class FailingBackend(WordBackend):
@@ -37,12 +36,12 @@ class FailingBackend(WordBackend):
 
 
 @pytest.fixture
-async def stub(pipeline: Pipeline) -> AsyncIterator["TutorServiceAsyncStub"]:
+async def stub(pipeline: Pipeline) -> AsyncIterator[TutorServiceAsyncStub]:
     async with serving(pipeline) as (stub, _):
         yield stub
 
 
-def detail(error: grpc.aio.AioRpcError, into: Kind) -> Kind:
+def detail[Kind: Message](error: grpc.aio.AioRpcError, into: Kind) -> Kind:
     """The first detail of the error that has the type of `into`."""
     for key, value in error.trailing_metadata():
         if key == "grpc-status-details-bin":
@@ -53,7 +52,7 @@ def detail(error: grpc.aio.AioRpcError, into: Kind) -> Kind:
 
 
 async def test_an_answer_has_quote_source_model_and_confidence(
-    stub: "TutorServiceAsyncStub",
+    stub: TutorServiceAsyncStub,
 ) -> None:
     response = await stub.GetLLMAnswer(request(QUERY, query_id="Q7"), timeout=60)
     assert response.query_id == "Q7"
@@ -66,7 +65,7 @@ async def test_an_answer_has_quote_source_model_and_confidence(
     assert response.answer.startswith(source.quote)
 
 
-async def test_streams_sources_then_text_then_the_complete_answer(stub: "TutorServiceAsyncStub") -> None:
+async def test_streams_sources_then_text_then_the_complete_answer(stub: TutorServiceAsyncStub) -> None:
     asked = tutor_pb2.StreamLLMAnswerRequest(query_id="Q1", query=QUERY, context=context_of(COURSE))
     parts = [part async for part in stub.StreamLLMAnswer(asked, timeout=60)]
     kinds = [part.WhichOneof("part") for part in parts]
@@ -79,12 +78,12 @@ async def test_streams_sources_then_text_then_the_complete_answer(stub: "TutorSe
     assert list(parts[0].sources.sources) == list(whole.sources)
 
 
-async def test_abstains_if_the_context_has_no_answer(stub: "TutorServiceAsyncStub") -> None:
+async def test_abstains_if_the_context_has_no_answer(stub: TutorServiceAsyncStub) -> None:
     response = await stub.GetLLMAnswer(request("Which king reigned in the middle ages?"), timeout=60)
     assert (response.mode, list(response.sources)) == (tutor_pb2.ANSWER_MODE_ABSTAINED, [])
 
 
-async def test_passages_that_may_help_are_sources_with_quotes(stub: "TutorServiceAsyncStub") -> None:
+async def test_passages_that_may_help_are_sources_with_quotes(stub: TutorServiceAsyncStub) -> None:
     response = await stub.GetLLMAnswer(request("Which king invented clocks in the middle ages?"), timeout=60)
     assert response.mode == tutor_pb2.ANSWER_MODE_ABSTAINED
     first = response.sources[0]
@@ -94,7 +93,7 @@ async def test_passages_that_may_help_are_sources_with_quotes(stub: "TutorServic
     assert [first.quote[mark.start : mark.end] for mark in first.marks] == [sentence]
 
 
-async def test_several_questions_get_parts_that_divide_the_sources(stub: "TutorServiceAsyncStub") -> None:
+async def test_several_questions_get_parts_that_divide_the_sources(stub: TutorServiceAsyncStub) -> None:
     questions = [QUERY, "Which king reigned in Hungary?", "Who handles client requests?"]
     response = await stub.GetLLMAnswer(request(" ".join(questions)), timeout=60)
     quoted, abstained = tutor_pb2.ANSWER_MODE_QUOTED, tutor_pb2.ANSWER_MODE_ABSTAINED
@@ -107,7 +106,7 @@ async def test_several_questions_get_parts_that_divide_the_sources(stub: "TutorS
     assert (response.mode, [source.material_id for source in response.sources]) == (quoted, ["M2", "M1"])
 
 
-async def test_abstains_without_a_context(stub: "TutorServiceAsyncStub") -> None:
+async def test_abstains_without_a_context(stub: TutorServiceAsyncStub) -> None:
     response = await stub.GetLLMAnswer(request(QUERY, ()), timeout=60)
     assert response.mode == tutor_pb2.ANSWER_MODE_ABSTAINED
 
@@ -122,7 +121,7 @@ async def test_free_answers_are_labelled(words: WordBackend) -> None:
     assert status.mode == tutor_pb2.ANSWER_MODE_FREE
 
 
-async def test_a_source_has_the_offsets_of_its_quote(stub: "TutorServiceAsyncStub") -> None:
+async def test_a_source_has_the_offsets_of_its_quote(stub: TutorServiceAsyncStub) -> None:
     material = f"{'🎓 ' * 50}{COURSE[1].text}"
     passage = replace(COURSE[1], offset=100)
     (source, *_) = (await stub.GetLLMAnswer(request(QUERY, [passage]), timeout=60)).sources
@@ -142,7 +141,7 @@ async def test_a_hint_has_neither_quotes_nor_generated_text(words: WordBackend) 
 
 
 async def test_the_policy_is_part_of_the_cache_key(
-    stub: "TutorServiceAsyncStub",
+    stub: TutorServiceAsyncStub,
 ) -> None:
     quoted = await stub.GetLLMAnswer(request(QUERY), timeout=60)
     asked = request(QUERY)
@@ -173,7 +172,7 @@ def of_a_later_release() -> tutor_pb2.GetLLMAnswerRequest:
     ids=lambda value: value if isinstance(value, str) else "",
 )
 async def test_an_invalid_field_is_rejected_by_name(
-    stub: "TutorServiceAsyncStub", bad: tutor_pb2.GetLLMAnswerRequest, field: str
+    stub: TutorServiceAsyncStub, bad: tutor_pb2.GetLLMAnswerRequest, field: str
 ) -> None:
     with pytest.raises(grpc.aio.AioRpcError) as refused:
         await stub.GetLLMAnswer(bad, timeout=60)
@@ -185,7 +184,7 @@ async def test_an_invalid_field_is_rejected_by_name(
 
 
 async def test_a_repeated_query_is_answered_from_the_cache(
-    stub: "TutorServiceAsyncStub", words: WordBackend
+    stub: TutorServiceAsyncStub, words: WordBackend
 ) -> None:
     first = await stub.GetLLMAnswer(request(QUERY), timeout=60)
     paid = words.asked

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from random import Random
-from typing import TypeVar
 
 from tests.lms_cluster.classroom.standing_model.facts import HOUR, Task
 from tests.lms_cluster.classroom.standing_model.model import due_date
@@ -12,10 +11,9 @@ from tests.lms_cluster.classroom.standing_model.run import Run, Skipped
 from tests.lms_cluster.course import START_MS
 
 SECTIONS = ("Red", "Blue")
-T = TypeVar("T")
 
 
-def one_of(random: Random, options: Iterable[T]) -> T:
+def one_of[T](random: Random, options: Iterable[T]) -> T:
     """Raises Skipped if there is none."""
     listed = list(options)
     if not listed:
