@@ -90,10 +90,7 @@ def _web_url(url: str) -> str:
 def _zone(name: str) -> ZoneInfo:
     try:
         return ZoneInfo(name)
-    except ZoneInfoNotFoundError as error:
-        raise ValueError(error.args[0]) from None
-    except OSError:
-        # For example "Europe", which is a folder.
+    except ZoneInfoNotFoundError, OSError:
         raise ValueError(f"{name} is not a time zone") from None
 
 

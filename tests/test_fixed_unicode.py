@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import hashlib
 import json
-import re
-import sys
-import unicodedata
+import os
+import shutil
+import subprocess
 from collections.abc import Callable
 from functools import partial
 
@@ -14,7 +14,10 @@ import pytest
 
 from protos.shared import fixed_unicode
 
-PROPERTIES: dict[str, Callable[[str], bool]] = {
+OLD_PYTHON = shutil.which("python3.11", path=os.defpath)
+PRINT_TABLES = r"""
+import json, re, sys, unicodedata
+PROPERTIES = {
     "assigned": lambda each: unicodedata.category(each) != "Cn",
     "alnum": str.isalnum,
     "alpha": str.isalpha,
@@ -25,6 +28,13 @@ PROPERTIES: dict[str, Callable[[str], bool]] = {
     "cased": lambda each: f"{each}Σ".lower().endswith("ς"),
     "ignorable": lambda each: f"{each}Σ".lower()[-1] != f"a{each}Σ".lower()[-1],
 }
+found = {}
+for name, has_it in PROPERTIES.items():
+    runs = re.finditer(b"\1+", bytes(map(has_it, map(chr, range(sys.maxunicode + 1)))))
+    found[name] = "".join(f"{re.escape(chr(run.start()))}-{re.escape(chr(run.end() - 1))}" for run in runs)
+print(json.dumps(found))
+"""
+"""On Python 3.11, this program prints the content of fixed_unicode.json."""
 FUNCTIONS: list[Callable[[str], object]] = [
     fixed_unicode.casefold,
     fixed_unicode.lower,
@@ -53,21 +63,11 @@ CHANGED_LATER = [
 """These are new, or have other properties, in later versions of Unicode."""
 
 
-def tables() -> dict[str, str]:
-    """The content of fixed_unicode.json, if this runs on Python 3.11."""
-    found = {}
-    for name, has_it in PROPERTIES.items():
-        runs = re.finditer(b"\1+", bytes(map(has_it, map(chr, range(sys.maxunicode + 1)))))
-        found[name] = "".join(
-            f"{re.escape(chr(run.start()))}-{re.escape(chr(run.end() - 1))}" for run in runs
-        )
-    return found
-
-
 @pytest.mark.long
-@pytest.mark.skipif(unicodedata.unidata_version != "14.0.0", reason="needs Python 3.11")
+@pytest.mark.skipif(not OLD_PYTHON, reason="needs python3.11")
 def test_the_tables_are_those_of_python_3_11() -> None:
-    assert json.loads(fixed_unicode.TABLES_FILE.read_text()) == tables()
+    printed = subprocess.check_output([OLD_PYTHON, "-I", "-c", PRINT_TABLES])
+    assert json.loads(fixed_unicode.TABLES_FILE.read_text()) == json.loads(printed)
 
 
 def digest_of_results(step: int) -> str:
@@ -90,7 +90,7 @@ def digest_of_results(step: int) -> str:
 def test_the_results_are_those_of_python_3_11(step: int, digest: str) -> None:
     assert digest_of_results(step) == digest
     with fixed_unicode.enabled(False):
-        assert (digest_of_results(step) == digest) == (unicodedata.unidata_version == "14.0.0")
+        assert digest_of_results(step) != digest
 
 
 @pytest.mark.parametrize("pattern", [r"\W+", r"[^\W\d]", r"\D", r"a\B", r"(?i)a"])

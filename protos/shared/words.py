@@ -6,7 +6,8 @@ import re
 import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from os.path import commonprefix
+from itertools import takewhile
+from operator import eq
 
 _WORD = re.compile(r"<[a-z]+>|\d+(?:[.,:/-]\d+)*|[^\W\d_]+(?:['’`´][^\W\d_]{1,2}\b)?|\n|\S")
 _PLAIN = str.maketrans({"'": "", "’": "", "`": "", "´": "", "ä": "ae", "ö": "oe", "ü": "ue"})
@@ -84,8 +85,13 @@ def is_typo(typed: str, word: str) -> bool:
     too many other words are so near."""
     if len(word) < 5 or len(typed) < 4 or abs(len(typed) - len(word)) > 1 or typed[0] != word[0]:
         return False
-    same = len(commonprefix((typed, word)))  # noqa: RUF071  (they are no paths)
+    same = common_beginning(typed, word)
     return typed == word or word[same:] in one_edit_away(typed[same:], word[same : same + 1])
+
+
+def common_beginning(first: str, second: str) -> int:
+    """The number of characters with which both begin."""
+    return sum(takewhile(bool, map(eq, first, second, strict=False)))
 
 
 def is_slip(typed: str, word: str) -> bool:

@@ -63,7 +63,7 @@ def test_a_folder_of_time_zones_is_none_and_the_file_is_no_folder(tmp_path: Path
 def test_an_unknown_time_zone_is_not_said_to_be_missing(tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(GOOD.replace("Asia/Kolkata", "Mars/Olympus"))
-    with pytest.raises(ConfigError, match=r"No time zone found with key Mars/Olympus$"):
+    with pytest.raises(ConfigError, match=r"Mars/Olympus is not a time zone$"):
         config.from_file(path)
 
 

@@ -22,6 +22,7 @@ def _any_disk(monkeypatch) -> None:
 
 async def convert(calls: list[str], text: str, folder: Path) -> Path:
     calls.append(text)
+    await asyncio.sleep(0)  # the other requests arrive while LibreOffice works
     (result := folder / "result").write_text(text)
     return result
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import shutil
+import subprocess
 from contextlib import nullcontext
 from pathlib import Path
 
@@ -241,6 +242,39 @@ def test_the_first_release_stays_while_it_is_the_way_back(
     (tmp_path / "later").rename(first / "releases/2")
     server.run("finish", "2")
     assert not (first / "lib").exists() and (first / "releases/1/lib").exists()
+
+
+@pytest.mark.parametrize(
+    ("versions", "chosen"),
+    [
+        ({"a/python3": "3.13", "b/python3.15": "3.15"}, "b/python3.15"),
+        ({"a/python3": "3.11", "b/python3": "3.16"}, "b/python3"),
+        ({"a/python3": "3.16", "b/python3.15": "3.15"}, "b/python3.15"),
+        ({"home/python3.15": "3.15", "b/python3.15": "3.15"}, "b/python3.15"),
+        ({"home/python3.15": "3.15", "a/python3.15": "a link to it"}, None),
+        ({"a/python3": "3.14"}, None),
+    ],
+)
+def test_a_server_uses_a_new_python_that_its_services_can_read(tmp_path: Path, versions, chosen) -> None:
+    for folder in (folders := [tmp_path / name for name in ("home", "a", "b")]):
+        folder.mkdir()
+    (tmp_path / "b/readlink").symlink_to(shutil.which("readlink"))
+    for name, version in versions.items():
+        if "link" in version:
+            (tmp_path / name).symlink_to(tmp_path / "home/python3.15")
+        else:
+            (tmp_path / name).write_text(f"#!/bin/sh\necho Python {version}.1")
+            (tmp_path / name).chmod(0o700)
+    steps = remote.STEPS.with_name("python.sh").read_text().replace("/(root|home)/", f"{tmp_path}/home/")
+    found = subprocess.run(
+        [shutil.which("bash"), "-euc", f"{steps}\nserver_python"],
+        env={"PATH": ":".join(map(str, folders))},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert (found.returncode, found.stdout) == ((0, f"{tmp_path / chosen}\n") if chosen else (1, ""))
+    assert ("needs Python 3.15" in found.stderr) == (not chosen)
 
 
 @pytest.mark.skipif(not shutil.which("shellcheck"), reason="needs shellcheck")

@@ -134,9 +134,9 @@ class SimulatedLoop(asyncio.BaseEventLoop):
         self._tasks.clear()
 
     def _remembered_task[Result](
-        self, loop: AbstractEventLoop, work: Coroutine[Any, Any, Result], context: Context | None = None
+        self, loop: AbstractEventLoop, work: Coroutine[Any, Any, Result], **options: Any
     ) -> Task[Result]:
-        task = Task(work, loop=loop, context=context)
+        task = Task(work, loop=loop, **options)
         self._tasks.append(task)
         if len(self._tasks) > 4096:
             self._tasks = [task for task in self._tasks if not task.done()]

@@ -140,8 +140,9 @@ def launch(folder: Path, command: str, python: str) -> subprocess.CompletedProce
     """Runs a copy of cluster.sh on a Mac with an Intel processor. `python` is the script in its place."""
     for name in ("pyproject.toml", "constraints.txt"):
         shutil.copy(ROOT / name, folder)
-    for name in ("uname", ".venv/bin/pip", ".venv/bin/python"):
-        script(folder / name, "echo Darwin x86_64" if name == "uname" else python)
+    script(folder / "uname", "echo Darwin x86_64")
+    for name in ("pip", "python"):
+        script(folder / ".venv/bin" / name, f'[ "$1" != --version ] || exec echo Python 3.15.0\n{python}')
     environment = {"PATH": f"{folder}:{os.environ['PATH']}", "BASH_COMPAT": "3.2"}
     launcher = shutil.copy(ROOT / "cluster.sh", folder)
     return subprocess.run([launcher, command], env=environment, capture_output=True, text=True, check=False)
@@ -169,14 +170,43 @@ def test_the_launcher_says_what_cannot_be_installed(tmp_path: Path) -> None:
     ("versions", "chosen", "is_pinned"),
     [
         ({"python3": "3.99"}, "3.99", False),
-        ({"python3": "3.99", "python3.12": "3.12"}, "3.12", True),
+        ({"python3": "3.99", "python3.15": "3.15"}, "3.15", True),
         ({"python3": "3.9", "python3.99": "3.99"}, "3.99", False),
-        ({"python3": "3.11", "python3.12": "3.12"}, "3.11", True),
+        ({"python3": "3.14", "python3.15": "3.15"}, "3.15", True),
+        ({"python3": "3.15", "../.venv/bin/python": "3.11", "../.venv/bin/pip": "3.11"}, "3.15", True),
     ],
 )
 def test_the_launcher_prefers_a_python_for_which_the_pins_exist(
     tmp_path: Path, versions: dict[str, str], chosen: str, is_pinned: bool
 ) -> None:
+    installed, started = launch_with(tmp_path, versions).stdout.splitlines()
+    assert started == f"{chosen} -m demo demo"
+    assert ("constraints.txt" in installed) == is_pinned
+
+
+def test_the_launcher_refuses_an_older_python_and_keeps_its_environment(tmp_path: Path) -> None:
+    refused = launch_with(
+        tmp_path, {"python3": "3.14", "../.venv/bin/python": "3.11", "../.venv/bin/pip": "3.11"}
+    )
+    assert (refused.returncode, refused.stdout) == (1, "")
+    assert "needs Python 3.15 or newer" in refused.stderr
+    assert "3.11" in (tmp_path / ".venv/bin/python").read_text()
+
+
+def test_all_files_require_the_same_python() -> None:
+    version = (ROOT / ".python-version").read_text().strip()
+    minor = version.removeprefix("3.")
+    for name, text in {
+        "pyproject.toml": f'requires-python = ">={version}"',
+        "cluster.sh": f"\nMINOR={minor}\n",
+        "lms_cluster/lmsctl/deploy/python.sh": f"\nSERVER_MINOR={minor}\n",
+        "lms_cluster/lmsctl/templates/Dockerfile": f"FROM python:{version}-slim",
+    }.items():
+        assert text in (ROOT / name).read_text(), name
+
+
+def launch_with(tmp_path: Path, versions: dict[str, str]) -> subprocess.CompletedProcess[str]:
+    """Runs a copy of cluster.sh with only these Pythons, given by their paths from the folder on the PATH."""
     for name, version in versions.items():
         script(
             tmp_path / "bin" / name,
@@ -188,12 +218,10 @@ def test_the_launcher_prefers_a_python_for_which_the_pins_exist(
         (tmp_path / "bin" / tool).symlink_to(str(shutil.which(tool)))
     for name in ("pyproject.toml", "constraints.txt", "cluster.sh"):
         shutil.copy(ROOT / name, tmp_path)
-    output = subprocess.check_output(
-        [tmp_path / "cluster.sh", "demo"], env={"PATH": tmp_path / "bin"}, text=True
+    command = [tmp_path / "cluster.sh", "demo"]
+    return subprocess.run(
+        command, env={"PATH": tmp_path / "bin"}, capture_output=True, text=True, check=False
     )
-    installed, started = output.splitlines()
-    assert started == f"{chosen} -m demo demo"
-    assert ("constraints.txt" in installed) == is_pinned
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
-from os.path import commonprefix
 
 from bot.arguments.sections import sections_called
 from bot.core.date_reader import WEEKDAYS
@@ -15,6 +14,7 @@ from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
 from protos.shared.person_names import without_possessive
 from protos.shared.words import (
     LINKING_WORDS,
+    common_beginning,
     content_words,
     is_slip,
     is_typo,
@@ -50,7 +50,7 @@ def _resembles(typed: str, word: str) -> bool:
     if word in WEEKDAYS and (day := typed.removesuffix("s")) in WEEKDAYS:
         return WEEKDAYS[day] == WEEKDAYS[word]
     is_compound = typed.startswith(word) and typed[len(word) :].removeprefix("s") in KINDS
-    shared = len(commonprefix((typed, word)))  # noqa: RUF071  (they are no paths)
+    shared = common_beginning(typed, word)
     is_other_form = shared >= max(_COMMON_BEGINNING_MIN, len(typed) - 3)
     return word.startswith(typed) or is_slip(typed, word) or is_compound or is_other_form
 

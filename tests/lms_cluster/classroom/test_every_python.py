@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from pathlib import Path
 
 import pytest
@@ -97,13 +96,3 @@ def test_a_new_capital_does_not_make_two_names_equal(course: Course) -> None:
         for name in (NEW_CAPITAL, ITS_SMALL_LETTER)
     ]
     course.accepted("grace", set_grade_weights=lms.NewGradeWeights(groups=groups))
-
-
-def test_no_pattern_repeats_a_group_possessively() -> None:
-    """Python 3.11.2, which Debian 12 has, matches these wrongly. Write `(?>(?:…)*)` instead."""
-    root = Path(__file__).parents[3]
-    packages = "bot", "documents", "lms_cluster", "protos", "storage", "tutor"
-    files = [path for name in packages for path in (root / name).rglob("*.py") if "_pb2" not in path.name]
-    assert files
-    possessive = re.compile(r"(?<!\\)\)([*+?]|\{[\d,]+\})\+")
-    assert [path for path in files if possessive.search(path.read_text("utf-8"))] == []
