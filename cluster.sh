@@ -79,7 +79,7 @@ create_environment() {
     [ "$VENV" = .venv ] || clear= # a server's folder may have other files
     for python in ${SERVER_PYTHON:-$(find_pythons)}; do
         echo "creating the virtual environment in $VENV with $("$python" --version) …" >&2
-        # --clear: a failed attempt leaves links to its interpreter.
+        rm -f "$VENV"/bin/python{,3} # venv would keep these links to another interpreter
         if output=$("$python" -m venv $clear "$VENV" 2>&1); then
             return
         fi

@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 import httpx
 
 from protos.shared.logs import keep_only_warnings_of
+from protos.shared.tls_certificate import client_context
 from protos.shared.web_addresses import is_loopback
 
 RESPONSE_BYTES_MAX: Final = 256 * 1024
@@ -44,7 +45,7 @@ class OutsideClient:
         """Each request may take `seconds`. A server on loopback is called without the proxy."""
         self._uses_proxy = not is_loopback(urlsplit(server_url).hostname or "")
         self._seconds = seconds
-        self._tls = ssl.create_default_context()
+        self._tls = client_context()
         self._http: httpx.AsyncClient | None = None
         self.certificate_expires: float | None = None
         """That of the latest response over https, in Unix seconds."""

@@ -20,6 +20,16 @@ def side_files(database: Path) -> list[Path]:
     return [database.with_name(database.name + suffix) for suffix in ("-wal", "-shm", "-journal")]
 
 
+def exists(path: Path) -> bool:
+    """Raises OSError where Path.exists returns False: a file on a failing disk, or in a folder that we
+    may not read, must not count as missing."""
+    try:
+        path.stat()
+    except FileNotFoundError, NotADirectoryError:
+        return False
+    return True
+
+
 def remove(files: Iterable[Path]) -> None:
     """Delete those of the files that exist."""
     for file in files:
@@ -47,7 +57,7 @@ def create_private(database: Path) -> None:
 
     Side files that are left of an earlier database of that name are deleted. Raises OSError.
     """
-    if not database.exists():
+    if not exists(database):
         remove(side_files(database))
         database.touch(mode=0o600)
 

@@ -15,7 +15,7 @@ from peewee import DatabaseError, SqliteDatabase
 from raft import ClusterId, EntryKind, HardState, Index, Membership, NodeId, Snapshot, Term
 from storage.backups.chunk_rows import external_chunks
 from storage.chunk_folder import ChunkFolder
-from storage.files import FILES_FOLDER, side_files
+from storage.files import FILES_FOLDER, exists, side_files
 from storage.log.reader import LogBase, LogHead
 from storage.log.schema import SELECT_ENTRIES, entry_crc
 from storage.sqlite import connection, schema_version
@@ -255,8 +255,8 @@ def opened_unchanged(path: Path) -> Iterator[SqliteDatabase]:
     if the file is missing."""
     path.stat()
     log, shared_memory, _ = side_files(path)
-    is_at_rest = not log.exists() or log.stat().st_size == 0
-    had_shared_memory = shared_memory.exists()
+    is_at_rest = not exists(log) or log.stat().st_size == 0
+    had_shared_memory = exists(shared_memory)
     flags = "immutable=1" if is_at_rest else "mode=ro"
     database = connection(f"{path.absolute().as_uri()}?{flags}", {}, uri=True)
     try:
@@ -270,7 +270,7 @@ def opened_unchanged(path: Path) -> Iterator[SqliteDatabase]:
 
 def file_sizes(path: Path) -> dict[str, int]:
     """The sizes of the database and its side files, by name."""
-    return {file.name: file.stat().st_size for file in (path, *side_files(path)) if file.exists()}
+    return {file.name: file.stat().st_size for file in (path, *side_files(path)) if exists(file)}
 
 
 def single_row(database: SqliteDatabase, table: str) -> dict[str, Any] | None:

@@ -26,7 +26,7 @@ from raft import (
 from storage.backups.reading import Backup
 from storage.chunk_folder import ChunkFolder
 from storage.errors import storage_errors
-from storage.files import FILES_FOLDER, LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, side_files, sync
+from storage.files import FILES_FOLDER, LOG_FILE, SNAPSHOT_FOLDER, STATE_FILE, exists, side_files, sync
 from storage.integrity import load_verified_progress
 from storage.log.store import SqliteLogStore, new_cluster_id
 from storage.snapshots import finish_replacement, read_snapshot, stage_replacement
@@ -57,7 +57,7 @@ def restore_backup(
     there is a log or a state, SnapshotDamaged, StorageFailed.
     """
     for path in (log, state):
-        if path.exists():
+        if exists(path):
             raise FileExistsError(f"{path} exists already. Restore a backup into an empty folder")
     copy = state.with_name(state.name + ".restoring")
     source = Backup(backup)
@@ -92,7 +92,7 @@ def _restore_contents(backup: Backup, folder: ChunkFolder) -> list[bytes]:
     """Returns the chunks that are missing. Those of an earlier attempt count, also from another backup. The
     node moves inline contents out by itself."""
     sizes = backup.external_chunks()
-    _require_room(folder.path.parent, sum(sizes[key] for key in sizes if not folder.path_of(key).exists()))
+    _require_room(folder.path.parent, sum(sizes[key] for key in sizes if not exists(folder.path_of(key))))
     missing: list[bytes] = []
     for keys in chunked(sizes, _CHUNKS_A_WRITE):
         chunks = {key: data for key in keys if (data := backup.read(key) or folder.read(key))}
@@ -165,7 +165,7 @@ def quarantine(folder: Path) -> Path:
     aside.mkdir(mode=0o700)
     log, state = folder / LOG_FILE, folder / STATE_FILE
     for path in (log, *side_files(log), state, *side_files(state), folder / SNAPSHOT_FOLDER):
-        if path.exists():
+        if exists(path):
             path.rename(aside / path.name)
             sync(folder)
     sync(aside)

@@ -25,7 +25,7 @@ from google_crc32c import extend
 from peewee import SqliteDatabase
 
 from raft import Snapshot, SnapshotDamaged, StorageFailed
-from storage.files import remove, replace_durably, side_files, sync
+from storage.files import exists, remove, replace_durably, side_files, sync
 from storage.integrity import load_verified_progress, verify_in_steps
 from storage.sqlite import connection, schema_version
 from storage.state.connection import bound_to, open_database
@@ -166,7 +166,7 @@ def stage_replacement(source: Path, database: Path) -> None:
 def finish_replacement(database: Path) -> None:
     """Step 2, if step 1 was done. Call this before opening the database. Raises OSError."""
     staged = _staged(database)
-    if staged.exists():
+    if exists(staged):
         remove(side_files(database))
         # The deletion must be durable before the new file gets the name.
         sync(database.parent)

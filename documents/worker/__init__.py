@@ -234,7 +234,8 @@ class _OnlyValues(pickle.Unpickler):
     """A worker has read the file, so its response must not call any function."""
 
     def find_class(self, module: str, name: str) -> type:
-        found = getattr(sys.modules.get(module), name, None)
+        # getattr would load a lazy import.
+        found = vars(sys.modules[module]).get(name) if sys.modules.get(module) else None
         is_ours = module.startswith(("documents.", "bot."))
         if isinstance(found, type) and (
             found is Counter or (is_ours and (is_dataclass(found) or issubclass(found, Enum)))

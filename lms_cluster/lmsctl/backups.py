@@ -29,7 +29,7 @@ from storage.backups.reading import Backup, ContentsMissing
 from storage.backups.single_file import FilesDamaged, write_single_file
 from storage.backups.source import FilesDeleted
 from storage.backups.workspace import workspace
-from storage.files import older_ones, replace_durably, sync
+from storage.files import exists, older_ones, replace_durably, sync
 
 BACKUP_SECONDS: Final = 3600.0
 BACKUPS: Final = f"classroom-{'[0-9]' * 8}-{'[0-9]' * 6}"
@@ -123,14 +123,14 @@ def _target(arguments: argparse.Namespace) -> Path:
         raise CommandFailed("--keep needs a folder, and at least 1")
     if is_folder:
         name = "classroom-%Y%m%d-%H%M%S" + ("" if arguments.incremental else ".db")
-        if (path / datetime.now(UTC).strftime(name)).exists():
+        if exists(path / datetime.now(UTC).strftime(name)):
             time.sleep(1 - time.time() % 1)
         path /= datetime.now(UTC).strftime(name)
     try:
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     except OSError as error:
         raise CommandFailed(f"the folder {path.parent} cannot be created: {error.strerror}") from None
-    if path.exists() or path.is_symlink():  # a link may lead to a disk that is not mounted
+    if exists(path) or path.is_symlink():  # a link may lead to a disk that is not mounted
         raise CommandFailed(f"{path} already exists; nothing was changed")
     return path
 
@@ -220,8 +220,8 @@ def backup_source(views: Views) -> str | None:
 
 
 def find_backup(path: Path) -> Backup:
-    """Raises CommandFailed."""
-    if (backup := Backup(path)).database.is_file():
+    """Raises CommandFailed, OSError."""
+    if exists((backup := Backup(path)).database) and backup.database.is_file():
         return backup
     if newest := max(path.glob(f"{BACKUPS}*"), default=None):
         raise CommandFailed(f"name one of the backups in {path}. The newest is {newest}")

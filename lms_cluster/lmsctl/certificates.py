@@ -18,7 +18,7 @@ from cryptography.x509.oid import NameOID
 from lms_cluster.config import CLUSTER_FILE, ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from protos.shared.tls import AUTHORITY, CLIENT, RESERVED_NAMES, RUNNER, TUTOR
-from storage.files import write_atomically
+from storage.files import exists, write_atomically
 
 TLS_FOLDER: Final = "tls"
 AUTHORITY_LIFETIME: Final = timedelta(days=3650)
@@ -58,11 +58,11 @@ def write_certificates(folder: Path, config: ClusterConfig) -> Path:
     target = config.tls or folder / TLS_FOLDER
     target.mkdir(mode=0o700, exist_ok=True)
     key_file, certificate_file = authority_key_file(folder), target / f"{AUTHORITY}.crt"
-    if certificate_file.exists():
-        if not key_file.exists():
+    if exists(certificate_file):
+        if not exists(key_file):
             raise CommandFailed(f"{key_file} is missing: only this key can renew the certificates")
         key, issuer = _read_authority(key_file, certificate_file)
-    elif key_file.exists():
+    elif exists(key_file):
         raise CommandFailed(f"{key_file} belongs to another cluster. Move it away, or use another folder")
     else:
         # Of several authorities in one ca.crt, TLS tries only the first with the right name.

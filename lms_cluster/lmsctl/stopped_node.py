@@ -21,7 +21,7 @@ from lms_cluster.operator_client import OperatorClient, leader_of
 from protos.command_pb2 import Command
 from raft import EntryKind, Membership, Snapshot, SnapshotDamaged
 from storage.backups.reading import ContentsMissing
-from storage.files import FILES_FOLDER, LOG_FILE, STATE_FILE
+from storage.files import FILES_FOLDER, LOG_FILE, STATE_FILE, exists
 from storage.inspection import (
     FoundEntry,
     LogReport,
@@ -217,11 +217,11 @@ def _shown(name: str, value: object) -> str:
 def _inspect(arguments: argparse.Namespace) -> None:
     """Raises CommandFailed if something is damaged, DataDirError, OSError."""
     log, state = arguments.folder / LOG_FILE, arguments.folder / STATE_FILE
-    if not log.exists() and not state.exists():
+    if not exists(log) and not exists(state):
         raise CommandFailed(f"{arguments.folder} has no data of a node")
     with DataDir(arguments.folder):
-        damaged = [path.name for path in (log, state) if path.exists() and _show(path, arguments)]
-        if state.exists() and STATE_FILE not in damaged and _show_files(state):
+        damaged = [path.name for path in (log, state) if exists(path) and _show(path, arguments)]
+        if exists(state) and STATE_FILE not in damaged and _show_files(state):
             damaged.append(f"{FILES_FOLDER}/")
     if damaged:
         raise CommandFailed(f"{' and '.join(damaged)} {'is' if len(damaged) == 1 else 'are'} damaged")

@@ -19,6 +19,7 @@ from lms_cluster.mail.problems import ServerProblem, server_problem
 from lms_cluster.mail.replies import CLOSING, Reply, Step
 from lms_cluster.mail_causes import Cause
 from protos.lms_pb2 import Text
+from protos.shared.tls_certificate import client_context
 
 STEP_SECONDS: Final = 60.0
 """For the connection, and for each mail."""
@@ -252,7 +253,7 @@ def _own_name(web_url: str) -> str:
 def _tls_context(config: MailConfig) -> ssl.SSLContext:
     """Raises ConfigError."""
     try:
-        return ssl.create_default_context(cafile=config.ca_file)
+        return client_context(config.ca_file)
     except OSError as error:
         why = "expected certificates in PEM format" if isinstance(error, ssl.SSLError) else error.strerror
         raise ConfigError(f"{config.ca_file}: {why}") from None

@@ -21,7 +21,7 @@ from protos.shared.logs import Logger
 from raft import Entry, Membership, Snapshot
 from raft.runtime.node_task import complete_install
 from storage.errors import LogCorrupted, StateCorrupted
-from storage.files import LOG_FILE, STATE_FILE
+from storage.files import LOG_FILE, STATE_FILE, exists
 from storage.log.store import SqliteLogStore
 from storage.recovery import force_membership, restore_backup
 from storage.state.classroom import Classroom
@@ -121,7 +121,7 @@ def recover_alone(config: ClusterConfig, node_id: str, *, resets_passwords: bool
     Raises ConfigError, DataDirError, StorageFailed."""
     own = config.node(node_id)
     with _left_to_node(config, own.data), DataDir(own.data):
-        if not (own.data / LOG_FILE).exists():
+        if not exists(own.data / LOG_FILE):
             raise DataDirError(f"{own.data} has no data of a node")
         store, classroom = open_databases(own)
         with closing(store), closing(classroom):
@@ -163,12 +163,12 @@ def _founding(config: ClusterConfig, node_id: str, if_used: str) -> Iterator[Pat
     advice `if_used`."""
     path = config.node(node_id).data
     with _left_to_node(config, path), DataDir(path):
-        if (path / LOG_FILE).exists() and _is_unused(path):
+        if exists(path / LOG_FILE) and _is_unused(path):
             # The node was started before its cluster existed.
             for file in (LOG_FILE, STATE_FILE):
                 for part in path.glob(f"{file}*"):
                     part.unlink()
-        if (path / LOG_FILE).exists() or (path / STATE_FILE).exists():
+        if exists(path / LOG_FILE) or exists(path / STATE_FILE):
             raise DataDirError(f"{path} is not empty. {if_used} and run the command again")
         yield path
         # A founder that starts late must not put the new cluster on the rules of the first release.
@@ -180,11 +180,11 @@ def _founding(config: ClusterConfig, node_id: str, if_used: str) -> Iterator[Pat
 def _left_to_node(config: ClusterConfig, folder: Path) -> Iterator[None]:
     """What root writes into the data folder goes to the node's user, also after a failure. That user owns the
     cluster's secret, which nobody else may read."""
-    new_parents = [parent for parent in folder.parents if not parent.exists()]
+    new_parents = [parent for parent in folder.parents if not exists(parent)]
     try:
         yield
     finally:
-        if os.geteuid() == 0 and config.secret_file.exists() and folder.is_dir():
+        if os.geteuid() == 0 and exists(config.secret_file) and folder.is_dir():
             secret = config.secret_file.stat()
             if secret.st_uid:
                 for path in (*new_parents, folder, *folder.rglob("*")):
@@ -197,7 +197,7 @@ def _is_unused(folder: Path) -> bool:
         hard_state = store.hard_state()
         if hard_state.synced or hard_state.term or store.last_index():
             return False
-    if not (folder / STATE_FILE).exists():
+    if not exists(folder / STATE_FILE):
         return True
     with closing(Classroom(folder / STATE_FILE, apply_command)) as classroom:
         return not classroom.applied().index

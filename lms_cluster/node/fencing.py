@@ -22,7 +22,7 @@ from protos.shared.replaced_clusters import PROOF_HEADER
 from raft import ClusterId
 from raft.runtime.grpc_transport import PeerTransport
 from raft.runtime.secret import ClusterSecret
-from storage.files import replace_durably
+from storage.files import exists, replace_durably
 
 REPLACED_FILE = "replaced"
 """Has the numbers of the replaced ids, so the node also refuses to start while the others are down."""
@@ -43,7 +43,7 @@ class Fence:
 
     def __post_init__(self) -> None:
         self._file = self.own.data / REPLACED_FILE
-        self._is_replaced = self._file.exists() and self.cluster_id().is_among(
+        self._is_replaced = exists(self._file) and self.cluster_id().is_among(
             self._file.read_text("ascii").split()
         )
 
@@ -88,7 +88,7 @@ class Fence:
         the recovered node has no writes to lose, so it is the one that stops. It remembers that, because a
         service would restart it until the others have an election."""
         unstarted = self.own.data / RECOVERED_FILE
-        if not unstarted.exists():
+        if not exists(unstarted):
             return
         if leaders := [peer.leader_id for peer in peers if peer.leader_id and self.is_old(peer)]:
             unstarted.write_text(leaders[0], "ascii")

@@ -19,6 +19,7 @@ from google.protobuf.json_format import MessageToDict, ParseDict, ParseError
 
 from protos.lms_pb2 import Incident
 from raft import PeerProgress, ProgressState, Role, Status
+from storage.files import exists
 
 FILES: Final = ("incidents.1.jsonl", "incidents.jsonl")
 """The older one first."""
@@ -88,7 +89,7 @@ def read_incidents(folder: Path, until_ms: int = 0) -> list[Incident]:
 
 
 def _parse(file: Path) -> Iterator[Incident]:
-    if not file.exists():
+    if not exists(file):
         return
     for line in file.read_bytes().splitlines():
         # Cut off, empty or corrupted.

@@ -93,7 +93,7 @@ from raft.runtime.raft_node import RaftNode, TransferFailed
 from raft.runtime.secret import ClusterSecret
 from raft.runtime.server import RaftServicer
 from storage.errors import StateCorrupted
-from storage.files import SNAPSHOT_FOLDER
+from storage.files import SNAPSHOT_FOLDER, exists
 from storage.state.classroom import Classroom
 
 ADMIN = "lms.v1.AdminService"
@@ -194,7 +194,7 @@ class Node:
         self._raft_node.on_status = StatusRecorder(self._incidents).update
         joining_file = own.data / JOINING_FILE
         self._joining: ClusterJoin | None = None
-        if join or joining_file.exists():
+        if join or exists(joining_file):
             self._joining = ClusterJoin(
                 node_id,
                 own.address,

@@ -18,6 +18,7 @@ from lms_cluster.node.replication import Reader
 from protos.shared.logs import Logger
 from raft import Index
 from raft.runtime.raft_node import RaftNode
+from storage.files import exists
 from storage.log.store import SqliteLogStore
 from storage.recovery import delete_quarantines
 from storage.state.classroom import Classroom
@@ -53,7 +54,7 @@ class Purger:
 
     async def run(self) -> None:
         file = self.folder / PURGED_FILE
-        purged = file.read_bytes() if file.exists() else b"0"
+        purged = file.read_bytes() if exists(file) else b"0"
         while True:
             erasure = self._last_erasure()
             if b"%d" % erasure == purged:

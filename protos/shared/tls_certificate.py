@@ -7,6 +7,7 @@ import time
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
+lazy import ssl
 
 lazy from cryptography import x509
 lazy from cryptography.exceptions import InvalidSignature
@@ -141,3 +142,13 @@ def _has_signed(authority: x509.Certificate, certificate: x509.Certificate) -> b
     except InvalidSignature, TypeError, ValueError:
         return False
     return True
+
+
+def client_context(ca_file: Path | None = None) -> ssl.SSLContext:
+    """For a server outside the cluster. Without `ca_file`, the system's authorities count. Raises OSError.
+
+    It verifies the chain, the dates and the name. Python's default would also refuse an authority without the
+    extension for key usage, which `openssl req -x509` does not add."""
+    context = ssl.create_default_context(cafile=ca_file)
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    return context

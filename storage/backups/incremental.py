@@ -18,7 +18,7 @@ from storage.backups.chunk_rows import external_chunks, in_fetching_order
 from storage.backups.packs import DAMAGE_MARK, Pack, PackReader, read_index, write_index, write_pack
 from storage.backups.source import RequireRoom, Source, fetch, with_snapshot
 from storage.errors import storage_errors
-from storage.files import STATE_FILE, remove, replace_durably, sync
+from storage.files import STATE_FILE, exists, remove, replace_durably, sync
 from storage.inspection import opened_unchanged
 
 PACK_CHUNKS: Final = 64
@@ -50,7 +50,7 @@ class IncrementalBackup:
     def __post_init__(self) -> None:
         self._packs: dict[str, Pack] = {}
         self._written = Written()
-        self._marks = [mark for each in self.earlier if (mark := each / DAMAGE_MARK).exists()]
+        self._marks = [mark for each in self.earlier if exists(mark := each / DAMAGE_MARK)]
 
     def write(self) -> Written:
         """Raises FilesDeleted, OSError, StorageFailed. The caller then deletes the folder."""
@@ -119,7 +119,7 @@ class IncrementalBackup:
             return None
         repaired, link = self._add_pack(chunks), self.folder / "link"
         for backup in self.earlier:
-            if backup == self.earlier[0] or (backup / pack.name).exists():
+            if backup == self.earlier[0] or exists(backup / pack.name):
                 with suppress(OSError):  # a write-protected backup must not stop the new one
                     link.hardlink_to(self.folder / pack.name)
                     replace_durably(link, backup / pack.name)

@@ -32,7 +32,7 @@ from raft import (
     Term,
 )
 from storage.errors import explain, storage_errors
-from storage.files import create_private, remove, replace_durably, side_files
+from storage.files import create_private, exists, remove, replace_durably, side_files
 from storage.log.reader import LogBase, LogHead, LogReader, RowMissing
 from storage.log.schema import (
     CHAIN_START,
@@ -121,7 +121,7 @@ class SqliteLogStore:
     ) -> SqliteLogStore:
         """Create the log of a first member of a cluster that starts with the state of `base`. Members with
         another `digest` of that state are refused."""
-        if path.exists():
+        if exists(path):
             raise FileExistsError(f"{path} exists already: this node belongs to a cluster")
         unfinished = path.with_name(path.name + ".founding")
         try:

@@ -17,6 +17,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import BinaryIO, Final
 
+from storage.files import exists
+
 _HEADER: Final = struct.Struct(">8I")
 """Magic, version, page size, checkpoints, two salts, two checksums."""
 _FRAME: Final = struct.Struct(">6I")
@@ -43,7 +45,7 @@ def find_lost_frame(database: Path) -> int | None:
     """The number, from 1, of the first frame that SQLite would drop although it was durable. None if there is
     none. Takes about 50 µs for each frame. Raises OSError."""
     log = database.with_name(database.name + "-wal")
-    if not log.exists():
+    if not exists(log):
         return None
     with log.open("rb") as file:
         header = file.read(_HEADER.size)

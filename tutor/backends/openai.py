@@ -18,10 +18,12 @@ from functools import cache
 from typing import Any
 from urllib.parse import urlsplit
 
+import certifi
 import httpx
 
 from protos.shared.logs import Logger
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS
+from protos.shared.tls_certificate import client_context
 from tutor.backends.base import (
     RETRY_SECONDS,
     TEST_PASSAGE,
@@ -404,8 +406,8 @@ class _Server:
 @cache
 def _tls_context() -> ssl.SSLContext:
     """Cached, because reading the certificate authorities is slow."""
-    context = httpx.create_ssl_context(trust_env=False)
-    context.load_default_certs()
+    context = client_context()
+    context.load_verify_locations(certifi.where())
     return context
 
 

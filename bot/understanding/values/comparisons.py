@@ -28,11 +28,13 @@ _ONE_SIDED = {
 }
 """The comparisons that these conditions have, with the part of the tag for each."""
 _DONE = re.compile(
-    r"\b(?:attend(?:ed|s)?|came|comes?|present|(?:show|turn)(?:ed|s)? up|(?:hand|turn)(?:ed|s)? in"
+    r"\b(?:attend(?:ed|s)?|came|comes?|went to|present|(?:show|turn)(?:ed|s)? up|(?:hand|turn)(?:ed|s)? in"
     r"|submit(?:ted|s)?)\b.*#|\b(?:anwesend|teilgenommen|besucht|abgegeben|eingereicht)\b"
 )
 """An English verb stands before its count: the "come" of "away 3 times to come by" says nothing about it."""
-_MISSED = re.compile(r"miss|absen|skip|fail|forg[eo]t|yet|still|fehl|verpasst")
+_MISSED = re.compile(
+    r"miss|absen|skip|fail|forg[eo]t|yet|still|fehl|verpasst|\b(?:needs?|ha(?:s|ve) to|must|owes?|muss)\b"
+)
 _CLAUSE_END = re.compile(r"[,;:!?\n]|\. |\b(?:and|but|although|though|while|who|und|aber|obwohl)\b")
 _UNREAD = ".unread"
 """No reader takes this part, so the limit is shown as unused, and selects nobody for a write."""

@@ -135,6 +135,7 @@ install_programs() {
   python=$(server_python)
   add_venv_module "$python"
   echo "Installing the Python packages, which takes a few minutes"
+  rm -f "$1"/bin/python{,3} # venv would keep these links to another interpreter
   "$python" -m venv "$@"
   PIP_CACHE_DIR=${PIP_CACHE_DIR:-$PWD/pip-cache} "$1/bin/pip" install --disable-pip-version-check \
     --force-reinstall --constraint constraints.txt ./homeroom-*.whl | count_packages

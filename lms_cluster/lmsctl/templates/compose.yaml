@@ -1,7 +1,7 @@
 # Containers instead of the systemd services. Needs Docker Compose 2.24 or later: see docker compose version.
 # Give each machine this file, the Dockerfile, and its own files, which docs/operators/installation.md lists.
 # On every machine, as root in their folder:
-#   python3 -m pip wheel --no-deps --wheel-dir . PATH_OF_THE_REPOSITORY
+#   python3.15 -m pip wheel --no-deps --wheel-dir . PATH_OF_THE_REPOSITORY
 #   cp PATH_OF_THE_REPOSITORY/constraints.txt .
 #   chown -R 900 .
 #   docker compose build node
