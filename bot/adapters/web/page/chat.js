@@ -132,7 +132,7 @@ export function refresh() {
 
 /** Keeps the state up to date while the page is open. Notifications count as seen only with `showsMessages`. */
 export async function follow({ showsMessages = true } = {}) {
-  for (let failures = 0; ; ) {
+  for (let failures = 0; ;) {
     poll = new AbortController();
     const readsSnapshot = needsSnapshot || waitingForSnapshot.length > 0 || sentZone !== browserZone();
     try {

@@ -36,10 +36,15 @@ const sending = new Map();
 const stalled = new WeakSet();
 
 /**
+ * @template Item
+ * @typedef {{items: Item[]}} Items
+ */
+
+/**
  * Shows the queue's entries of one kind as `items`.
  * @template {Entry} Item
  * @template {object} More
- * @extends {Store<{items: Item[]} & More>}
+ * @extends {Store<Items<Item> & More>}
  */
 export class Kind extends Store {
   /**
@@ -115,7 +120,7 @@ async function deliver(rules, item) {
     rules.wait(item, error);
     advance();
   }
-  for (let failures = 0; isQueued(); ) {
+  for (let failures = 0; isQueued();) {
     const { owner } = chat.state;
     try {
       const request = rules.request(item);

@@ -37,9 +37,11 @@ let queue = Promise.resolve();
  */
 const interrupted = new Set();
 
+/** @typedef {{id: string, sent: number, waiting: boolean, error: string}} State */
+
 /**
  * `id` is the server's, once it has the file.
- * @extends {Store<{id: string, sent: number, waiting: boolean, error: string}>}
+ * @extends {Store<State>}
  */
 export class Upload extends Store {
   #cancelled = new AbortController();

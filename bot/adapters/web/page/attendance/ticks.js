@@ -16,7 +16,9 @@ const READ_SECONDS = 4;
 /** @param {ChecklistRow} row */
 export const isPresent = ({ status, hasVoted }) => (status ? status === "present" : hasVoted);
 
-/** @extends {Store<{rows: ChecklistRow[] | null, others: ChecklistRow[], isLeftOut: boolean, failure: string}>} */
+/** @typedef {{rows: ChecklistRow[] | null, others: ChecklistRow[], isLeftOut: boolean, failure: string}} State */
+
+/** @extends {Store<State>} */
 export class Meeting extends Store {
   /** @type {Map<string, ChecklistRow | undefined>} saved since the last read began, so newer than its result */
   #saved = new Map();

@@ -32,8 +32,9 @@ export function visitOf(address) {
 
 const UNFILTERED = { words: "", section: "", tab: "", chip: "" };
 /** @typedef {typeof UNFILTERED} Filter */
+/** @typedef {Filter & {parts: PlaceView[], failure: string, isSearching: boolean}} State */
 
-/** @extends {Store<Filter & {parts: PlaceView[], failure: string, isSearching: boolean}>} */
+/** @extends {Store<State>} */
 export class Visit extends Store {
   scrollTop = 0;
   /** @type {Set<number>} */
