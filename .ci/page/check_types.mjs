@@ -4,9 +4,12 @@
 //   html`<${Row} title=${name} />`   becomes   checkedTemplate(checkedElement(Row, { title: name }))
 // templates.d.ts declares both functions. No file is written.
 
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import htm from "htm";
-import ts from "typescript";
+import { isTaggedTemplateExpression, isTemplateExpression } from "typescript/ast";
+import { serverFS } from "typescript/fs";
+import { API, formatDiagnostics, sortAndDeduplicateDiagnostics } from "typescript/sync";
 
 const DECLARATIONS = fileURLToPath(new URL("templates.d.ts", import.meta.url));
 /** Stands for a template's expression while htm parses the template. */
@@ -46,26 +49,48 @@ function codeOfTemplate({ head, templateSpans }) {
 /** The node's source, with calls in the place of its templates. */
 function withCalls(node) {
   const { text } = node.getSourceFile();
-  const isHtml = ts.isTaggedTemplateExpression(node) && node.tag.getText() === "html";
-  if (isHtml && ts.isTemplateExpression(node.template))
-    return text.slice(node.pos, node.getStart()) + codeOfTemplate(node.template);
   let code = "";
   let position = node.pos;
-  node.forEachChild((child) => {
-    code += text.slice(position, child.pos) + withCalls(child);
-    position = child.end;
-  });
+  // Only the templates are cut out: nodes that TypeScript makes from JSDoc overlap their neighbours.
+  function visit(each) {
+    const isHtml = isTaggedTemplateExpression(each) && each.tag.getText() === "html";
+    if (!isHtml || !isTemplateExpression(each.template)) return void each.forEachChild(visit);
+    code += text.slice(position, each.getStart()) + codeOfTemplate(each.template);
+    position = each.end;
+  }
+  visit(node);
   return code + text.slice(position, node.end);
 }
 
-const { options, fileNames, errors } = ts.getParsedCommandLineOfConfigFile("tsconfig.json", {}, ts.sys);
-const host = ts.createCompilerHost(options);
-host.readFile = (path) => {
-  const text = ts.sys.readFile(path);
-  if (!text || !path.endsWith(".js")) return text;
-  return withCalls(ts.createSourceFile(path, text, options.target, true));
-};
-const program = ts.createProgram([...fileNames, DECLARATIONS], options, host);
-const problems = [...errors, ...ts.getPreEmitDiagnostics(program)];
-process.stdout.write(ts.formatDiagnostics(problems, host));
+// The compiler waits while it calls `readFile`, so a second one parses the file.
+using parser = new API();
+
+function readFile(path) {
+  if (!path.endsWith(".js") || !existsSync(path)) return serverFS.useOS;
+  using parsed = parser.createSourceFileFromFile(path);
+  return withCalls(parsed.sourceFile);
+}
+
+using compiler = new API({
+  fs: {
+    readFile,
+    directoryExists: serverFS.useOS,
+    fileExists: serverFS.useOS,
+    getAccessibleEntries: serverFS.useOS,
+    realpath: serverFS.useOS,
+    stat: serverFS.useOS,
+    writeFile: serverFS.error,
+    removeFile: serverFS.error,
+  },
+});
+const { options, fileNames, errors } = compiler.parseConfigFile("tsconfig.json");
+const program = compiler.createProgram([...fileNames, DECLARATIONS], options);
+const problems = sortAndDeduplicateDiagnostics([
+  ...errors,
+  ...program.getProgramDiagnostics(),
+  ...program.getSyntacticDiagnostics(),
+  ...program.getSemanticDiagnostics(),
+  ...program.getGlobalDiagnostics(),
+]);
+process.stdout.write(formatDiagnostics(problems, compiler));
 process.exitCode = problems.length > 0 ? 1 : 0;
