@@ -88,8 +88,8 @@ function LoadedScreen({ load }) {
   const [module, setModule] = useState(/** @type {{Screen: () => unknown} | "failed" | null} */ (null));
   useEffect(() => {
     importInTurn(load).then(setModule, () => setModule("failed"));
-    return () => queueMicrotask(focusChat);
   }, []);
+  useLayoutEffect(() => () => queueMicrotask(focusChat), []);
   if (module && module !== "failed") return html`<${module.Screen} />`;
   return html`
     <main class="placeholder">

@@ -406,7 +406,7 @@ function HandIn({ block, entries, controls, isUnderWay, isWanted, onWanted }) {
       { label: _("Hand in") },
     );
   }, [isWanted, isSaving, unsaved.length]);
-  useEffect(() => () => onWanted(false), []);
+  useLayoutEffect(() => () => onWanted(false), []);
   function ask() {
     for (const { save } of entries) sendNow(save, "delayed");
     hasAsked.current = true;

@@ -13,7 +13,7 @@ import { commandLine, hasUnsent, outbox, takeBack } from "./outbox.js";
 import { closePanel, openFromMessage, side } from "./side.js";
 import { Store, useStore } from "./store.js";
 import { _ } from "./texts.js";
-import { html, useEffect, useRef, useState } from "./ui.js";
+import { html, useEffect, useLayoutEffect, useRef, useState } from "./ui.js";
 import { Upload } from "./uploads.js";
 
 /** @import { SheetFile, SheetFiles } from "./action_types.js" */
@@ -49,7 +49,7 @@ export function Sheet({ block, controls }) {
   const waiting = items.filter(({ data, failure }) => data.draft === draft && !failure);
   const files = waiting.reduce(expected, latest.current.files);
   const item = `draft-${latest.current.version}`;
-  useEffect(() => () => side.state.subject?.document?.item === item && closePanel(), [item]);
+  useLayoutEffect(() => () => side.state.subject?.document?.item === item && closePanel(), [item]);
   useEffect(() => stampAdditions(controls.id, block.assignment));
   const isAwaited = useStore(awaited).draft === draft;
   const isChanging =

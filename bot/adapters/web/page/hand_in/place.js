@@ -48,7 +48,7 @@ export function Place({ address, isShown }) {
   useLayoutEffect(() => {
     if (receipt || !isWriting()) content.current?.focus();
   }, [receipt]);
-  useEffect(() => () => receipt && dismissReceipt(receipt), [receipt]);
+  useLayoutEffect(() => () => receipt && dismissReceipt(receipt), [receipt]);
   useEffect(() => {
     // Anybody can write a link, so only a button goes on to the draft by itself.
     if (sheet && !sheet.card && navigation.state.link && !isBegun(work)) toDraft(work);
