@@ -24,6 +24,8 @@ from protos.shared.text_caches import text_cache
 STEPS_PER_CHARACTER = 10
 """A selector can make the search try every combination of an element's ancestors."""
 NESTING_MAX = 8
+SEARCHES_MAX = 12
+"""cssselect2 turns a selector into Python, and each nested search doubles the time to compile that."""
 NESTED_SELECTOR_CHARACTERS_MAX = 300
 OFF_SCREEN = -999
 _NOT_IN_XML = re.compile(
@@ -290,6 +292,9 @@ class _SheetRules:
         may_hide = any(hides is not False for _, hides, _ in settings)
         for tokens in _split(tinycss2.parse_component_value_list(selectors)):
             steady = _without_states(tokens)
+            if _nested_searches(steady) > SEARCHES_MAX:
+                self.is_complete = False
+                continue
             with suppress(cssselect2.SelectorError):  # such as the states of a form's fields
                 (selector,) = cssselect2.compile_selector_list(steady)
                 selector.test = _counted(selector.test, tinycss2.serialize(steady))
@@ -325,6 +330,17 @@ def _rules(rules: Sequence[Any], outer: str, *, is_always: bool, depth: int = 0)
 
 def _split(tokens: Sequence[Any]) -> list[list[Any]]:
     return [list(part) for is_comma, part in groupby(tokens, lambda each: each == ",") if not is_comma]
+
+
+def _nested_searches(tokens: Sequence[Any]) -> int:
+    """An upper bound on how many searches among ancestors, siblings or descendants lie within each other."""
+    around = ["+", *tokens, "+"]
+    own = sum(
+        each == "~" or (each.type == "whitespace" and not any(sign in (before, after) for sign in ">+~"))
+        for before, each, after in zip(around, tokens, around[2:], strict=False)
+    )
+    inner = (part for token in tokens if token.type == "function" for part in _split(token.arguments))
+    return own + max((1 + _nested_searches(part) for part in inner), default=0)
 
 
 def _without_states(tokens: Sequence[Any]) -> list[Any]:

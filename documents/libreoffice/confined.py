@@ -30,17 +30,22 @@ def _limit_resources(cpu_seconds: int, memory_bytes: int) -> None:
         resource.setrlimit(limit, (lowest, lowest))
 
 
-def _convert(library: Path, source: Path) -> bool:
+def _confine_and_convert(library: Path, source: Path) -> bool:
     """Uses the stable part of LibreOfficeKit.h, which loads a document with its macros turned off."""
+    # as_uri imports modules, which the confined process could not read.
+    profile, original, result = (
+        source.with_name(name).as_uri().encode() for name in ("profile", source.name, RESULT)
+    )
+    confine([library.parents[1], *SETTINGS], writable=[Path.cwd()])
     start = ctypes.CDLL(str(library)).libreofficekit_hook_2
     start.restype = c_void_p
-    if not (office := start(bytes(library.parent), source.with_name("profile").as_uri().encode())):
+    if not (office := start(bytes(library.parent), profile)):
         return False
     load = CFUNCTYPE(c_void_p, c_void_p, c_char_p)(_first_method(office))
-    if not (document := load(office, source.as_uri().encode())):
+    if not (document := load(office, original)):
         return False
     save_as = CFUNCTYPE(c_int, c_void_p, c_char_p, c_char_p, c_char_p)(_first_method(document))
-    return bool(save_as(document, source.with_name(RESULT).as_uri().encode(), b"pdf", None))
+    return bool(save_as(document, result, b"pdf", None))
 
 
 def _first_method(instance: int) -> int:
@@ -51,5 +56,4 @@ def _first_method(instance: int) -> int:
 if __name__ == "__main__":
     _library, _source, _cpu_seconds, _memory_bytes = sys.argv[1:]
     _limit_resources(int(_cpu_seconds), int(_memory_bytes))
-    confine([Path(_library).parents[1], *SETTINGS], writable=[Path.cwd()])
-    os._exit(0 if _convert(Path(_library), Path(_source)) else 1)
+    os._exit(0 if _confine_and_convert(Path(_library), Path(_source)) else 1)

@@ -216,7 +216,17 @@ MARKED = {
         "<style>.k {display: none} @media print {.k {display: block}}</style><p class=k>42</p>",
         '<p style="visibility: hidden">42<b style="visibility: visible">a</b></p>',
         '<p style="display: var(--shown)">42</p>',
-        f"<style>q {'b ' * 30} {{display: none}}</style>{'<b>' * 90}42",
+        *(
+            f"<style>{selector} {{display: none}}</style>{'<b>' * 90}42"
+            for selector in (
+                f"q {'b ' * 12}",
+                f"q {'b ' * 30}",
+                f"q{'~b' * 30}",
+                f":is(a, q {'b ' * 30})",
+                f":nth-child(1 of q {'b ' * 30})",
+                f"{':has(' * 30}q{')' * 30}",
+            )
+        ),
         "<script></script><footer><label hidden class=protocol>42</label></footer>",
         "<script></script><img hidden src=42.png>",
         "<script src=a /><!-- 42 -->",

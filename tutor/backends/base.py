@@ -19,7 +19,7 @@ LEXICAL_MODEL_NAME = "words alone"
 TEST_QUERY = "What does a replicated log hold?"
 TEST_PASSAGE = "A replicated log holds the same commands in the same order on every node."
 """A model gets this question and passage before the tutor reports that it is ready."""
-TORCH_EXTRA = ("torch>=2.13,<3", "transformers>=5.0,<6")
+TORCH_EXTRA = ("torch>=2.16,<3", "transformers>=5.0,<6")
 INSTALL_TORCH = shlex.join((sys.executable, "-m", "pip", "install", *TORCH_EXTRA))
 """The command that installs the extra `torch` into this environment, also without the repository."""
 
