@@ -1,7 +1,5 @@
 """Parsers for the arguments of commands. They raise BadValue with a message for the chat."""
 
-from __future__ import annotations
-
 import re
 import string
 import unicodedata

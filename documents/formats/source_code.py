@@ -5,12 +5,12 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from textwrap import dedent
 
 from documents.formats import Format, Reader
 from documents.hidden.code import filter_source_file
 from documents.model import Section
 from documents.text import as_written, code, decode
+from protos.shared.typed_text import dedent
 
 SECTION_LINES_MAX = 80
 LINE_CHARACTERS_MAX = 300

@@ -3,6 +3,7 @@
 import re
 
 from protos.shared import fences
+from protos.shared.words import common_beginning
 
 SHORTHAND = {
     "ur": "your",
@@ -80,3 +81,11 @@ def split_selection(message: str) -> tuple[str, str]:
     sends that as the last line, in quotation marks."""
     words, _, last = message.strip().rpartition("\n")
     return (words, last[1:-1]) if words and last.startswith("“") and last.endswith("”") else (message, "")
+
+
+def dedent(text: str) -> str:
+    """Removes the spaces and tabs that all lines begin with. textwrap would take other spaces too."""
+    text = re.sub(r"(?m)^[ \t]+$", "", text)
+    margins = re.findall(r"(?m)^[ \t]*+(?=.)", text)
+    width = common_beginning(min(margins, default=""), max(margins, default=""))
+    return "\n".join(line[width:] for line in text.split("\n"))

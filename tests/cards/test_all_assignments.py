@@ -12,6 +12,7 @@ from tests.cards.scenes import LONGER, LOWER
 
 pytestmark = pytest.mark.slow
 
+OPEN_REGRADE = "1 regrade request is still open. The student sees “Waiting” until you close it."
 AFTER_DUE = f"clock: {8 * 24 * 60}"
 
 
@@ -44,7 +45,7 @@ async def test_two_cards_end_the_term(course):
     assert "Proofs · Barbara, Dora Dahl\n" in card
     card = await said(course, "grace: [Give 0 points] | [Release all]")
     assert "Proofs · 4 grades · 1 submission is not graded yet." in card
-    assert await said(course, "grace: [Release]") == "Released 33 grades"
+    assert await said(course, "grace: [Release]") == f"Released 33 grades\n{OPEN_REGRADE}"
     assert not await drafts(course)
     assert "No missing work" in await said(course, "grace: /missing *")
     assert "no draft grades" in await said(course, "grace: /release *")
@@ -103,7 +104,7 @@ async def test_only_the_grades_of_the_card_are_released(course):
 async def test_the_card_returns_if_nothing_could_be_released(course):
     await course.play("grace: /release *\nalan: /missing A1 | [Give 0 points]")
     assert "nothing was saved.\nRelease 4 grades?" in await said(course, "grace: [Release]")
-    assert await said(course, "grace: [Release]") == "Released 4 grades"
+    assert await said(course, "grace: [Release]") == f"Released 4 grades\n{OPEN_REGRADE}"
 
 
 @pytest.mark.parametrize(("code", "reason"), [("UNAVAILABLE", "NO_QUORUM"), ("UNKNOWN", "OUTCOME_UNKNOWN")])
@@ -120,7 +121,7 @@ async def test_a_retry_releases_the_rest_and_no_newer_draft(course, monkeypatch,
         patch.setattr(LmsClient, "release", interrupted)
         assert "Nothing was saved" not in await said(course, "grace: [Release]")
     assert await drafts(course) == {"Once": 1}
-    assert await said(course, f"{LOWER}\ngrace: [repeat:]") == "Released 4 grades"
+    assert await said(course, f"{LOWER}\ngrace: [repeat:]") == f"Released 4 grades\n{OPEN_REGRADE}"
     assert await drafts(course) == {"Proofs": 1}
 
 

@@ -121,7 +121,7 @@ async def test_a_phone_follows_help_to_the_manual_and_searches_it(
         await tab.screenshot("manual-picture")
 
         await page.context.clear_cookies()
-        await page.locator("label.md-header__button[for=__search]").click()
+        await page.get_by_role("button", name="Search").click()
         await page.get_by_role("combobox").fill("how do I restore a xylophone backup?")  # an unknown word
         await page.locator("ol a[href*='/operators/'][href*='?h=']").first.click()
         await expect(page.locator("article mark", has_text="restore").first).to_be_visible()

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import inspect
 import io
 import json
 import random
 import re
+import sys
 from itertools import count
 
 import openpyxl
@@ -109,7 +111,13 @@ def test_a_grader_sees_what_is_struck_or_missing_in_code_and_each_paragraph_of_a
 
 
 def test_a_question_that_is_nested_too_deeply_counts_as_one_with_a_picture():
-    assert html_text("<sup style=underline>" * 250) == html_text("<img>")
+    nested, limit = "<sup style=underline>" * 250 + "42", sys.getrecursionlimit()
+    assert "42" in html_text(nested)
+    sys.setrecursionlimit(len(inspect.stack(0)) + 400)  # enough to parse it, but not for its 500 nodes
+    try:
+        assert html_text(nested) == html_text("<img>")
+    finally:
+        sys.setrecursionlimit(limit)
 
 
 @pytest.mark.parametrize("key", ["a b.png", "a%20b.png"])

@@ -9,7 +9,6 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
-from textwrap import dedent
 
 from bot.content.quiz_formats.markdown import (
     Block,
@@ -23,6 +22,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from protos.shared import fences
+from protos.shared.typed_text import dedent
 
 _POINTS_WORDS = "|".join(sorted(words_in_all_languages(N_("point points pt pts mark marks"))))
 POINTS = rf"[(\[]\s?(?P<points>[\d.,/½¼¾]{{1,9}})\s?(?i:{_POINTS_WORDS})\.?[)\]]"

@@ -11,7 +11,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain, pairwise, takewhile
 from string import ascii_lowercase
-from textwrap import dedent
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Line, Reading, lines_of
@@ -32,6 +31,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared import fences
+from protos.shared.typed_text import dedent
 
 _CHOICE = re.compile(
     r"(?P<star>\*?) ?(?P<label>\(?(?P<letter>[a-zA-Z])[.)](?P<space>\s|$)?)\s*(?P<text>.*)", re.DOTALL

@@ -12,7 +12,6 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from enum import Enum
 from itertools import groupby
-from textwrap import dedent
 
 from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock, fence
@@ -20,6 +19,7 @@ from markdown_it.rules_block import StateBlock, fence
 from bot.core.richtext import Span, Style, Text, code, lines, with_formulas
 from protos.shared import fences
 from protos.shared.text_caches import text_cache
+from protos.shared.typed_text import dedent
 
 _RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
 _BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,3}\.(?: \([^()]*\))?")
@@ -146,7 +146,7 @@ def blocks(text: str, *, with_items: bool = True) -> list[Block]:
     for at, token in enumerate(tokens):
         if token.map is not None and token.type != "inline":
             start, end = token.map
-            content = tokens[at + 1].content if token.type == Kind.HEADING.value else token.content
+            content = tokens[at + 1].content.strip() if token.type == Kind.HEADING.value else token.content
             found.append(Block(Kind(token.type), start + 1, tuple(typed[start:end]), start - done, content))
             done = end
     return found

@@ -32,7 +32,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from string import ascii_lowercase
-from textwrap import dedent, indent
+from textwrap import indent
 
 from bot import arguments
 from bot.client import QuestionGroup, QuizQuestion
@@ -69,6 +69,7 @@ from protos.limits import (
     QUIZ_QUESTION_CHARACTERS_MAX,
 )
 from protos.shared import fences
+from protos.shared.typed_text import dedent
 
 LINES_MAX = 3_000
 LINE_CHARACTERS_MAX = 2_000

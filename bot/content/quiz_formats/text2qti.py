@@ -10,7 +10,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import dropwhile, pairwise
 from math import inf
-from textwrap import dedent
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported, Line, Reading, lines_of
@@ -31,6 +30,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from protos.shared import fences
+from protos.shared.typed_text import dedent
 
 _MARK = re.compile(
     r"(?P<question>\d{1,4}\.(?=\s))"

@@ -6,7 +6,6 @@ import ast
 import builtins
 import difflib
 import re
-import textwrap
 import warnings
 from dataclasses import dataclass
 from importlib.util import decode_source
@@ -16,6 +15,7 @@ from pyflakes.messages import UndefinedName
 
 from bot.replies.python_check.pasted import Pasted, find_python, is_statement, prints_unquoted_text
 from bot.replies.python_check.paths import Paths
+from protos.shared.typed_text import dedent
 
 FAULTS_MAX = 3
 SHOWN_CHARACTERS = 200
@@ -27,7 +27,7 @@ _MORE_BUILTINS = ("display", "In", "Out", "_", "PythonFinalizationError", "froze
 """The built-in names of notebooks, and of newer versions of Python."""
 _CELL = re.compile(r"# ?(?:%%|In ?\[[ \d]*\]:)")
 """The mark of a cell in a notebook that was saved as a program."""
-_IN_ANY_LANGUAGE = re.compile("never closed|unterminated string|unmatched|does not match opening")
+_IN_ANY_LANGUAGE = re.compile("never closed|unterminated (?:[ft]-)?string|unmatched|does not match opening")
 _NEEDS_CONTEXT = re.compile("indent|never closed|unmatched|triple-quoted|invalid syntax$|expected 'except'")
 _OMISSION = re.compile(r"\.\.\.|…")
 _CONTINUES_BLOCK = re.compile(r"\s*(?:elif|else|except|finally|case)\b")
@@ -59,7 +59,7 @@ def faults_in_message(message: str) -> list[Fault]:
     pasted = find_python(message)
     if pasted is None:
         return []
-    found = _faults(textwrap.dedent(pasted.code), is_whole=False)
+    found = _faults(dedent(pasted.code), is_whole=False)
     if sum(fault.error == NAME_ERROR and not fault.similar for fault in found) > 1:
         return []  # an excerpt, whose names are defined elsewhere
     return [fault for fault in found if _is_real(fault, pasted, message)]

@@ -14,6 +14,7 @@ from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, s
 from bot.core.bad_values import BadValue
 from bot.core.i18n import using_language
 from bot.core.richtext import Style
+from protos.shared.typed_text import dedent
 
 ANSWERS = "\n- no\n* yes"
 
@@ -292,3 +293,17 @@ def test_any_text_is_refused_or_read_as_a_quiz_that_can_be_shown_and_changed() -
         assert all(formatted(text).spans for each in questions for text in (each.text, *each.choices)), seed
         assert parse_questions(source(questions)) == questions, seed
     assert read > 300
+
+
+@pytest.mark.parametrize(
+    ("typed", "kept"),
+    [
+        ("", ""),
+        ("  a\n \n    b\n", "a\n\n  b\n"),
+        (" \ta\n  b", "\ta\n b"),
+        ("  \u3000a\n  \u3000b", "\u3000a\n\u3000b"),
+        ("\xa0a", "\xa0a"),
+    ],
+)
+def test_only_spaces_and_tabs_are_a_margin(typed: str, kept: str) -> None:
+    assert dedent(typed) == kept

@@ -15,6 +15,7 @@ if __name__ == "__main__":
     task, limits = pickle.load(sys.stdin.buffer)
     sandbox = Sandbox(Environment())
     if sys.argv[1:] == ["ordinary"]:
+        sandbox.environment.visible()  # it imports modules, which that user may be unable to read
         os.setgroups([])
         os.setgid(USER)
         os.setuid(USER)

@@ -1,7 +1,9 @@
 """Downloading and loading models while the tutor answers."""
 
 import asyncio
+import hashlib
 import http.server
+import os
 import shutil
 import threading
 from collections.abc import Callable, Iterator, Mapping
@@ -51,7 +53,7 @@ class Hub(http.server.BaseHTTPRequestHandler):
         content = file.read_bytes()
         self.send_response(200)
         self.send_header("Content-Length", str(len(content)))
-        self.send_header("ETag", f'"{file.name}-{len(content)}"')
+        self.send_header("ETag", f'"{hashlib.sha256(content).hexdigest()}"')
         self.send_header("X-Repo-Commit", file_name.partition("/")[0])
         self.end_headers()
         return content
@@ -74,7 +76,8 @@ def hub(originals: list[Path], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     handler = type("TinyHub", (Hub,), {"folders": folders})
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    monkeypatch.delenv("HF_HUB_OFFLINE", raising=False)
+    for name in [name for name in os.environ if name.startswith("HF_HUB_")]:  # they are for the real hub
+        monkeypatch.delenv(name)
     monkeypatch.setenv("HF_ENDPOINT", f"http://127.0.0.1:{server.server_port}")
     monkeypatch.setenv("HF_HOME", str(tmp_path / "hub"))
     yield
