@@ -126,8 +126,8 @@ def build_packages(target: Path) -> list[Path]:
     if not (source / _CONSTRAINTS).is_file():
         raise CommandFailed("run this in a copy of Homeroom's repository, to install it on the machines")
     print("Building Homeroom", flush=True)
-    pip = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
-    command = [*pip, "wheel", "--quiet", "--no-deps", "--wheel-dir", str(target), "."]
+    program = [sys.executable, "-m", "pip", "--disable-pip-version-check"]
+    command = [*program, "wheel", "--quiet", "--no-deps", "--wheel-dir", str(target), "."]
     with subprocess.Popen(command, cwd=source) as pip:  # noqa: S603
         for seconds in count(_SILENCE_SECONDS, _SILENCE_SECONDS):
             with suppress(subprocess.TimeoutExpired):
