@@ -24,8 +24,9 @@ from protos.shared.text_caches import text_cache
 STEPS_PER_CHARACTER = 10
 """A selector can make the search try every combination of an element's ancestors."""
 NESTING_MAX = 8
-SEARCHES_MAX = 12
-"""cssselect2 turns a selector into Python, and each nested search doubles the time to compile that."""
+COMPILING_STEPS_MIN = 500_000
+"""cssselect2 turns a selector into Python, and each nested search doubles the steps to compile that.
+The sheets of a page may take so many, and STEPS_PER_CHARACTER more."""
 NESTED_SELECTOR_CHARACTERS_MAX = 300
 OFF_SCREEN = -999
 _NOT_IN_XML = re.compile(
@@ -279,6 +280,7 @@ class _SheetRules:
     def __init__(self, sheets: tuple[str, ...]) -> None:
         self.hiding, self.all = cssselect2.Matcher(), cssselect2.Matcher()
         self.is_complete = True
+        self._steps_left = COMPILING_STEPS_MIN + STEPS_PER_CHARACTER * sum(map(len, sheets))
         for sheet in sheets:
             try:
                 for rule in _rules(
@@ -292,9 +294,11 @@ class _SheetRules:
         may_hide = any(hides is not False for _, hides, _ in settings)
         for tokens in _split(tinycss2.parse_component_value_list(selectors)):
             steady = _without_states(tokens)
-            if _nested_searches(steady) > SEARCHES_MAX:
+            steps = len(tinycss2.serialize(steady)) << _nested_searches(steady)
+            if steps > self._steps_left:
                 self.is_complete = False
                 continue
+            self._steps_left -= steps
             with suppress(cssselect2.SelectorError):  # such as the states of a form's fields
                 (selector,) = cssselect2.compile_selector_list(steady)
                 selector.test = _counted(selector.test, tinycss2.serialize(steady))
@@ -333,7 +337,7 @@ def _split(tokens: Sequence[Any]) -> list[list[Any]]:
 
 
 def _nested_searches(tokens: Sequence[Any]) -> int:
-    """An upper bound on how many searches among ancestors, siblings or descendants lie within each other."""
+    """About how many searches among ancestors, siblings or descendants lie within each other."""
     around = ["+", *tokens, "+"]
     own = sum(
         each == "~" or (each.type == "whitespace" and not any(sign in (before, after) for sign in ">+~"))

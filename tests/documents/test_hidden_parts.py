@@ -224,7 +224,8 @@ MARKED = {
                 f"q{'~b' * 30}",
                 f":is(a, q {'b ' * 30})",
                 f":nth-child(1 of q {'b ' * 30})",
-                f"{':has(' * 30}q{')' * 30}",
+                f":is({':has(' * 30}q{')' * 30})",
+                f"q{' b' * 12}," * 300 + "q",
             )
         ),
         "<script></script><footer><label hidden class=protocol>42</label></footer>",

@@ -33,7 +33,8 @@ _DONE = re.compile(
 )
 """An English verb stands before its count: the "come" of "away 3 times to come by" says nothing about it."""
 _MISSED = re.compile(
-    r"miss|absen|skip|fail|forg[eo]t|yet|still|fehl|verpasst|\b(?:needs?|ha(?:s|ve) to|must|owes?|muss)\b"
+    r"miss|absen|skip|fail|forg[eo]t|yet|still|fehl|verpasst"
+    r"|\b(?:needs? to|ha(?:s|ve) to|must) (?:hand|turn|submit)\b[^#]*#"
 )
 _CLAUSE_END = re.compile(r"[,;:!?\n]|\. |\b(?:and|but|although|though|while|who|und|aber|obwohl)\b")
 _UNREAD = ".unread"
