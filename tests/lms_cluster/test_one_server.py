@@ -263,8 +263,11 @@ def launch(folder: Path, root: Path, words: str) -> str:
 def test_install_replaces_the_programs_until_a_course_has_started(folder, tmp_path, words, left, version):
     script(tmp_path / "bin/lmsctl", 'echo old "$@"')
     script(tmp_path / "new", 'echo new "$@"')
-    script(tmp_path / "bin/python3.15", '[ "$1" != --version ] || echo Python 3.15.1')
-    script(tmp_path / "bin/python", f'[ "$2" != pip ] || cp {tmp_path}/new {tmp_path}/bin/lmsctl')
+    # Like venv, it keeps the link that an attempt with an older Python has left.
+    venv = f'[ "$2" != venv ] || [ -e "$3/bin/python" ] || cp {tmp_path}/python "$3/bin"'
+    script(tmp_path / "bin/python3.15", f'[ "$1" != --version ] || echo Python 3.15.1; {venv}')
+    script(tmp_path / "bin/python", "echo Python 3.11.2; exit 1")
+    script(tmp_path / "python", f'[ "$2" != pip ] || cp {tmp_path}/new {tmp_path}/bin/lmsctl')
     (tmp_path / left).parent.mkdir(parents=True, exist_ok=True)
     (tmp_path / left).touch()
     assert f"{version} install {words}\n" in launch(folder, tmp_path, f"install {words}")
