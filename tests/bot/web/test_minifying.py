@@ -17,18 +17,22 @@ pytestmark = pytest.mark.slow
 
 TYPESCRIPT = Path(__file__).parents[3] / ".ci/page/node_modules/typescript"
 COMPARE = r"""
-const ts = require(process.argv[1]);
+import { json } from "node:stream/consumers";
+import { SourceTextModule } from "node:vm";
+import { API } from "typescript/sync";
+using parser = new API();
 function tree(text) {
-  const file = ts.createSourceFile("a.js", text, ts.ScriptTarget.Latest);
-  const nodes = [file.parseDiagnostics.length];
-  ts.forEachChild(file, function visit(node) {
+  new SourceTextModule(text); // throws for a syntax error, and runs nothing
+  using parsed = parser.createSourceFile("/a.ts", text); // in a .js file, JSDoc would become nodes
+  const [file, nodes] = [parsed.sourceFile, []];
+  file.forEachChild(function visit(node) {
     const { line } = file.getLineAndCharacterOfPosition(node.end);
     nodes.push([node.kind, node.operator, line, node.text?.replace(/\n +/g, "\n")]);
-    ts.forEachChild(node, visit);
+    node.forEachChild(visit);
   });
   return JSON.stringify(nodes);
 }
-const files = JSON.parse(require("fs").readFileSync(0, "utf8"));
+const files = await json(process.stdin);
 for (const [name, source, sent] of files) if (tree(source) !== tree(sent)) console.log(name);
 """
 
@@ -41,6 +45,9 @@ def test_each_script_keeps_its_syntax_tree_and_its_line_numbers() -> None:
         for path in PAGE.rglob("*.js")
         if path.parent.name != "vendor"
     ]
-    command = [node, "-e", COMPARE, str(TYPESCRIPT)]
-    compared = subprocess.run(command, input=json.dumps(files), capture_output=True, text=True, check=True)
-    assert compared.stdout == ""
+    changed = [("sign", "-a", "+a"), ("text", "'a  b'", "'a b'"), ("line", "a;\nb", "a;b")]
+    command = [node, "--experimental-vm-modules", "--input-type=module", "-e", COMPARE]
+    printed = subprocess.check_output(
+        command, input=json.dumps(files + changed), cwd=TYPESCRIPT.parents[1], text=True
+    )
+    assert printed.split() == [name for name, _, _ in changed]
