@@ -143,14 +143,15 @@ fail_with_cause() {
 
 # Installs the package with the given extras, if any, again only if pyproject.toml or constraints.txt has changed.
 need() {
-    local extras=${1:-} package=. part state missing=
+    local extras=${1:-} package=. part state minor missing=
     state=$(cat pyproject.toml constraints.txt | cksum | cut -d' ' -f1)
     for part in homeroom ${extras//,/ }; do
         [ -e ".venv/installed-$part-$state" ] || missing=1
     done
     [ -n "$missing" ] || return 0
     # An earlier release may have made it with an older Python.
-    if [ ! -x .venv/bin/pip ] || [ "$(minor_version .venv/bin/python)" -lt "$MINOR" ]; then create_environment; fi
+    minor=$(minor_version .venv/bin/python)
+    if [ ! -x .venv/bin/pip ] || ((minor > 0 && minor < MINOR)); then create_environment; fi
     choose_versions
     [ -z "$extras" ] || package=".[$extras]"
     echo "installing homeroom${package#.}; this takes a few minutes the first time …" >&2

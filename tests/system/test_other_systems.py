@@ -140,9 +140,8 @@ def launch(folder: Path, command: str, python: str) -> subprocess.CompletedProce
     """Runs a copy of cluster.sh on a Mac with an Intel processor. `python` is the script in its place."""
     for name in ("pyproject.toml", "constraints.txt"):
         shutil.copy(ROOT / name, folder)
-    script(folder / "uname", "echo Darwin x86_64")
-    for name in ("pip", "python"):
-        script(folder / ".venv/bin" / name, f'[ "$1" != --version ] || exec echo Python 3.15.0\n{python}')
+    for name in ("uname", ".venv/bin/pip", ".venv/bin/python"):
+        script(folder / name, "echo Darwin x86_64" if name == "uname" else python)
     environment = {"PATH": f"{folder}:{os.environ['PATH']}", "BASH_COMPAT": "3.2"}
     launcher = shutil.copy(ROOT / "cluster.sh", folder)
     return subprocess.run([launcher, command], env=environment, capture_output=True, text=True, check=False)
