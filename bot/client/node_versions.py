@@ -12,8 +12,8 @@ from protos.shared.logs import Logger
 
 log = Logger(__name__)
 
-RELEASE_MIN = "0.9.0"
-RULES_VERSION_MIN = 15
+RELEASE_MIN = "0.10.0"
+RULES_VERSION_MIN = 16
 """What a node of RELEASE_MIN reports in its status."""
 NODES_OUTDATED = "NODES_OUTDATED"
 UPGRADE_FIRST = N_(

@@ -11,7 +11,7 @@ SIXTH_RULES_VERSION: Final = 12  # release 0.6.0
 SEVENTH_RULES_VERSION: Final = 13  # release 0.7.0
 EIGHTH_RULES_VERSION: Final = 14  # release 0.8.0
 NINTH_RULES_VERSION: Final = 15  # release 0.9.0
-RULES_VERSION: Final = 15
+RULES_VERSION: Final = 16
 """The newest version. The first change of the rules after a release increases it, so that old entries are
 replayed by the old rules. A new command or field is such a change: it is proposed only when all nodes know
 it."""

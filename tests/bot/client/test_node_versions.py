@@ -18,7 +18,7 @@ pytestmark = pytest.mark.slow
 __all__ = ["client", "impatient", "nodes"]
 
 OLD = RULES_VERSION_MIN - 1
-ADVICE = "runs a release that is too old for this bot: upgrade it to 0.9.0 or later"
+ADVICE = "runs a release that is too old for this bot: upgrade it to 0.10.0 or later"
 
 
 async def unimplemented(context: Context) -> None:
