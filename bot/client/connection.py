@@ -40,7 +40,6 @@ from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
 from bot.client.read_ahead import READ_AHEAD, ReadAhead
 from bot.client.types import (
-    FETCHED_PAGES_MAX,
     VALUES,
     ListSlice,
     Receipt,
@@ -615,15 +614,18 @@ class Calls:
         return item_of(value, response.items[0])
 
     async def _items(self, request: lms_pb2.GetRequest, limit: int | None = None) -> list[lms_pb2.Item]:
-        """Reads page after page, until the list ends or has `limit` items."""
+        """Reads page after page, until the list ends or has `limit` items. Raises LmsError if a node leads
+        back to an earlier page, because such a list would never end."""
         items: list[lms_pb2.Item] = []
-        for _page in range(FETCHED_PAGES_MAX):
+        tokens: set[str] = set()
+        while request.page_token not in tokens:
+            tokens.add(request.page_token)
             response = await self._get(request)
             items += response.items
             if not response.next_page_token or (limit is not None and len(items) >= limit):
-                break
+                return items[:limit]
             request.page_token = response.next_page_token
-        return items[:limit]
+        raise unexpected_answer()
 
     async def _list[T](
         self, value: type[T], kind: lms_pb2.Kind.ValueType, wanted: lms_pb2.Filter, limit: int | None = None
@@ -637,6 +639,7 @@ class Calls:
         part: ListSlice,
         try_seconds: float | None = None,
     ) -> lms_pb2.GetResponse:
+        """Reads the whole part, also if it does not fit into one response."""
         _limit_to_shown(wanted, kind)
         window = lms_pb2.Window(
             skip=part.skip,
@@ -646,7 +649,15 @@ class Calls:
             by_family_name=part.by_family_name,
         )
         request = lms_pb2.GetRequest(kind=kind, filter=wanted, page_size=part.size, window=window)
-        return await self._get(request, try_seconds)
+        whole = lms_pb2.GetResponse()
+        while True:
+            response = await self._get(request, try_seconds)
+            whole.items.extend(response.items)
+            whole.total = response.total
+            request.window.skip = part.skip + len(whole.items)
+            request.page_size = max(0, min(part.size, whole.total - part.skip) - len(whole.items))
+            if not (request.page_size and response.items):
+                return whole
 
     async def _post(
         self, request: lms_pb2.PostRequest, try_seconds: float | None = None

@@ -31,9 +31,6 @@ from protos.texts import TEXTS, WORDS
 VALUES: Mapping[str, Any] = vars(values) | vars(derived) | {"ScoreChanges": ScoreChanges}
 """The classes of the values, by the name of their message."""
 
-FETCHED_PAGES_MAX = 1_000
-"""A bound far above any real course: a hundred thousand items."""
-
 _ITEMS_NAMED = frozenset({"assignment", "item", "material", "newest", "question", "regrade", "submission"})
 """The values of the nodes' messages that people read as titles."""
 _ITEM_ID = re.compile(r"[AMNQRS][1-9][0-9]{0,8}")

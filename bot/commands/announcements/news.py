@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from bot.arguments.days import since_arg
 from bot.chat import Chat
-from bot.client import Announcement, Assignment, Grade, ListSlice, Material, Thread, ThreadSelection
+from bot.client import Announcement, Assignment, Grade, Material, Thread, ThreadSelection
 from bot.commands.announcements import router
 from bot.commands.assignments.assignment_lines import assignment_row, overdue_row, own_work
 from bot.commands.assignments.staff_tasks import staff_tasks, task_list
@@ -132,8 +132,8 @@ def _beginning(text: str, characters: int) -> Text | None:
 
 
 async def _announcements(chat: Chat, since: datetime) -> list[Row]:
-    latest = await chat.lms.get_part(Announcement, ListSlice(0, NEWEST_READ, newest_first=True))
-    return [announcement_row(chat, each) for each in latest.items if each.announced_at >= since]
+    found = await chat.lms.get_all(Announcement, since=since)
+    return [announcement_row(chat, each) for each in reversed(found)]
 
 
 async def _materials(chat: Chat, since: datetime) -> list[Row]:

@@ -72,12 +72,12 @@ async def status(chat: Chat, values: object) -> Reply:
 async def _refused_mail_lines(chat: Chat) -> list[str]:
     """A node's status is public, so it names nobody."""
     # The status also works without a majority.
-    users = (
-        await unless_failed(chat.lms.get_all(User, refused_mail=True, with_left=True, limit=PAGE_SIZE)) or []
-    )
-    return [
-        _("Mail was not sent to {user}: {address}", user=each.username, address=each.email) for each in users
+    users = await unless_failed(chat.lms.get_all(User, refused_mail=True, with_left=True)) or []
+    shown = [
+        _("Mail was not sent to {user}: {address}", user=each.username, address=each.email)
+        for each in users[:PAGE_SIZE]
     ]
+    return [*shown, *phrases.and_more(len(users) - PAGE_SIZE)]
 
 
 class ClusterArgs(TypedDict):

@@ -15,7 +15,7 @@ from bot.arguments.people import STUDENT, require_instructor, student_name
 from bot.arguments.sections import SECTION, by_section
 from bot.arguments.titles import original_id, submission_label
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, Grade, ListSlice, LmsClient, NewSentTimeAcceptance, Submission
+from bot.client import Assignment, Grade, ListSlice, LmsClient, NewSentTimeAcceptance, Submission
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
@@ -406,13 +406,13 @@ async def _latest_tested(chat: Chat, assignment_id: str, student: str) -> str:
         require_instructor(chat, student, EXAMPLE)
         await student_name(chat, student)
     tested = {each.id for each in await chat.lms.get_all(Assignment, without_counts=True) if each.autograded}
-    newest = await chat.lms.get_part(
-        Submission, ListSlice(0, PAGE_SIZE, newest_first=True), assignment_id=assignment_id, student=student
-    )
-    for each in newest.items:
-        if each.assignment_id in tested:
-            return each.id
-    raise BadValue(_("There is no test report yet."))
+    last = ListSlice(0, 1, newest_first=True)
+    newest: list[Submission] = []
+    for id_ in tested & {assignment_id} if assignment_id else tested:
+        newest += (await chat.lms.get_part(Submission, last, assignment_id=id_, student=student)).items
+    if not newest:
+        raise BadValue(_("There is no test report yet."))
+    return max((each.id for each in newest), key=arguments.number_of)
 
 
 async def _test_report(chat: Chat, submission_id: str) -> Reply:
