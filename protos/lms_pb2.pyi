@@ -2918,6 +2918,8 @@ class Assignment(_message.Message):
     RELEASED_GRADES_FIELD_NUMBER: _builtins.int
     GRADED_FIELD_NUMBER: _builtins.int
     PARTLY_GRADED_FIELD_NUMBER: _builtins.int
+    OVERDUE_STUDENTS_FIELD_NUMBER: _builtins.int
+    DUE_ZEROS_FIELD_NUMBER: _builtins.int
     HUNDREDTHS_FIELD_NUMBER: _builtins.int
     LATENESS_FIELD_NUMBER: _builtins.int
     LATENESS_SINCE_FIELD_NUMBER: _builtins.int
@@ -2986,6 +2988,10 @@ class Assignment(_message.Message):
     """For instructors: the number of students with a grade, without those who are excused."""
     partly_graded: _builtins.int
     """For instructors: the number of pieces that have saved parts, and no grade yet."""
+    overdue_students: _builtins.int
+    """Only with Filter.lacks_zeros: the number of students whose time is over, and who have neither work nor a grade."""
+    due_zeros: _builtins.int
+    """How many of these a release would give a zero."""
     hundredths: _builtins.int
     """0 to 99, in addition to `points`. Only a quiz has them."""
     due_section: _builtins.str
@@ -3165,6 +3171,8 @@ class Assignment(_message.Message):
         released_grades: _builtins.int = ...,
         graded: _builtins.int = ...,
         partly_graded: _builtins.int = ...,
+        overdue_students: _builtins.int = ...,
+        due_zeros: _builtins.int = ...,
         hundredths: _builtins.int = ...,
         lateness: Global___Lateness | None = ...,
         lateness_since: _timestamp_pb2.Timestamp | None = ...,
@@ -3210,7 +3218,7 @@ class Assignment(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "publish_at", b"publish_at", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "released_grades", b"released_grades", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "due_zeros", b"due_zeros", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "overdue_students", b"overdue_students", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "released_grades", b"released_grades", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -8086,6 +8094,8 @@ class CourseTotal(_message.Message):
     FAILED_FIELD_NUMBER: _builtins.int
     WHY_MISSING_FIELD_NUMBER: _builtins.int
     UNGROUPED_FIELD_NUMBER: _builtins.int
+    UNDECIDED_FIELD_NUMBER: _builtins.int
+    LACKS_WORK_FIELD_NUMBER: _builtins.int
     percent_hundredths: _builtins.int
     """In hundredths of a percent, rounded half up once: 8350 is 83.5 %. Absent if no grade counts yet."""
     letter: _builtins.str
@@ -8096,6 +8106,8 @@ class CourseTotal(_message.Message):
     """`letter` is below the pass mark of the scale, or a minimum with `keeps_grade` is not met."""
     why_missing: Global___WhyNoTotal.ValueType
     """Why there is no `percent_hundredths` although the student has a grade."""
+    lacks_work: _builtins.bool
+    """Undecided work is missing or held, so `percent_hundredths` may be far too high. Exports leave it out."""
     @_builtins.property
     def groups(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupTotal]:
         """In the order of GradeWeights."""
@@ -8110,6 +8122,12 @@ class CourseTotal(_message.Message):
     def ungrouped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments for which the student has a score, but which are in no group and no rule."""
 
+    @_builtins.property
+    def undecided(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The assignments that count, are past the student's own date, and have no grade in this total: the work is missing, held or not graded.
+        `letter` and `failed` are then empty. Only Progress.total, the total so far, keeps them unless `lacks_work`. Empty with `final_grade`.
+        """
+
     def __init__(
         self,
         *,
@@ -8122,10 +8140,12 @@ class CourseTotal(_message.Message):
         failed: _builtins.bool = ...,
         why_missing: Global___WhyNoTotal.ValueType = ...,
         ungrouped: _abc.Iterable[_builtins.str] | None = ...,
+        undecided: _abc.Iterable[_builtins.str] | None = ...,
+        lacks_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "calculated_hundredths", b"calculated_hundredths", "final_grade", b"final_grade", "percent_hundredths", b"percent_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "applied", b"applied", "calculated_hundredths", b"calculated_hundredths", "failed", b"failed", "final_grade", b"final_grade", "groups", b"groups", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "ungrouped", b"ungrouped", "why_missing", b"why_missing"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths", "_percent_hundredths", b"_percent_hundredths", "applied", b"applied", "calculated_hundredths", b"calculated_hundredths", "failed", b"failed", "final_grade", b"final_grade", "groups", b"groups", "lacks_work", b"lacks_work", "letter", b"letter", "percent_hundredths", b"percent_hundredths", "undecided", b"undecided", "ungrouped", b"ungrouped", "why_missing", b"why_missing"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__calculated_hundredths: _TypeAlias = _typing.Literal["calculated_hundredths"]  # noqa: Y015
     _WhichOneofArgType__calculated_hundredths: _TypeAlias = _typing.Literal["_calculated_hundredths", b"_calculated_hundredths"]  # noqa: Y015
@@ -12438,6 +12458,8 @@ class StudentRow(_message.Message):
     FAILED_FIELD_NUMBER: _builtins.int
     MINIMUMS_FIELD_NUMBER: _builtins.int
     LACKS_TOTAL_FIELD_NUMBER: _builtins.int
+    UNDECIDED_FIELD_NUMBER: _builtins.int
+    LACKS_WORK_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     name: _builtins.str
     total: _builtins.int
@@ -12463,6 +12485,7 @@ class StudentRow(_message.Message):
     """As in CourseTotal."""
     lacks_total: _builtins.bool
     """The student has a grade, but no `total`."""
+    lacks_work: _builtins.bool
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -12477,6 +12500,10 @@ class StudentRow(_message.Message):
 
     @_builtins.property
     def minimums(self) -> _containers.RepeatedCompositeFieldContainer[Global___Minimum]: ...
+    @_builtins.property
+    def undecided(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in CourseTotal, also if the course has no weights."""
+
     def __init__(
         self,
         *,
@@ -12498,10 +12525,12 @@ class StudentRow(_message.Message):
         failed: _builtins.bool = ...,
         minimums: _abc.Iterable[Global___Minimum] | None = ...,
         lacks_total: _builtins.bool = ...,
+        undecided: _abc.Iterable[_builtins.str] | None = ...,
+        lacks_work: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "attendance", b"attendance", "total", b"total", "work", b"work"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "absences", b"absences", "attendance", b"attendance", "concerns", b"concerns", "extension", b"extension", "failed", b"failed", "inactive_days", b"inactive_days", "lacks_total", b"lacks_total", "letter", b"letter", "minimums", b"minimums", "missing", b"missing", "missing_ids", b"missing_ids", "name", b"name", "present", b"present", "sections", b"sections", "total", b"total", "username", b"username", "was_active", b"was_active", "work", b"work"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attendance", b"_attendance", "_total", b"_total", "absences", b"absences", "attendance", b"attendance", "concerns", b"concerns", "extension", b"extension", "failed", b"failed", "inactive_days", b"inactive_days", "lacks_total", b"lacks_total", "lacks_work", b"lacks_work", "letter", b"letter", "minimums", b"minimums", "missing", b"missing", "missing_ids", b"missing_ids", "name", b"name", "present", b"present", "sections", b"sections", "total", b"total", "undecided", b"undecided", "username", b"username", "was_active", b"was_active", "work", b"work"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attendance: _TypeAlias = _typing.Literal["attendance"]  # noqa: Y015
     _WhichOneofArgType__attendance: _TypeAlias = _typing.Literal["_attendance", b"_attendance"]  # noqa: Y015
@@ -15234,7 +15263,7 @@ class PostResponse(_message.Message):
     """The log entry of the post. A dry run has none, and names the last entry that it has seen."""
     term: _builtins.int
     released: _builtins.int
-    """For a release: the number of released grades. Those of one student count as one."""
+    """For a release: the number of released grades, with the zeros that it gives for missing work. Those of one student count as one."""
     drafts_digest: _builtins.int
     """For the release of an assignment: identifies the released grades and their versions. 0 until all nodes know it."""
     added: _builtins.int

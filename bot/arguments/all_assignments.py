@@ -23,9 +23,5 @@ def all_choice(assignments: int) -> list[Choice]:
     return [Choice(ALL, _("All assignments"), is_extra=True)] if assignments > 1 else []
 
 
-def all_missing_button(assignments: int) -> list[Button]:
-    return [Button(_("Missing work of all assignments"), f"missing:{ALL}")] if assignments > 1 else []
-
-
 def release_all_button(assignments: int) -> list[Button]:
     return [Button(_("Release all draft grades"), f"release:{ALL}")] if assignments > 1 else []

@@ -216,3 +216,6 @@ MODEL_CONTEXT_VERSION: Final = 15
 they are told again."""
 STAFF_OUTCOMES_VERSION: Final = 15
 """Words that are erased or taken back also leave the tutor's answers in the stored responses to staff."""
+
+RELEASED_ZEROS_VERSION: Final = 16
+"""The release of an assignment, and the close of a quiz without essays, give the zeros for missing work."""

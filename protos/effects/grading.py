@@ -5,6 +5,8 @@ LISTED = {
     "RELEASES_FAIL": "{student} has not passed.",
     "RELEASES_GRADE": "{student} gets {points} / {points_max}.",
     "RELEASES_EXCUSE": "{student} is excused.",
+    "GIVES_ZEROS": "0 points for missing work: {students}.",
+    "GIVES_MANY_ZEROS": "0 points for missing work: {students} and {count} more.",
     "LEAVES_OUT_MARKS": (
         "Somebody has begun to grade the work of {student}. Their comments are not in this grade. "
         "They stay with the work in /gradenext."

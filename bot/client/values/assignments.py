@@ -81,6 +81,8 @@ class AssignmentFields:
     released_grades: int = 0
     graded: int = 0
     partly_graded: int = 0
+    overdue_students: int = 0
+    due_zeros: int = 0
     hundredths: int = 0
     lateness: Lateness | None = None
     lateness_since: datetime | None = None

@@ -136,6 +136,8 @@ class CourseTotal:
     failed: bool = False
     why_missing: WhyNoTotal | None = None
     ungrouped: tuple[str, ...] = ()
+    undecided: tuple[str, ...] = ()
+    lacks_work: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -455,6 +457,8 @@ class StudentRow:
     failed: bool = False
     minimums: tuple[Minimum, ...] = ()
     lacks_total: bool = False
+    undecided: tuple[str, ...] = ()
+    lacks_work: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -8,7 +8,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Statistics, TeamRatings
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import column_button
-from bot.commands.assignments.staff_tasks import drafts_of, regrade_tasks
+from bot.commands.assignments.staff_tasks import no_grade, regrade_tasks, to_release, zeros_to_release
 from bot.commands.assignments.student_view import preview_button
 from bot.core.declarations.roles import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
 from bot.core.i18n import _, ngettext
@@ -54,10 +54,6 @@ def _without_grade(stats: Statistics) -> int:
     return stats.students - stats.graded - stats.excused
 
 
-def _no_grade(count: int) -> str:
-    return ngettext("{count} student has no grade", "{count} students have no grade", count)
-
-
 async def _collecting_papers(chat: Chat, assignment: Assignment, stats: Statistics) -> Step | None:
     if stats.released or stats.submitted == stats.students or not _without_grade(stats):
         return None
@@ -67,7 +63,9 @@ async def _collecting_papers(chat: Chat, assignment: Assignment, stats: Statisti
     if stats.submitted:
         return None
     if stats.graded:
-        return Step(_no_grade(_without_grade(stats)), column_button(assignment))
+        if (await zeros_to_release(chat)).get(assignment.id) == _without_grade(stats):
+            return None
+        return Step(no_grade(_without_grade(stats)), column_button(assignment))
     return Step(_("No scans or grades yet"), button(_("Upload scans"), "scans", assignment.id))
 
 
@@ -97,9 +95,9 @@ async def closing_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
     """Staff can release grades and deal with missing work before that is the next step."""
     if assignment.withdrawn or assignment.past_term or not chat.roles & MAY_RELEASE:
         return []
-    has_drafts = not assignment.scores_held and await drafts_of(chat, assignment)
+    can_release = not assignment.scores_held and await to_release(chat, [assignment])
     return [
-        *([_release_button(assignment)] if has_drafts else []),
+        *([_release_button(assignment)] if can_release else []),
         *([_missing_button(assignment)] if assignment.past_due else []),
     ]
 
@@ -142,13 +140,11 @@ async def _finishing(chat: Chat, assignment: Assignment, stats: Statistics) -> S
         results = button(_("Results"), "quiz", assignment.id)
     if assignment.scores_held:
         return Step(_("Students get their scores when the quiz has closed for everybody."), results)
-    if await drafts_of(chat, assignment):
+    if await to_release(chat, [assignment]):
         if not chat.roles & MAY_RELEASE:
             return Step(_("An instructor has to release the grades"), results)
         return Step("", _release_button(assignment))
     if not _without_grade(stats):
         return Step(_("All grades are released"), results)
-    reason = _no_grade(_without_grade(stats))
-    if assignment.id in {lacking.id for lacking in await chat.lms.assignments_lacking_zeros()}:
-        return Step(reason, _missing_button(assignment))
-    return Step(reason, results)
+    onward = column_button(assignment) if assignment.rules.on_paper else results
+    return Step(no_grade(_without_grade(stats)), onward)

@@ -52,12 +52,14 @@ async def staff_tasks(
         regrades = await regrade_tasks(chat)
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
+        missing = await _missing_work_tasks(chat, assignments) if chat.roles & MAY_RELEASE else []
     forum = forum or await lms.get_only(Forum)
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
         Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext").primary]),
         *_few([each for each in releases if each.count]),
+        *missing,
         Task(
             questions,
             ngettext("{count} question to answer", "{count} questions to answer", questions),
@@ -106,10 +108,64 @@ async def drafts_of(chat: Chat, assignment: Assignment) -> int:
     return sum(not each.released for each in {grade.student: grade for grade in grades}.values())
 
 
+async def zeros_to_release(chat: Chat) -> dict[str, int]:
+    """By assignment id: how many zeros for missing work its release would give in the chosen sections."""
+    return {each.id: each.due_zeros for each in await chat.lms.assignments_lacking_zeros() if each.due_zeros}
+
+
+async def to_release(chat: Chat, assignments: Sequence[Assignment]) -> list[Assignment]:
+    """Those that have draft grades, or zeros to give. They must have been read with their counts."""
+    zeros = await zeros_to_release(chat)
+    return [
+        each
+        for each in assignments
+        if not each.withdrawn and (each.id in zeros or await drafts_of(chat, each))
+    ]
+
+
+def release_assignment_button(assignment: Assignment) -> Button:
+    return button(_("Release {assignment}", assignment=assignment.label), "release", assignment.id)
+
+
+async def _missing_work_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
+    """The missing work that no release of draft grades is going to cover, as after an extension."""
+    finished = {
+        each.id
+        for each in assignments
+        if each.past_due and not (each.drafts or each.scores_held)
+        if each.released_grades or not each.submissions
+    }
+    found = await chat.lms.assignments_lacking_zeros() if finished else []
+    lacking = [each for each in found if each.id in finished]
+    tasks = [
+        Task(each.due_zeros, _zeros_line(each.due_zeros), release_assignment_button(each), each.label)
+        for each in lacking
+        if each.due_zeros
+    ]
+    if len(tasks) > RELEASES_SHOWN:
+        count = sum(each.count for each in tasks)
+        detail = ngettext("{count} assignment", "{count} assignments", len(tasks))
+        tasks = [Task(count, _zeros_line(count), button(_("Release grades"), "release"), detail)]
+    for exam in lacking:
+        if exam.rules.on_paper and not exam.due_zeros:
+            count = exam.overdue_students
+            tasks.append(Task(count, no_grade(count), button(exam.label, "assignments", exam.id), exam.label))
+    return tasks
+
+
+def _zeros_line(count: int) -> str:
+    return ngettext(
+        "{count} zero for missing work to release", "{count} zeros for missing work to release", count
+    )
+
+
+def no_grade(count: int) -> str:
+    return ngettext("{count} student has no grade", "{count} students have no grade", count)
+
+
 def _release(assignment: Assignment, count: int) -> Task:
     line = ngettext("{count} draft grade to release", "{count} draft grades to release", count)
-    release = button(_("Release {assignment}", assignment=assignment.label), "release", assignment.id)
-    return Task(count, line, release, assignment.label)
+    return Task(count, line, release_assignment_button(assignment), assignment.label)
 
 
 def _few(releases: Sequence[Task]) -> Sequence[Task]:

@@ -104,13 +104,10 @@ def missing_work(progress: Progress) -> list[str]:
     if not (total := total_if_missed(progress)):
         return []
     titles = phrases.item_labels([part.assignment_id for part in progress.missing])
-    lines = [
+    return [
         _("Missing work, not counted yet: {assignments}", assignments=titles),
         _("Total if it stays missing: {total}", total=total),
     ]
-    if not all(part.missing for part in progress.missing):
-        lines.append(_("The student's own figures leave out a missed exam until you release 0 points."))
-    return lines
 
 
 def total_details(progress: Progress) -> list[Content]:

@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 
-from bot.arguments.all_assignments import all_missing_button, release_all_button
+from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
-from bot.client import Assignment, CourseTotal, GradeWeights, ListSlice, Submission
+from bot.client import CourseTotal, GradeWeights, ListSlice, Submission
 from bot.commands.assignments import sent_earlier
+from bot.commands.assignments.staff_tasks import release_assignment_button
 from bot.commands.routing import menu_button
-from bot.content.tables.gradebook import counted_without_zeros, zeros_left_out
 from bot.core import phrases
+from bot.core.declarations.roles import MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import lines
-from bot.replies import button
 
 BUTTONS_MAX = 3
 
@@ -42,7 +42,7 @@ async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int 
 
 
 async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
-    """Returns the work that still needs a zero, a grade or a decision, and the buttons that lead to it."""
+    """Returns the work that still needs a grade or a decision, and the buttons that lead to it."""
     notes, buttons = await sent_earlier.waiting(chat)
     if ungraded := (
         await chat.lms.get_part(Submission, ListSlice(0, 1, one_per_team=True), pending=True)
@@ -55,13 +55,7 @@ async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
             )
         )
         buttons.append(menu_button("pending"))
-    missed = await counted_without_zeros(chat)
-    notes += zeros_left_out(missed)
-    return notes, [*buttons, *missing_work_buttons(missed), *all_missing_button(len(missed))]
-
-
-def missing_work_buttons(missed: Sequence[Assignment]) -> list[Button]:
-    return [
-        button(_("Missing work: {assignment}", assignment=each.label), "missing", each.id)
-        for each in missed[:BUTTONS_MAX]
-    ]
+    if chat.roles & MAY_RELEASE:
+        with_zeros = [each for each in await chat.lms.assignments_lacking_zeros() if each.due_zeros]
+        buttons += map(release_assignment_button, with_zeros[:BUTTONS_MAX])
+    return notes, buttons

@@ -10,9 +10,9 @@ from bot.chat import Chat
 from bot.client import Assignment, CellState, ImportedGrade, LmsError, Receipt, Selection, StudentList, User
 from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.grade_requests import import_zeros
-from bot.commands.gradebook.open_work import BUTTONS_MAX, missing_work_buttons, not_counted
+from bot.commands.gradebook.open_work import BUTTONS_MAX, not_counted
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import regrades_after_release
 from bot.commands.grading.grading import missing_test_runs, release_buttons
@@ -38,8 +38,16 @@ from protos.shared.name_order import name_list
 
 NAMES_SHOWN = 5
 ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
+_ZERO_EFFECTS = "GIVES_ZEROS", "GIVES_MANY_ZEROS"
 _ORDINARY_EFFECTS = frozenset(
-    {"RELEASES_GRADE", "RELEASES_PASS", "RELEASES_FAIL", "RELEASES_EXCUSE", "RELEASES_FEEDBACK"}
+    {
+        *_ZERO_EFFECTS,
+        "RELEASES_GRADE",
+        "RELEASES_PASS",
+        "RELEASES_FAIL",
+        "RELEASES_EXCUSE",
+        "RELEASES_FEEDBACK",
+    }
 )
 _REFUSALS = frozenset({"FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND", "PERMISSION_DENIED"})
 
@@ -88,19 +96,18 @@ async def give_zeros(chat: Chat, prepared: str) -> Reply:
     receipt = await import_zeros(chat, zeros)
     ids = list({each.assignment_id for each in zeros})
     release = release_all_button(len(ids)) or await unless_failed(release_buttons(chat, ids)) or []
-    others = await unless_failed(chat.lms.assignments_lacking_zeros()) or []
     return saved_card(
         receipt,
         ngettext("Gave {count} zero for missing work", "Gave {count} zeros for missing work", len(zeros)),
         ARE_DRAFTS,
-        buttons=[*release, *missing_work_buttons(others)],
+        buttons=release,
     )
 
 
 async def preview_releases(chat: Chat) -> Card:
     """Prepares a word for each assignment, with its id and the digest of its effects."""
     rows, left_out, releases, total = [], [], [], 0
-    for assignment in await _with_drafts(chat):
+    for assignment in await _waiting(chat):
         with collecting_previews() as previews:
             count = (await chat.lms.previewing.release(chat.request_id, assignment.id)).item
         preview = Preview.sum_of(previews)
@@ -111,7 +118,10 @@ async def preview_releases(chat: Chat) -> Card:
             note = unless_zero(
                 "{count} submission is not graded yet.", "{count} submissions are not graded yet.", ungraded
             )
-            rows.append(Row(assignment.label, [ngettext("{count} grade", "{count} grades", count), *note]))
+            details = [ngettext("{count} grade", "{count} grades", count), *note]
+            zeros = next((each for each in preview.effects if each.reason in _ZERO_EFFECTS), None)
+            body = plain(str(zeros.shown(chat.hides_names))) if zeros else None
+            rows.append(Row(assignment.label, details, body=body))
             releases.append(f"{assignment.id}:{preview.digest}")
             total += count
     if not rows:
@@ -140,7 +150,7 @@ async def release(chat: Chat, prepared: str) -> Reply:
         raise LmsError(
             "ABORTED", "DRAFTS_CHANGED", _("Something has changed meanwhile, so nothing was saved.")
         )
-    others = (await unless_failed(_with_drafts(chat)) or [])[:BUTTONS_MAX]
+    others = (await unless_failed(_waiting(chat)) or [])[:BUTTONS_MAX]
     regrades, answer = await regrades_after_release(chat)
     return saved_card(
         receipts[-1],
@@ -149,10 +159,7 @@ async def release(chat: Chat, prepared: str) -> Reply:
         *regrades,
         buttons=[
             *answer,
-            *(
-                button(_("Release {assignment}", assignment=each.label), "release", each.id)
-                for each in others
-            ),
+            *map(release_assignment_button, others),
             button(_("Gradebook"), "gradebook"),
         ],
     )
@@ -178,12 +185,8 @@ async def _release_as_shown(chat: Chat, assignment_id: str, digest: int) -> Rece
         raise LmsError("UNAVAILABLE", "INTERRUPTED", message) from error
 
 
-async def _with_drafts(chat: Chat) -> list[Assignment]:
-    return [
-        each
-        for each in await chat.lms.get_all(Assignment)
-        if not each.withdrawn and await drafts_of(chat, each)
-    ]
+async def _waiting(chat: Chat) -> list[Assignment]:
+    return await to_release(chat, await chat.lms.get_all(Assignment))
 
 
 async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[User]) -> str:

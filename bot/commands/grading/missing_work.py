@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict
 
-from bot.arguments.all_assignments import ALL, all_choice, all_missing_button, or_all
+from bot.arguments.all_assignments import ALL, all_choice, or_all
 from bot.arguments.assignment_rules import refusal
 from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
@@ -19,7 +19,6 @@ from bot.commands.assignments.assignments import (
     find_changeable,
 )
 from bot.commands.gradebook.grade_requests import import_zeros
-from bot.commands.gradebook.open_work import missing_work_buttons
 from bot.commands.grading import router
 from bot.commands.grading.all_assignments import ARE_DRAFTS, give_zeros, joined_later_note, preview_zeros
 from bot.commands.grading.grading import release_buttons
@@ -192,7 +191,6 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
         for student in values[PREPARED].split(",")
     ]
     receipt = await import_zeros(chat, zeros)
-    others = [each for each in await chat.lms.assignments_lacking_zeros() if each.id != assignment_id]
     return saved_card(
         receipt,
         ngettext(
@@ -202,12 +200,7 @@ async def grade_missing_work(chat: Chat, values: MissingArgs) -> Reply:
             assignment=phrases.item_label(assignment_id),
         ),
         ARE_DRAFTS,
-        buttons=[
-            *await release_buttons(chat, [assignment_id]),
-            menu_button("pending"),
-            *missing_work_buttons(others),
-            *all_missing_button(len(others)),
-        ],
+        buttons=[*await release_buttons(chat, [assignment_id]), menu_button("pending")],
     )
 
 

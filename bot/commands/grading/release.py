@@ -1,8 +1,8 @@
-"""/release: publishes the draft grades of an assignment, or of one submission."""
+"""/release: publishes the draft grades of an assignment with the zeros for missing work, or one grade."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Sequence
+from collections.abc import Awaitable, Collection, Sequence
 from typing import TypedDict
 
 from bot import arguments
@@ -12,7 +12,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Autograder, Grade, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
-from bot.commands.assignments.staff_tasks import drafts_of
+from bot.commands.assignments.staff_tasks import drafts_of, zeros_to_release
 from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading import all_assignments, router
 from bot.commands.grading.graded_work import next_ungraded
@@ -146,15 +146,16 @@ async def _only_one_with_drafts(chat: Chat, values: ReleaseSoFar) -> str | None:
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
     assignments = await existing_assignments(chat)
-    with_drafts = [each for each in assignments if each.drafts and not each.withdrawn]
-    if not with_drafts:
+    zeros = await zeros_to_release(chat)
+    waiting = [each for each in assignments if (each.drafts or each.id in zeros) and not each.withdrawn]
+    if not waiting:
         raise BadValue(
             _(
                 "There are no draft grades to release. Students already see their released grades "
                 "and their course total. You can see and export all totals in the /gradebook."
             )
         )
-    return choices_with_drafts(with_drafts)
+    return choices_with_drafts(waiting, zeros)
 
 
 async def existing_assignments(chat: Chat) -> list[Assignment]:
@@ -165,22 +166,22 @@ async def existing_assignments(chat: Chat) -> list[Assignment]:
     return assignments
 
 
-def choices_with_drafts(assignments: Sequence[Assignment]) -> list[Choice]:
-    """The assignments with their number of draft grades."""
+def choices_with_drafts(assignments: Sequence[Assignment], with_zeros: Collection[str] = ()) -> list[Choice]:
+    """The assignments with their number of draft grades. `with_zeros` has those with zeros to give."""
     drafts = {each.id: each.drafts for each in assignments if each.drafts and not each.withdrawn}
-    return [
-        Choice(
-            each.id,
-            ngettext(
-                "{label} ({count} draft)",
-                "{label} ({count} drafts)",
-                drafts.get(each.id, 0),
-                label=each.label,
-            ),
-            each.due if each.id in drafts or not drafts else None,
-        )
+    waiting = {*drafts, *with_zeros}
+
+    def label(assignment: Assignment) -> str:
+        count = drafts.get(assignment.id, 0)
+        if not count and assignment.id in with_zeros:
+            return _("{label} (missing work)", label=assignment.label)
+        return ngettext("{label} ({count} draft)", "{label} ({count} drafts)", count, label=assignment.label)
+
+    choices = [
+        Choice(each.id, label(each), each.due if each.id in waiting or not waiting else None)
         for each in assignments
-    ] + all_choice(len(drafts))
+    ]
+    return [*choices, *all_choice(len(waiting))]
 
 
 async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:

@@ -25,6 +25,7 @@ from bot.client import (
     ScoreEdit,
     Selection,
 )
+from bot.commands.assignments.staff_tasks import to_release
 from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import not_counted, open_work
 from bot.commands.places import router
@@ -32,7 +33,7 @@ from bot.commands.places.student_filters import AppliedFilter, ReadCondition, St
 from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
 from bot.core.declarations.actions import SignedInt
 from bot.core.declarations.roles import INSTRUCTORS, MAY_RELEASE, STAFF
-from bot.core.i18n import _
+from bot.core.i18n import _, ngettext
 from bot.core.memory.listed_people import note_list
 from bot.core.messages import Button
 from bot.core.turn.conversation import ChatConversation
@@ -139,6 +140,8 @@ def _scores(row: GridRow) -> StudentScores:
         total = total_and_letter(row.total)
         if row.total.final_grade:
             notes.append(_("set by hand"))
+        elif count := len(row.total.undecided):
+            notes.append(ngettext("waits for {count} grade", "waits for {count} grades", count))
         elif why := why_no_total(row.total):
             notes.append(why)
         elif any(each.unmet for each in row.total.applied):
@@ -181,16 +184,12 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
     chosen = await chosen_sections(chat, request.section or None)
     with only_sections(chosen):
         if request.menu == "release":
-            waiting = [
-                each for each in await chat.lms.get_all(Assignment) if each.drafts and not each.withdrawn
-            ]
-            note = (
-                _("* marks draft grades, which students do not see yet.")
-                if waiting
-                else _("There are no draft grades.")
-            )
+            waiting = await to_release(chat, await chat.lms.get_all(Assignment))
+            notes = [] if waiting else [_("There are no draft grades.")]
+            if any(each.drafts for each in waiting):
+                notes.append(_("* marks draft grades, which students do not see yet."))
             buttons = [button(each.label, "release", each.id) for each in waiting]
-            menu = GridMenu([note], [*buttons, *release_all_button(len(waiting))])
+            menu = GridMenu(notes, [*buttons, *release_all_button(len(waiting))])
         elif request.menu == "hide":
             released = [each for each in await chat.lms.get_all(Assignment) if each.released_grades]
             note = (

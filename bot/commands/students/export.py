@@ -56,6 +56,10 @@ async def export_students(chat: Chat, values: ExportArgs) -> Reply:
     rows = [
         _cells(student, found, with_reasons=has_reasons, has_numbers=has_numbers) for student in found.rows
     ]
+    if any(student.undecided for student in found.rows):
+        for row, student in zip(rows, found.rows, strict=True):
+            awaited = (each.title for each in found.assignments if each.assignment_id in student.undecided)
+            row[_("Waits for")] = ", ".join(awaited)
     content = workbooks.write_workbook(_("Students"), [list(rows[0]), *(list(row.values()) for row in rows)])
     return card(
         ngettext("{name}: {count} row", "{name}: {count} rows", len(rows), name=FILE_NAME),
@@ -92,7 +96,7 @@ def _cells(
         cells[f"{title}: {_('State')}"] = student_rows.work_state(student.work)
         cells[f"{title} ({maximum})"] = _number(student.work.score)
     cells |= {
-        f"{_('Total')} (%)": _number(student.total),
+        f"{_('Total')} (%)": None if student.lacks_work else _number(student.total),
         _("Final grade") if has_numbers else _("Letter"): student.letter,
         _("Missing work"): student.missing,
         _("Extension"): _("yes") if student.extension else _("no"),

@@ -67,7 +67,7 @@ _COMPUTED = re.compile(
     rf"{_TOTAL.pattern}|.* - (?:max points|submission time|lateness.*)"
     r"|.*\((?:percentage|letter|prozentsatz|buchstabe)\)|.*\bpercentage\].*"
     r"|\d[\d.]*: .* \([\d.]+ pts\)"  # one question in Gradescope
-    rf"|{_MAXIMUM_COLUMN.pattern}|view count|submission (?:id|count)|unnamed: \d+|#|nr\.?",
+    rf"|{_MAXIMUM_COLUMN.pattern}|view count|submission (?:id|count)|unnamed: \d+|waits_for|#|nr\.?",
     re.IGNORECASE | re.DOTALL,
 )
 """Columns with numbers that are not the points for one assignment."""

@@ -25,7 +25,8 @@ TOTAL_COLUMN = "course_total"
 LETTER_COLUMN = "letter"
 RESULT_COLUMN = "result"
 _MINIMUM_COLUMNS = ("minimums", "still_needed")
-"""These three follow all others, so that no column of an earlier release moves."""
+UNDECIDED_COLUMN = "waits_for"
+"""These four follow all others, so that no column of an earlier release moves."""
 _STUDENT_COLUMNS = ("username", "name", "sis_id")
 GRADE_COLUMNS: Mapping[str, Callable[[Grade], str]] = {
     "assignment": lambda grade: grade.assignment_id,
@@ -56,7 +57,7 @@ def canvas_rows(book: Gradebook, *, only_points: bool = False) -> list[list[str]
     """`only_points`: also for work that is pass or fail."""
     titles = [f"{each.title} ({each.id})" for each in book.assignments]
     possible = [plain_points(each.maximum) for each in book.assignments]
-    last = [*_total_columns(book, CANVAS_TOTAL, CANVAS_LETTER), *(_MINIMUM_COLUMNS if book.minimums else ())]
+    last = [*_total_columns(book, CANVAS_TOTAL, CANVAS_LETTER), *_last_columns(book)]
     rows = [
         [*CANVAS_COLUMNS, *titles, *last],
         [f"    {POINTS_POSSIBLE}", "", "", "", "", *possible, *("" for _name in last)],
@@ -68,7 +69,7 @@ def canvas_rows(book: Gradebook, *, only_points: bool = False) -> list[list[str]
         ]
         totals = _total_cells(book, student.username)
         person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
-        rows.append([*person, *scores, *totals, *_minimum_cells(book, student.username)])
+        rows.append([*person, *scores, *totals, *_last_cells(book, student.username)])
     return rows
 
 
@@ -93,14 +94,14 @@ def _number_or_text(cell: str) -> str | float:
 
 def long_rows(book: Gradebook) -> list[list[str]]:
     has_results = any(each.rules.pass_percent for each in book.assignments)
-    last = [*([RESULT_COLUMN] if has_results else []), *(_MINIMUM_COLUMNS if book.minimums else ())]
+    last = [*([RESULT_COLUMN] if has_results else []), *_last_columns(book)]
     rows = [[*LONG_COLUMNS, *_total_columns(book, TOTAL_COLUMN, LETTER_COLUMN), *last]]
     for student in book.students:
         for assignment in book.assignments:
             if grade := book.grade_for(student.username, assignment.id):
                 totals = _total_cells(book, student.username)
                 person = (student.username, student.display_name, student.sourced_id)
-                last = [*([_result(grade)] if has_results else []), *_minimum_cells(book, student.username)]
+                last = [*([_result(grade)] if has_results else []), *_last_cells(book, student.username)]
                 rows.append([*person, *(cell(grade) for cell in GRADE_COLUMNS.values()), *totals, *last])
     return rows
 
@@ -111,15 +112,27 @@ def _total_columns(book: Gradebook, total: str, letter: str) -> list[str]:
 
 
 def _total_cells(book: Gradebook, student: str) -> list[str]:
-    """The total in percent and its letter. If no grade counts yet, only a letter set by hand is there."""
+    """The total in percent and its letter. Without a grade that counts, or while work is missing or held,
+    only a letter set by hand is there."""
     total = book.totals.get(student)
-    if total is None or total.percent_hundredths is None:
+    if total is None or total.percent_hundredths is None or total.lacks_work:
         return _total_columns(book, "", total.letter if total else "")
     return _total_columns(book, plain_points(total.percent_hundredths), total.letter)
 
 
-def _minimum_cells(book: Gradebook, student: str) -> tuple[str, ...]:
-    return book.minimums.get(student, ("", "")) if book.minimums else ()
+def _last_columns(book: Gradebook) -> list[str]:
+    return [
+        *(_MINIMUM_COLUMNS if book.minimums else ()),
+        *([UNDECIDED_COLUMN] if book.has_undecided_work else []),
+    ]
+
+
+def _last_cells(book: Gradebook, student: str) -> list[str]:
+    cells = [*book.minimums.get(student, ("", ""))] if book.minimums else []
+    if book.has_undecided_work:
+        undecided = book.totals[student].undecided if student in book.totals else ()
+        cells.append(", ".join(each.title for each in book.assignments if each.id in undecided))
+    return cells
 
 
 def _result(grade: Grade | None) -> str:

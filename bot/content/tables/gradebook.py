@@ -9,7 +9,17 @@ from dataclasses import dataclass, field, replace
 from bot.arguments import EXCUSED
 from bot.arguments.pass_or_fail import result_word
 from bot.chat import Chat
-from bot.client import PAGE_SIZE, Assignment, CourseTotal, Grade, Progress, Selection, StudentList, User
+from bot.client import (
+    PAGE_SIZE,
+    Assignment,
+    CourseRules,
+    CourseTotal,
+    Grade,
+    Progress,
+    Selection,
+    StudentList,
+    User,
+)
 from bot.core import phrases
 from bot.core.i18n import _, ngettext
 from bot.replies import minimum_lines
@@ -24,7 +34,6 @@ _CELLS = 800
 """About this many scores are read at once, whatever the size of the class."""
 _STUDENTS_MIN = 20
 _READS_AT_ONCE = 4
-_TITLES_SHOWN = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,10 +51,13 @@ class Gradebook:
     """The course totals with drafts, by username. Empty if the course total is not defined."""
     minimums: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     """The worst state and what is still needed, by username. Only after `with_minimums`."""
+    has_scale: bool = False
+    """The course has letters or number grades. Only read if work is undecided."""
+    has_undecided_work: bool = False
 
     @property
     def has_letters(self) -> bool:
-        return any(total.letter for total in self.totals.values())
+        return self.has_scale or any(total.letter for total in self.totals.values())
 
     def grade_for(self, student: str, assignment_id: str, submission: str = "") -> Grade | None:
         """The student's grade for `submission`, or by default the one that counts."""
@@ -88,7 +100,11 @@ async def read_gradebook(chat: Chat) -> Gradebook:
     book = without_withdrawn(with_grades(book, await chat.lms.get_all(Grade)))
     progress = await chat.lms.get_all(Progress)
     totals = {each.student: each.draft_total for each in progress if each.draft_total is not None}
-    return replace(book, totals=totals)
+    if not any(total.undecided for total in totals.values()):
+        return replace(book, totals=totals)
+    rules = await chat.lms.get_only(CourseRules)
+    has_scale = bool(rules.letters.letters or rules.number_grades)
+    return replace(book, totals=totals, has_scale=has_scale, has_undecided_work=True)
 
 
 async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:
@@ -155,26 +171,6 @@ def total_with_draft_mark(book: Gradebook, student: str) -> str:
     grades = (book.grades.get((student, each.id)) for each in book.assignments)
     total = total_text(book, student)
     return f"{total}*" if total != _NONE and any(each and not each.released for each in grades) else total
-
-
-async def counted_without_zeros(chat: Chat) -> list[Assignment]:
-    """The assignments with missing work for which zeros can change a total."""
-    missed = await chat.lms.assignments_lacking_zeros()
-    weights = await chat.lms.grade_weights() if missed else None
-    return [each for each in missed if not (weights and each.id in weights.ungrouped)]
-
-
-def zeros_left_out(assignments: Sequence[Assignment]) -> list[str]:
-    if not assignments:
-        return []
-    titles = [each.title for each in assignments[:_TITLES_SHOWN]]
-    return [
-        _(
-            "Totals may be too high, because missing work counts only after you give 0 points for it: "
-            "{assignments}",
-            assignments=", ".join([*titles, "…"] if len(assignments) > _TITLES_SHOWN else titles),
-        )
-    ]
 
 
 def drafts_included(count: int) -> list[str]:

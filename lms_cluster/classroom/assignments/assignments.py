@@ -46,9 +46,10 @@ from lms_cluster.classroom.rules_versions import (
     CRITERION_NAMES_VERSION,
     PUBLICATION_VERSION,
 )
-from lms_cluster.classroom.standing.expectations import Expectations, lacking_zeros
+from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import count_grades, is_newest
 from lms_cluster.classroom.standing.late_days import load_late_days
+from lms_cluster.classroom.standing.missing_work import MissingWork
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
@@ -501,7 +502,9 @@ def find_assignments(search: Search) -> list[lms.Item]:
     if student and whose:
         _mark_begun_quizzes(found, whose)
         _mark_resits(found, rows, whose)
-    return _with_times(_with_groups(_with_autograders(found, shown), search), search)
+    return _with_times(
+        _with_groups(_with_autograders(_with_missing_work(found, rows, search), shown), search), search
+    )
 
 
 def _with_times(items: list[lms.Item], search: Search) -> list[lms.Item]:
@@ -520,6 +523,17 @@ def _describe_duty(
     item.duty = expectations.duty(number, student, due_ms, search.now_ms)
     if item.past_due and not item.submissions:
         item.joined_later = (number, student) in expectations.joined_later
+
+
+def _with_missing_work(items: list[lms.Item], rows: Sequence[Assignment], search: Search) -> list[lms.Item]:
+    if not search.filter.lacks_zeros:
+        return items
+    missing = MissingWork(rows, search.now_ms)
+    for item, row in zip(items, rows, strict=True):
+        overdue = missing.overdue(row, search.filter.sections)
+        item.assignment.overdue_students = len(overdue)
+        item.assignment.due_zeros = len(missing.due_zeros(row, overdue))
+    return items
 
 
 def _mark_resits(items: Sequence[lms.Item], rows: Sequence[Assignment], student: str) -> None:
@@ -556,7 +570,9 @@ def readable_assignments(search: Search) -> ModelSelect[Assignment]:
         query = query.where(IS_PUBLISHED | _has_work_of(search.principal.username))
     if search.filter.lacks_zeros:
         rows = list(search.matching(query, Assignment.number))
-        query = query.where(among(Assignment.number, lacking_zeros(rows, search)))
+        missing = MissingWork(rows, search.now_ms)
+        lacking = [row.number for row in rows if missing.overdue(row, search.filter.sections)]
+        query = query.where(among(Assignment.number, lacking))
     elif search.filter.sections:
         raise invalid_field("filter.sections", "UNKNOWN_FILTER")
     return query

@@ -13,6 +13,7 @@ from lms_cluster.classroom.gradebook.grade_values import places_of, submissions_
 from lms_cluster.classroom.gradebook.staged_import import staged_rows
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, existing_submission
 from lms_cluster.classroom.grading.hiding import grades_to_hide
+from lms_cluster.classroom.grading.missing_zeros import zeros_of_release
 from lms_cluster.classroom.grading.working_copies import load_copies, store_copies
 from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.submissions.submissions import with_same_work
@@ -127,6 +128,7 @@ def _release_values(data: lms.NewRelease, context: ApplyContext) -> Iterator[Key
         assignment = existing_assignment(data.assignment_id)
         drafts = drafts_of_assignment(assignment, data.sections, context)
         work = [(assignment.number, student) for *_, student in drafts]
+        work += [(assignment.number, each) for each in zeros_of_release(assignment, data.sections, context)]
     yield GRADES.at(places_of(work))
 
 

@@ -143,9 +143,9 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
     work = Submission.select(Submission.student, fn.COUNT(Submission.assignment.distinct())).join(Assignment)
     work = work.where(is_counted & ~Assignment.on_paper & (Submission.attempt > 0))
     submitted = dict(tuples(work.where(Submission.student.in_(usernames)).group_by(Submission.student)))
-    totals = Totals(past_term, usernames)
+    totals = Totals(past_term, usernames, search)
     has_proposal = search.filter.HasField("proposal") and not search.own
-    proposed = Totals(past_term, usernames, search.filter.proposal) if has_proposal else None
+    proposed = Totals(past_term, usernames, search, search.filter.proposal) if has_proposal else None
     with_drafts = proposed or (totals.groups and not search.own)
     released = results_of(usernames, past_term, with_drafts=False)
     drafts = results_of(usernames, past_term, with_drafts=True) if with_drafts else {}
@@ -165,7 +165,7 @@ def _progress(students: Sequence[User], search: Search) -> list[lms.Item]:
             points_max=points_max,
             hundredths_max=hundredths_max,
             score_hundredths=sum(each.score for each in results),
-            total=totals.of(student.username, released[student.username]),
+            total=totals.of(student.username, released[student.username], so_far=True),
             draft_total=totals.of(student.username, drafts[student.username]) if drafts else None,
             proposed_total=proposed.of(student.username, drafts[student.username]) if proposed else None,
         )

@@ -40,7 +40,7 @@ def explain_total(
     return lms.Progress(
         missing=missing,
         minimums=totals.minimums(student, released),
-        total_with_missing=totals.of(student, {**released, **zeros}) if zeros else None,
+        total_with_missing=totals.of(student, {**released, **zeros}, so_far=True) if zeros else None,
         parts=parts if has_question else (),
         needed=_needed(totals, student, parts, released, search.filter.total_question)
         if has_question

@@ -6,13 +6,15 @@ from collections.abc import Collection, Mapping
 from functools import cached_property
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.course_total import Calculation, Result, Task, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
-from lms_cluster.classroom.gradebook.group_shares import numbers_of
+from lms_cluster.classroom.gradebook.group_shares import numbers_of, weight_of
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for, name_in, scale_of
 from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
 from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, counted_by_rules, with_assignments
+from lms_cluster.classroom.gradebook.undecided import UndecidedWork
 from lms_cluster.classroom.gradebook.weights import checked_rules, published_part
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.expectations import Expectations
@@ -27,7 +29,11 @@ class Totals:
     """Reads the definition once. A total needs only the grades of its student."""
 
     def __init__(
-        self, past_term: int, students: Collection[str], proposal: lms.TotalProposal | None = None
+        self,
+        past_term: int,
+        students: Collection[str],
+        search: Search,
+        proposal: lms.TotalProposal | None = None,
     ) -> None:
         """Raises LmsError INVALID_FIELD for a proposal that could not be saved."""
         self._students = students
@@ -43,9 +49,12 @@ class Totals:
         self._tasks = _tasks(past_term) if any(rule.kind in MINIMUMS for rule in self.rules) else {}
         self.extra_credit = extra_credit_in(self.groups, self.rules)
         self._by_hand = final_grades(past_term) if self.groups else {}
+        self.undecided = UndecidedWork(past_term, students, self._weighted() if self.groups else None, search)
 
-    def of(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal | None:
-        """None if the term has no course total."""
+    def of(
+        self, student: str, results: Mapping[int, Result], *, so_far: bool = False
+    ) -> lms.CourseTotal | None:
+        """None if the term has no course total. `so_far`: it is the total that the student sees."""
         if not self.groups:
             return None
         total = self.calculated(student, results)
@@ -59,7 +68,16 @@ class Totals:
                     total.calculated_hundredths = total.percent_hundredths
                 total.percent_hundredths = grade.percent_hundredths
         self._explain(total, results)
+        self.undecided.mark(total, student, results, so_far=so_far)
         return total
+
+    def _weighted(self) -> set[int]:
+        """The assignments whose grades can change a total or its letter."""
+        works = (work for rule in self.rules for work in (rule.work, rule.source))
+        in_rules = {name for work in works for name in work.group_names}
+        groups = (group for group in self.groups if weight_of(group) or group.name in in_rules)
+        grouped = (id_ for group in groups for id_ in group.assignment_ids)
+        return set(numbers_of([*grouped, *counted_by_rules(self.rules)]))
 
     def _explain(self, total: lms.CourseTotal, results: Mapping[int, Result]) -> None:
         """Adds the scores that are left out, and the reason for a missing total."""

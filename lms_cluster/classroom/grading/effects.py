@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.grading.grades import drafts_of_assignment, drafts_of_team, existing_submission
+from lms_cluster.classroom.grading.missing_zeros import zeros_of_release
 from lms_cluster.classroom.grading.piece_regrades import effects_of_release, release_effect
 from lms_cluster.classroom.grading.pieces import piece_to_save
 from lms_cluster.classroom.grading.positions import undecided_parts
@@ -26,6 +27,8 @@ from storage.state.models.assignments import Assignment, AssignmentVersion
 from storage.state.models.grading import FeedbackFile, Regrade, RegradeMessage, RubricScore
 from storage.state.models.submissions import Submission
 from storage.state.sets import among
+
+ZEROS_NAMED_MAX = 100
 
 ReleaseWarning = Callable[[Assignment, Mapping[int, str], ApplyContext], Iterable[Effect]]
 _RELEASE_WARNINGS: dict[str, ReleaseWarning] = {}
@@ -105,6 +108,7 @@ def _release_effects(data: lms.NewRelease, context: ApplyContext) -> Iterator[Ef
     else:
         assignment = existing_assignment(data.assignment_id)
         numbers = [number for number, *_ in drafts_of_assignment(assignment, data.sections, context)]
+        yield from _zero_effects(zeros_of_release(assignment, data.sections, context))
     grades = newest_grades(among(Submission.number, numbers))
     if context.version >= MARKS_VERSION:
         students = {number: each.student for number, each in grades.items()}
@@ -140,6 +144,15 @@ def _release_effects(data: lms.NewRelease, context: ApplyContext) -> Iterator[Ef
     for grade in drafts:
         if grade.feedback:
             yield Effect("RELEASES_FEEDBACK", student=grade.student, text=grade.feedback)
+
+
+def _zero_effects(students: Sequence[str]) -> Iterator[Effect]:
+    """One sentence names them all, so that a long list of grades hides none."""
+    named, others = students[:ZEROS_NAMED_MAX], students[ZEROS_NAMED_MAX:]
+    if others:
+        yield Effect("GIVES_MANY_ZEROS", others, students=named, count=len(others))
+    elif named:
+        yield Effect("GIVES_ZEROS", students=named)
 
 
 def _release_warnings(

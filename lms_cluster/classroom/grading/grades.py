@@ -19,6 +19,7 @@ from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached, file_message
+from lms_cluster.classroom.grading.missing_zeros import release_zeros, zeros_of_release
 from lms_cluster.classroom.grading.typed_totals import with_kept_scores
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
@@ -476,8 +477,8 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     new_fields={"NewRelease.team": 9, "NewRelease.sections": 9, "NewRelease.drafts_digest": 11},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
-    """Releases the newest draft of every student's newest graded attempt. Idempotent: `released` is 0 if
-    there is none."""
+    """Releases the newest draft of every student's newest graded attempt, and gives the zeros for missing
+    work. Idempotent: `released` is 0 if there is neither."""
     if data.submission_id:
         return _release_one(data, context)
     if data.version or data.team:
@@ -489,6 +490,9 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
         raise lms_error("DRAFTS_CHANGED")
     _release(drafts, context)
     count = len({student for *_, student in drafts} if context.version >= STANDING_VERSION else drafts)
+    zeros = zeros_of_release(assignment, data.sections, context)
+    release_zeros(assignment, zeros, context.author.username, context)
+    count += len(zeros)
     context.detail = f"{count} released"
     item = assignment_item(assignment, _student_count(assignment))
     item.assignment.partly_graded = count_partly_graded([assignment]).get(assignment.number, 0)

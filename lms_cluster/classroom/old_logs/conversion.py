@@ -10,10 +10,10 @@ from lms_cluster.classroom.old_logs.held_answers import held_work
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_message, quiz_of
 from lms_cluster.classroom.quizzes.attempt_rows import attempt_for_late_answer
 from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
-from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION, QUIZ_DRAFTS_VERSION
+from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION, QUIZ_DRAFTS_VERSION, RELEASED_ZEROS_VERSION
 from protos import lms_pb2 as lms
 from storage.state.models.attempts import LateAnswer
-from storage.state.models.quizzes import QuizAnswer
+from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.submissions import Submission
 
 
@@ -23,6 +23,9 @@ def convert_state(reviewed: int, context: ApplyContext) -> None:
         mark_unnoted_quizzes(context.now_ms)
     if reviewed < ATTEMPTS_VERSION <= context.version:
         _convert_held_answers(context)
+    if reviewed < RELEASED_ZEROS_VERSION <= context.version:
+        # An upgrade changes no grade, so a quiz that has closed before it gives no zeros.
+        Quiz.update(zeros_given_ms=context.now_ms).execute()
 
 
 def _convert_held_answers(context: ApplyContext) -> None:

@@ -63,7 +63,7 @@ def _grid(search: Search) -> lms.GradeGrid:
         for student in students:
             grid.students.add(username=student, name=names[student])
         shown = students[: min(wanted.grid.row_count, FILTER_PEOPLE_MAX)]
-    cells, totals = Cells(assignments, shown, search), Totals(term, shown)
+    cells, totals = Cells(assignments, shown, search), Totals(term, shown, search)
     teams = _teams(cells, term)
     for student in shown:
         results = cells.results(student)

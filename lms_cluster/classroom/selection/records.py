@@ -101,12 +101,15 @@ class Records:
 
     @cached_property
     def totals(self) -> Totals:
-        return Totals(self.past_term, self.students)
+        return Totals(self.past_term, self.students, self.search)
 
     def total_with(self, student: str, results: Mapping[int, Result]) -> lms.CourseTotal:
         """Without groups, every point counts the same."""
-        total = self.totals.of(student, results)
-        return total or lms.CourseTotal(percent_hundredths=_share(*score_sums(results)))
+        total = self.totals.of(student, results, so_far=self.search.own)
+        if total is None:
+            total = lms.CourseTotal(percent_hundredths=_share(*score_sums(results)))
+            self.totals.undecided.mark(total, student, results, so_far=self.search.own)
+        return total
 
     def total(self, student: str) -> lms.CourseTotal:
         if student not in self._known_totals:
@@ -124,6 +127,8 @@ class Records:
     def has_passed(self, student: str, pass_mark: str) -> bool | None:
         """None if that is not decided. `pass_mark` is for a scale that has none."""
         total, scale = self.total(student), self.totals.scale
+        if total.undecided:
+            return None
         names = [letter.name for letter in scale.letters]
         lowest, letter = scale.pass_mark or pass_mark, total.letter
         if not self.totals.groups and total.HasField("percent_hundredths"):

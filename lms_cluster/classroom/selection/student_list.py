@@ -61,6 +61,8 @@ def _student_list(search: Search) -> lms.StudentList:
             letter=records.total(student).letter,
             failed=records.total(student).failed,
             lacks_total=bool(records.total(student).why_missing),
+            undecided=records.total(student).undecided,
+            lacks_work=records.total(student).lacks_work,
             minimums=records.minimums(student),
             missing=len(missing),
             missing_ids=[ids.ASSIGNMENT.id(row.number) for row in missing[:named_max]],

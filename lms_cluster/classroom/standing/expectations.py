@@ -11,7 +11,6 @@ from functools import cache, cached_property
 
 from peewee import Expression, Query, fn
 
-from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.enrolments import Enrolments
@@ -25,7 +24,6 @@ from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion
 from storage.state.models.peer_review import ReviewGrading
-from storage.state.models.people import User
 from storage.state.models.polls import AttendanceGrading
 from storage.state.models.submissions import Submission
 from storage.state.models.team_ratings import RatingGrading
@@ -156,30 +154,6 @@ def exempt_from(assignment: Assignment) -> set[str]:
     and ratings, and are excused from the columns for these."""
     expectations = Expectations([assignment], values(class_list(assignment.past_term)), with_drafts=True)
     return {name for _, name in expectations.exempt}
-
-
-def lacking_zeros(assignments: Sequence[Assignment], search: Search) -> list[int]:
-    """Returns the assignments for which a student whose time is over has neither work nor a grade. Nobody is
-    known to have missed an exam on paper before its first grade."""
-    over = [row for row in assignments if row.maximum and has_passed_ms(row.due_ms, search.now_ms)]
-    optional = Expectations(over, (), with_drafts=True).optional | calculated_columns()
-    extensions = Extensions(row.number for row in over)
-
-    def lacks_zeros(row: Assignment) -> bool:
-        students = search.in_sections(class_list(row.past_term), User.username, row.past_term)
-        # A grade for work that was not handed in has a submission, too.
-        present = Submission.select(Submission.student).where(
-            Submission.assignment == row.number, Submission.attempt >= 0
-        )
-        if row.on_paper and not present.exists():
-            return False
-        absent = values(students.where(User.username.not_in(present)))
-        overdue = [name for name in absent if has_passed_ms(extensions.due_ms(row, name), search.now_ms)]
-        return bool(overdue) and len(Expectations([row], overdue, with_drafts=True).not_expected) < len(
-            overdue
-        )
-
-    return [row.number for row in over if row.number not in optional and lacks_zeros(row)]
 
 
 def is_settled(*, with_drafts: bool) -> Expression:

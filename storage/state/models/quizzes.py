@@ -24,6 +24,8 @@ class Quiz(BaseModel):
     """The version of the rules at its first answer, by which all answers are marked. 0 before rules 10."""
     was_open_unnoted = since(11, BooleanField(default=False))
     """Students may have seen its first question, for a text, while the nodes could store no OpenQuestion."""
+    zeros_given_ms = since(15, PastTimeField(default=0))
+    """When the cluster last gave the zeros of its close, or when the upgrade to rules 16 took place."""
 
     class Meta:
         since = 7

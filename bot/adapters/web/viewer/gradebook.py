@@ -11,11 +11,9 @@ from bot.arguments.sections import describe_sections, only_sections
 from bot.chat import Chat
 from bot.client import Assignment, Progress
 from bot.content.tables.gradebook import (
-    counted_without_zeros,
     grades_table,
     read_scores,
     students_at_once,
-    zeros_left_out,
 )
 from bot.core.i18n import _
 from bot.core.messages import GRADEBOOK, Role
@@ -32,11 +30,9 @@ async def gradebook_view(chat: Chat, sections: tuple[str, ...], page: int, words
         size = students_at_once(assignments)
         students, pages = await _students(chat, page, size, words)
         book = await read_scores(chat, assignments, students)
-        missed = await counted_without_zeros(chat)
     notes = [*describe_sections(sections)]
     if not all(grade.released for grade in book.grades.values()):
         notes.append(_("* marks draft grades, which students do not see yet."))
-    notes += zeros_left_out(missed)
     if words and not students:
         notes.append(nobody_matches(words))
     shown = await workers.run(Job("", b"", Place(), rows=tuple(map(tuple, grades_table(book, students)))))
