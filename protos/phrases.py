@@ -97,6 +97,7 @@ ACTIONS = {
     "expire_join_requests": "reject expired requests to join",
     "follow_configuration": "take the title or time zone from cluster.toml",
     "follow_up": "follow up on questions",
+    "give_quiz_zeros": "give zeros for skipped quizzes",
     "grade": "grade",
     "grade_attendance": "grade attendance",
     "grade_piece": "grade in a row",

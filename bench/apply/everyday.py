@@ -165,6 +165,7 @@ def _time_limits(course: LocalCourse, size: Size) -> None:
         change_assignment=lms.NewAssignmentChange(assignment_id=id_, assignment=quiz),
     )
     course.send(CLUSTER, "held scores", close_quiz=log.CloseQuiz(assignment_id=id_))
+    course.send(CLUSTER, give_quiz_zeros=log.GiveQuizZeros(assignment_id=id_))
     course.send(INSTRUCTOR, None, withdraw_assignment=lms.NewAssignmentWithdrawal(assignment_id=id_))
 
 

@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="ab8408ef51200cb5b7fe3f443c5c8cbb1fa08d5b7df087dcfe5a25ae90581364",
+    digest="2db07451eddd7cb032864d4827c710cd022954e160741e686ebdd92107ca29ac",
 )

@@ -9,7 +9,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.course_total import Calculation, Result, Task, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
-from lms_cluster.classroom.gradebook.group_shares import numbers_of, weight_of
+from lms_cluster.classroom.gradebook.group_shares import numbers_of
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for, name_in, scale_of
 from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
@@ -49,7 +49,7 @@ class Totals:
         self._tasks = _tasks(past_term) if any(rule.kind in MINIMUMS for rule in self.rules) else {}
         self.extra_credit = extra_credit_in(self.groups, self.rules)
         self._by_hand = final_grades(past_term) if self.groups else {}
-        self.undecided = UndecidedWork(past_term, students, self._weighted() if self.groups else None, search)
+        self.undecided = UndecidedWork(past_term, students, self._named if self.groups else None, search)
 
     def of(
         self, student: str, results: Mapping[int, Result], *, so_far: bool = False
@@ -70,14 +70,6 @@ class Totals:
         self._explain(total, results)
         self.undecided.mark(total, student, results, so_far=so_far)
         return total
-
-    def _weighted(self) -> set[int]:
-        """The assignments whose grades can change a total or its letter."""
-        works = (work for rule in self.rules for work in (rule.work, rule.source))
-        in_rules = {name for work in works for name in work.group_names}
-        groups = (group for group in self.groups if weight_of(group) or group.name in in_rules)
-        grouped = (id_ for group in groups for id_ in group.assignment_ids)
-        return set(numbers_of([*grouped, *counted_by_rules(self.rules)]))
 
     def _explain(self, total: lms.CourseTotal, results: Mapping[int, Result]) -> None:
         """Adds the scores that are left out, and the reason for a missing total."""

@@ -18,8 +18,9 @@ from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.missing_work import due_zeros
 from protos import lms_pb2 as lms
 from protos.command_pb2 import GiveQuizZeros
-from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension, SectionDue
+from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.quizzes import Quiz
+from storage.state.models.sections import SectionDue
 
 
 def _newly_closed(now_ms: int) -> list[Assignment]:

@@ -173,7 +173,8 @@ def test_missing_work_is_missing_again_after_an_undo(course: Course) -> None:
         assert cell(course).states == lms.CELL_STATE_MISSING | lms.CELL_STATE_EMPTY
         assert course.ids("grace", lms.KIND_ASSIGNMENT, filter={"lacks_zeros": True}) == ["A1"]
         assert course.ids("ann", lms.KIND_SUBMISSION) == course.ids("grace", lms.KIND_SUBMISSION) == []
-    assert course.release("A1").released == 0
+    assert course.release("A1").released == 2
+    assert cell(course).value == cell(course, "bob").value == 0
 
 
 def test_the_grid_sorts_by_the_score_after_the_late_penalty_and_filters_by_state(course: Course) -> None:

@@ -69,7 +69,7 @@ def pending(course):
 def close(course):
     course.now_ms = CLOSES + 600_000
     course.accepted("", close_quiz=CloseQuiz(assignment_id="A1"))
-    assert scheduled(course) == []
+    assert not any(each.HasField("close_quiz") for each in scheduled(course))
 
 
 def test_an_attempt_with_an_essay_has_no_grade_until_staff_give_one(course):

@@ -55,7 +55,7 @@ def give_zero(course: Course, *, release: bool = True, **stamp: Any) -> None:
     grades = [{"assignment_id": "A1", "student": "ann", "recorded": True}]
     course.accepted("grace", import_grades={"grades": grades}, **stamp)
     if release:
-        course.accepted("grace", release={"assignment_id": "A1"}, **stamp)
+        course.accepted("grace", release={"submission_id": "S1"}, **stamp)
 
 
 def events(course: Course, username: str, kind: int) -> list[lms.Item]:
@@ -95,8 +95,8 @@ def test_a_zero_stays_if_the_new_date_has_passed_too(course: Course) -> None:
 def test_a_draft_ends_unseen_and_missing_work_can_get_a_new_zero(course: Course) -> None:
     give_zero(course, release=False)
     assert course.accepted("grace", **extension(LATER)).score_changes.drafts == 1
-    assert course.release("A1").released == 0
-    assert events(course, "ann", lms.EVENT_KIND_ZERO_ENDED) == []
+    course.release("A1")
+    assert course.ids("ann", lms.KIND_GRADE) == events(course, "ann", lms.EVENT_KIND_ZERO_ENDED) == []
     course.now_ms = LATER + MINUTE_MS
     again = [{"assignment_id": "A1", "student": "ann", "recorded": True}]
     course.accepted("grace", import_grades={"grades": again, "missing_work": True})

@@ -28,6 +28,7 @@ WITHOUT_EXAMPLE = {
     **dict.fromkeys(
         ("add_papers", "change_papers", "match_paper"), "The model has no scans. See test_papers.py."
     ),
+    "give_quiz_zeros": "It gives the zeros of a release. grading/test_zeros_of_a_release.py covers it.",
     "undo": "It restores earlier facts. tests/undo compares the grades and totals before and after.",
     "add_first_administrator": "Only a classroom without users accepts it.",
     "set_final_grade": "It replaces a total. gradebook/test_total_rules.py covers it.",
