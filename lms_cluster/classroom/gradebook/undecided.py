@@ -103,4 +103,4 @@ class UndecidedWork:
 
     @cached_property
     def _held(self) -> Pairs:
-        return held_work(self._numbers, self._students)
+        return held_work(self._numbers)

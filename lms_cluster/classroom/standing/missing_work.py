@@ -22,6 +22,7 @@ from storage.state.models.people import User
 from storage.state.models.personal_messages import with_unmatched_answers
 from storage.state.models.quizzes import OpenQuestion, QuizAnswer
 from storage.state.models.submissions import Submission
+from storage.state.models.teams import Team, TeamMember
 from storage.state.models.threads import Thread
 from storage.state.sets import among, grouped, tuples, values
 
@@ -73,7 +74,7 @@ class MissingWork:
         if assignment.on_paper:
             absent = self._absent_from_exam(assignment)
             return [name for name in overdue if name in absent]
-        waiting = {name for _, name in held_work([assignment.number], overdue)}
+        waiting = {name for _, name in held_work([assignment.number])}
         waiting |= self._with_begun_quiz(assignment)
         return [name for name in overdue if name not in waiting]
 
@@ -135,17 +136,21 @@ def _with_result(exam: Assignment) -> set[str]:
     return set(values(graded.where(~is_missing)))
 
 
-def held_work(assignments: Collection[int], students: Collection[str]) -> Pairs:
-    """The work that waits for staff to accept it or turn it down."""
-    rows = Submission.select(Submission.assignment, Submission.student).where(
-        among(Submission.assignment, assignments),
-        among(Submission.student, students),
-        Submission.attempt < 0,
-        Submission.sent_ms > 0,
-        Submission.arrived_ms == 0,
-        ~Submission.is_declined,
+def held_work(assignments: Collection[int]) -> Pairs:
+    """The work that waits for staff to accept it or turn it down. It is also that of the sender's team."""
+    is_held = (
+        among(Submission.assignment, assignments)
+        & (Submission.attempt < 0)
+        & (Submission.sent_ms > 0)
+        & (Submission.arrived_ms == 0)
+        & ~Submission.is_declined
     )
-    return set(tuples(rows))
+    if not (held := set(tuples(Submission.select(Submission.assignment, Submission.student).where(is_held)))):
+        return held
+    rows = TeamMember.select(TeamMember.team, Team.assignment, TeamMember.student).join(Team)
+    rows = rows.where(among(Team.assignment, {number for number, _ in held}), TeamMember.joined)
+    teams = grouped((team, (number, student)) for team, number, student in tuples(rows))
+    return held.union(*(team for team in teams.values() if not held.isdisjoint(team)))
 
 
 def due_zeros(assignment: Assignment, now_ms: int, sections: Sequence[str] = ()) -> list[str]:

@@ -41,7 +41,9 @@ def progress(course: Course, reader: str = "grace") -> lms.Progress:
 def letters(course: Course) -> tuple[str, str]:
     """The letter that staff read and export, and that of Ann's total so far."""
     (row,) = selected(course, usernames=["ann"]).rows
-    (grid_row,) = course.get("grace", lms.KIND_GRADE_GRID, filter={"people": ["ann"]}).items[0].grade_grid.rows
+    (grid_row,) = (
+        course.get("grace", lms.KIND_GRADE_GRID, filter={"people": ["ann"]}).items[0].grade_grid.rows
+    )
     assert row.letter == grid_row.total.letter == progress(course).draft_total.letter
     return row.letter, progress(course, "ann").total.letter
 

@@ -54,7 +54,7 @@ def test_only_those_who_owe_the_work_get_a_zero(course: Course) -> None:
     course.submission("bob", "A1")
     record(course, "A1", "excused", excused=True)
     extend(course, "extended", course.now_ms + DAY_MS)
-    course.accepted("root", change_user={"username": "disabled", "disabled": True})
+    course.accepted("root", set_disabled={"username": "disabled", "disabled": True})
     assert offered(course) == 1
     assert course.release("A1").released == 2
     assert zeros(course) == ["ann"]
@@ -99,16 +99,20 @@ def test_an_undo_takes_the_zeros_back_and_a_hand_in_ends_one(course: Course) -> 
     assert zeros(course) == ["bob"]
 
 
-def test_held_work_gets_no_zero_until_it_is_turned_down(course: Course) -> None:
+def test_a_team_with_held_work_gets_no_zero_until_it_is_turned_down(course: Course) -> None:
+    add_students(course, "cy")
     sent_ms = course.now_ms + HOUR
     overdue_work(course, cutoff=at(course.now_ms + DAY_MS))
-    work = course.accepted("ann", submit={"assignment_id": "A1", "text": "Here.", "sent_at": at(sent_ms)}).item
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "cy"]}]})
+    work = course.accepted(
+        "ann", submit={"assignment_id": "A1", "text": "Here.", "sent_at": at(sent_ms)}
+    ).item
     assert work.submission.held
     course.release("A1")
     assert zeros(course) == ["bob"]
     course.accepted("grace", accept_sent_time={"submission_id": work.id, "decline": True})
     course.release("A1")
-    assert zeros(course) == ["ann", "bob"]
+    assert zeros(course) == ["ann", "bob", "cy"]
 
 
 def test_earlier_rules_give_no_zeros(course: Course) -> None:
@@ -123,9 +127,7 @@ def test_an_exam_gives_zeros_only_when_its_results_are_complete(course: Course) 
     for student in ["bob", *others]:
         course.release("A1")
         assert zeros(course) == []
-        record(course, "A1", student, points=0 if student == "bob" else 10, release=student == "bob")
-        if student == "bob":
-            course.accepted("grace", grade={"submission_id": "S1", "version": 1, "points": 1})
+        record(course, "A1", student, points=10)
     course.release("A1")
     assert zeros(course) == ["ann"]
     extend(course, "ann", course.now_ms + DAY_MS)

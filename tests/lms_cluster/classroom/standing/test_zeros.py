@@ -101,7 +101,7 @@ def test_a_draft_ends_unseen_and_missing_work_can_get_a_new_zero(course: Course)
     again = [{"assignment_id": "A1", "student": "ann", "recorded": True}]
     course.accepted("grace", import_grades={"grades": again, "missing_work": True})
     course.release("A1")
-    assert course.ids("ann", lms.KIND_GRADE) == ["S2"]
+    assert course.ids("ann", lms.KIND_GRADE) == ["S3"]
 
 
 def test_a_zero_that_became_points_stays(course: Course) -> None:

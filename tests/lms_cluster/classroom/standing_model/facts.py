@@ -46,6 +46,8 @@ class Task:
     teams: list[set[str]] = field(default_factory=list)
     unfinished: dict[str, tuple[int, ...]] = field(default_factory=dict)
     """The choices so far in each student's unfinished attempt at a quiz."""
+    held: set[str] = field(default_factory=set)
+    """The students who have sent work that arrived after the cut-off."""
 
 
 class Grade(NamedTuple):

@@ -201,7 +201,31 @@ class Standing:
     def is_missing(self, title: str, drafts: bool) -> bool:
         return self.is_owed(title, drafts) and minutes_after(self.now, self.due[title]) > 0
 
+    def lacks_work(self, title: str) -> bool:
+        """Whether their time is over, and they owe the work or the exam."""
+        task = self.term.tasks[title]
+        optional = any(group.extra_credit and title in group.titles for group in self.term.groups)
+        if task.withdrawn or task.practice or optional or self._has_joined_after(title):
+            return False
+        handed_in = any(each.attempt for each in self.term.attempts(self.student, title))
+        return not handed_in and minutes_after(self.now, self.due[title]) > 0
+
+    def has_held_work(self, title: str) -> bool:
+        task = self.term.tasks[title]
+        return not task.held.isdisjoint({self.student}.union(*(t for t in task.teams if self.student in t)))
+
     # --- the course total ---
+
+    def _withholds_letter(self, title: str, drafts: bool) -> bool:
+        """Staff wait for every grade. The student's total so far only waits for work."""
+        task = self.term.tasks[title]
+        if self.counting(title, drafts) or task.withdrawn or task.practice:
+            return False
+        if not minutes_after(self.now, self.due[title]):
+            return False
+        if any(each.attempt for each in self.term.attempts(self.student, title)):
+            return drafts
+        return self.lacks_work(title) or self.has_held_work(title)
 
     def total(self, drafts: bool) -> int | None:
         """In hundredths of a percent."""
@@ -230,7 +254,8 @@ class Standing:
 
     def letter(self, drafts: bool) -> str:
         total = self.total(drafts)
-        if total is None:
+        titles = (title for group in self.term.groups for title in group.titles)
+        if total is None or any(self._withholds_letter(title, drafts) for title in titles):
             return ""
         if self.term.rounded:
             total = (total + 50) // 100 * 100

@@ -10,7 +10,7 @@ from typing import Any
 from lms_cluster.classroom.gradebook.cells import EXCUSED, NO_GRADE
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.standing_model.facts import Grade, Task, Term, Work
-from tests.lms_cluster.classroom.standing_model.model import Standing, note_reason
+from tests.lms_cluster.classroom.standing_model.model import Standing, due_date, note_reason
 from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step
 from tests.lms_cluster.classroom.standing_model.shown import Place
 from tests.lms_cluster.classroom.standing_model.steps.choices import (
@@ -325,6 +325,33 @@ class Release(Step):
             graded = [work for work in term.attempts(student, self.title) if work.grade(drafts=True)]
             for work in graded if task.best else graded[-1:]:
                 _release(run, term, work)
+        for student in _without_work(run, term, task):
+            work = Work(student, task.title, 0)
+            _give(run, term, work, Grade(0, for_student=True), release=True)
+            work.missed_due = due_date(term, task, student)
+
+
+def _without_work(run: Run, term: Term, task: Task) -> list[str]:
+    """The students who get a zero with a release."""
+    standings = [Standing(term, student, run.facts.now) for student in run.facts.students(term)]
+    absent = [
+        each.student
+        for each in standings
+        if each.lacks_work(task.title) and not term.attempts(each.student, task.title)
+        if not each.has_held_work(task.title) and each.student not in task.unfinished
+    ]
+    if not task.paper:
+        return absent
+
+    def sitting(student: str) -> tuple[int, set[str]]:
+        return due_date(term, task, student), term.sections[student]
+
+    graded = (work for work in term.works if work.title == task.title and work.missed_due is None)
+    sat = [sitting(work.student) for work in graded if work.grade(drafts=True).points is not None]
+    # The classes are so small that a sitting with two absent students counts as incomplete.
+    return [
+        each for each in absent if sitting(each) in sat and [*map(sitting, absent)].count(sitting(each)) == 1
+    ]
 
 
 @dataclass(repr=False)

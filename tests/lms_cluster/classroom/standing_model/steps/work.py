@@ -52,7 +52,8 @@ class HandIn(Step):
         )
         sent = None if self.sent is None else at(time_of(self.sent))
         new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "sent_at": sent}
-        run.post(self.student, submit=new, made_ms=made)
+        if run.post(self.student, submit=new, made_ms=made).item.submission.held:
+            task.held.add(self.student)
         run.learn_work(task, time)
 
 
