@@ -16,6 +16,8 @@ from tests.bot.catalog import catalog, forms
 
 RELEASED = json.loads((Path(__file__).parent / "labels-0.8.0.json").read_text("utf-8"))
 """The German of each label that the code of 0.8.0 gives directly to a button, a choice or a confirmation."""
+for _removed in ("Missing work of all assignments", "Missing work: {assignment}"):
+    del RELEASED[_removed]  # A release gives these zeros.
 
 
 def is_former(template: str) -> bool:

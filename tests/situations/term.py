@@ -176,8 +176,6 @@ async def _end(room: Room) -> None:
     await room.grade("Retake", 45, "rita")
     await room.ask("/missing *")
     await room.staff("""
-        /missing Sheet
-        /release Sheet
         /gradeattendance 10 0 register=Lectures
         /gradeattendance 10 0 register=Labs
         /release *
