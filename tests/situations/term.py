@@ -167,14 +167,12 @@ async def _exam(room: Room) -> None:
 
 
 async def _end(room: Room) -> None:
-    """`*` leaves out Sheet, which is still open for xia."""
     await room.wait_until("Fri 20 09:00")
     await room.hand_in("Retake", "eli rita")
 
     await room.wait_until("Sat 21 12:00")
     await room.grade("Retake", 40, "eli")
     await room.grade("Retake", 45, "rita")
-    await room.ask("/missing *")
     await room.staff("""
         /gradeattendance 10 0 register=Lectures
         /gradeattendance 10 0 register=Labs

@@ -100,7 +100,11 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
     after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
     has_doubt = bool(warnings or unsaved or effects.effect(_UNCHECKED))
     is_enough = is_count_enough(chat, has_doubt=has_doubt, has_work_after_solution=bool(after_solution))
-    if not count or (count == values["count"] and is_enough):
+    is_expected = values["count"] is not None and values["count"] in (
+        count,
+        await drafts_of(chat, assignment),
+    )
+    if not count or (is_expected and is_enough):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
@@ -228,6 +232,7 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
     assignment = await find_assignment(chat, values["item"])
     weights = await chat.lms.grade_weights()
     ungrouped = not_counted(weights) if weights and assignment.id in weights.ungrouped else []
+    zeros = (await zeros_to_release(chat)).get(assignment.id, 0) if assignment.past_due else 0
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     title, count = assignment.label, receipt.item
     partly = partly_graded(assignment.partly_graded)
@@ -241,7 +246,10 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
         assignment=title,
     )
     regrades, answer = await regrades_after_release(chat, assignment.id)
-    return saved_card(receipt, headline, *partly, *ungrouped, *regrades, buttons=[*answer, pending])
+    missing = unless_zero(
+        "That includes {count} zero for missing work.", "That includes {count} zeros for missing work.", zeros
+    )
+    return saved_card(receipt, headline, *missing, *partly, *ungrouped, *regrades, buttons=[*answer, pending])
 
 
 async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:
