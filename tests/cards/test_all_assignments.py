@@ -38,12 +38,13 @@ async def drafts(course):
     return {each.title: each.drafts for each in await staff(course).get_all(Assignment) if each.drafts}
 
 
-async def test_two_cards_end_the_term(course):
-    card = await said(course, f"{AFTER_DUE}\ngrace: /gradebook csv | [Missing work of all]")
+async def test_one_card_ends_the_term(course):
+    card = await said(course, f"{AFTER_DUE}\ngrace: /missing *")
     assert card.startswith("Give 29 zeros")
     assert "before they joined: Dora Dahl" in card
     assert "Proofs · Barbara, Dora Dahl\n" in card
-    card = await said(course, "grace: [Give 0 points] | [Release all]")
+    card = await said(course, "grace: [Cancel] | /gradebook csv | [Release all]")
+    assert "0 points for missing work: Barbara, Dora Dahl." in card
     assert "Proofs · 4 grades · 1 submission is not graded yet." in card
     assert await said(course, "grace: [Release]") == f"Released 33 grades\n{OPEN_REGRADE}"
     assert not await drafts(course)
@@ -121,7 +122,7 @@ async def test_a_retry_releases_the_rest_and_no_newer_draft(course, monkeypatch,
         patch.setattr(LmsClient, "release", interrupted)
         assert "Nothing was saved" not in await said(course, "grace: [Release]")
     assert await drafts(course) == {"Once": 1}
-    assert await said(course, f"{LOWER}\ngrace: [repeat:]") == f"Released 4 grades\n{OPEN_REGRADE}"
+    assert await said(course, f"{LOWER}\ngrace: [repeat:]") == f"Released 33 grades\n{OPEN_REGRADE}"
     assert await drafts(course) == {"Proofs": 1}
 
 

@@ -17,8 +17,6 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import lines
 
-BUTTONS_MAX = 3
-
 
 def not_counted(weights: GradeWeights | None) -> list[str]:
     return _in_no_group(weights.ungrouped if weights and weights.groups else ())
@@ -36,7 +34,7 @@ def _in_no_group(assignment_ids: Sequence[str]) -> list[str]:
 
 async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int = 0) -> Reply:
     notes, buttons = await open_work(chat)
-    buttons += release_all_button(assignments_with_drafts)
+    buttons += [each for each in release_all_button(assignments_with_drafts) if each not in buttons]
     rows = (*reply.buttons, *((each,) for each in buttons))
     return replace(reply, text=lines(reply.text, *notes), buttons=rows)
 
@@ -57,5 +55,5 @@ async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
         buttons.append(menu_button("pending"))
     if chat.roles & MAY_RELEASE:
         with_zeros = [each for each in await chat.lms.assignments_lacking_zeros() if each.due_zeros]
-        buttons += map(release_assignment_button, with_zeros[:BUTTONS_MAX])
+        buttons += release_all_button(len(with_zeros)) or map(release_assignment_button, with_zeros)
     return notes, buttons

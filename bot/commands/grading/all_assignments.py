@@ -12,7 +12,7 @@ from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.grade_requests import import_zeros
-from bot.commands.gradebook.open_work import BUTTONS_MAX, not_counted
+from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import regrades_after_release
 from bot.commands.grading.grading import missing_test_runs, release_buttons
@@ -37,6 +37,7 @@ from bot.replies.people_lists import users_in_order
 from protos.shared.name_order import name_list
 
 NAMES_SHOWN = 5
+BUTTONS_MAX = 3
 ARE_DRAFTS = N_("These grades are drafts: students see them after you release them.")
 _ZERO_EFFECTS = "GIVES_ZEROS", "GIVES_MANY_ZEROS"
 _ORDINARY_EFFECTS = frozenset(

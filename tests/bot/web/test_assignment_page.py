@@ -165,7 +165,11 @@ async def test_an_exam_on_paper_goes_from_its_scans_to_the_absent_students(room)
     assert await next_step(grace) == "gradebook:column=A1"
     assert list(figures(await statistics(grace))) == ["Graded", "Mean"]
     await confirmed(grace, "/release A1")
-    assert await next_step(grace) == "missing:A1"
+    assert await next_step(grace) == "gradebook:column=A1"
+    await confirmed(grace, "/grade A1 edsger 10")
+    assert await next_step(grace) == "release:A1"
+    await confirmed(grace, "/release A1")
+    assert await next_step(grace) == "gradebook"
 
 
 async def test_a_quiz_has_the_share_of_right_answers(room) -> None:

@@ -63,24 +63,6 @@ async def test_a_program_releases_with_one_press_and_a_page_gets_the_card(room):
         assert reply in text_of(await grace.press("Release 1"))
 
 
-async def test_the_panel_names_only_work_that_somebody_has_missed(room):
-    async def missed() -> str:
-        view = await grace.request("POST", "api/view/content", json={"item": "gradebook", "search": ""})
-        return "".join(view["notes"]).partition("0 points for it: ")[2]
-
-    grace = await room.open("grace")
-    await confirm(grace, "/newassignment Essay 10 +1h Write.")
-    await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
-    await confirm(grace, "/extend A1 ada +3d")
-    assert not await missed()
-    room.ahead_seconds = 2 * HOUR
-    assert await missed() == "Essay"
-    await confirm(grace, "/importgrades", "Import", grades=b"username,A2\nada,77\n")
-    assert await missed() == "Essay, Exam"
-    assert "Gave 2 students" in await confirm(grace, "/missing A1", "Give 0 points")
-    assert await missed() == "Exam"
-
-
 async def test_a_dropped_file_is_named_also_beside_a_new_one(room):
     grace, ada = await room.open("grace"), await room.open("ada")
     await confirm(grace, "/newassignment Essay 10 +1h Write.")
@@ -96,16 +78,11 @@ async def test_totals_and_exports_name_what_they_leave_out(room):
     await confirm(grace, "/newquiz Drill +1h practice=yes", quiz=b"Which?\n- one\n* two\n")
     await confirm(ada, "/submit A1 A majority.", "Hand in")
     room.ahead_seconds = 2 * HOUR
-    assert "too high" not in await confirm(grace, "/weights All 100: A2")
-    assert "0 points for it: Essay" in await confirm(grace, "/weights All 100: A1 A2")
+    await confirm(grace, "/weights All 100: A1 A2")
     for form in ("", "canvas", "moodle", "long", "csv"):
         text = text_of(await grace.say(f"/gradebook {form}", blocks=True))
-        assert text.endswith("0 points for it: Essay")
         assert "1 submission is not graded yet" in text
     assert "does not count: Drill" in text
-    await grace.press("Missing work: Essay")
-    await grace.press("Give 0 points")
-    assert "too high" not in text_of(await grace.say("/gradebook csv"))
     await confirm(grace, "/weights All 100: A2")
     assert "does not count: Essay" in await confirm(grace, "/release A1", "Release")
 
@@ -135,15 +112,6 @@ async def test_the_time_of_a_page_counts_only_if_somebody_with_the_permission_ac
         shown += [await page.say(f"/submissions {words}") for words in ("S1", "waiting=yes")]
         offers = [any("Accept" in button["label"] for button in buttons_of(each)) for each in shown]
         assert offers == [page is grace] * 3
-
-
-async def test_zeros_lead_to_the_next_assignment_with_missing_work(room):
-    grace = await room.open("grace")
-    for title in ("Essay", "Proof"):
-        await confirm(grace, f"/newassignment {title} 10 +1h Write.")
-    room.ahead_seconds = 2 * HOUR
-    await confirm(grace, "/missing A1", "Give 0 points")
-    assert "0 points for Proof?" in text_of(await grace.press("Missing work"))
 
 
 async def test_an_assignment_without_tests_offers_to_add_them(room):

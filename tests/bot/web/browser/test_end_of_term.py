@@ -16,7 +16,7 @@ from tests.solo.classroom import seated
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def test_eight_assignments_need_two_cards(browser, tmp_path) -> None:
+async def test_eight_assignments_need_one_card(browser, tmp_path) -> None:
     behind = timedelta(days=2)
     async with seated(lambda: in_days(0) - behind) as classroom:
         staff = await Course(classroom.client).of("grace")
@@ -33,13 +33,11 @@ async def test_eight_assignments_need_two_cards(browser, tmp_path) -> None:
             grace = await site.open("grace")
             await grace.place("Gradebook").click()
             await grace.button("Totals and export").click()
-            await expect(grace.button("Missing work of all assignments")).to_be_visible()
+            await expect(grace.button("Release all draft grades")).to_be_visible()
             await grace.screenshot("term-export")
-            card = await grace.press("Missing work of all assignments", "Give 16 zeros")
+            card = await grace.press("Release all draft grades", "Release 24 grades?")
             await expect(card).to_contain_text("It is still open.")
-            await grace.screenshot("term-zeros")
-            await grace.press("Give 0 points", "Gave 16 zeros")
-            await grace.press("Release all draft grades", "Release 24 grades?")
+            await expect(card).to_contain_text("0 points for missing work: Edsger, Linus.")
             await grace.screenshot("term-release")
             await grace.press("Release", "Released 24 grades")
             assert [each.title for each in await staff.get_all(Assignment) if each.drafts] == ["Sheet 9"]
