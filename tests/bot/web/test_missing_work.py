@@ -54,7 +54,7 @@ async def test_exports_wait_for_overdue_work_until_the_release_decides_it(room):
     assert await totals(grace) == {"ada": missing, "edsger": missing, "linus": ungraded}
     for form in ("csv", "long"):
         file = await grace.upload("grades.csv", await exported(grace, f"/gradebook {form}"))
-        assert "waits_for" not in text_of(await grace.say("/importgrades", files=[file]))
+        assert text_of(await grace.say("/importgrades", files=[file])).startswith("Nothing to")
     await grace.say("/grade A2 linus 10")
     assert "0 points for missing work: Ada, Edsger." in await confirm(grace, "/release A2", "Release")
     failed = "47.5", "F", ""

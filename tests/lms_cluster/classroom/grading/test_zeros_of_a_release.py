@@ -1,4 +1,4 @@
-"""A release gives the zeros for missing work, and so does the close of a quiz that releases its own scores."""
+"""A release gives the zeros for missing work, and so does the close of a quiz without essays."""
 
 from __future__ import annotations
 
