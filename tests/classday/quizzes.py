@@ -86,7 +86,11 @@ class WeeklyQuiz:
         await self._course.wait_notified("due soon")
 
     async def _close(self) -> None:
-        """The cluster grades what the others have answered."""
+        """The cluster grades what the others have answered, and gives a zero to those who forgot it."""
+        for student in self._model.students:
+            if student not in self._answers:
+                self._grade(student, Fraction())
+                self._model.notify({student}, ("graded", self._id))
         for student, answers in self._answers.items():
             if not self._has_finished(student):
                 self._model.graded_without_submission(
