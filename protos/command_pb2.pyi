@@ -2759,10 +2759,13 @@ class StoredSheets(_message.Message):
     GRADE_ADJUSTMENT_FIELD_NUMBER: _builtins.int
     LAST_NUMBER_FIELD_NUMBER: _builtins.int
     SCALED_FIELD_NUMBER: _builtins.int
+    CRITERIA_CONFIRMED_FIELD_NUMBER: _builtins.int
     grade_adjustment: _builtins.int
     """The adjustment of that grade, if there was one. Another value means that somebody has set the points since."""
     last_number: _builtins.int
     """The highest number that a mark only for this work has had."""
+    criteria_confirmed: _builtins.bool
+    """A grader has typed a criterion's points, or an adjustment beside the criteria. So full points in a criterion are meant."""
     @_builtins.property
     def saved(self) -> _containers.RepeatedCompositeFieldContainer[Global___SheetEntry]:
         """The saved parts, or the grade from which `current` began."""
@@ -2781,10 +2784,11 @@ class StoredSheets(_message.Message):
         grade_adjustment: _builtins.int | None = ...,
         last_number: _builtins.int = ...,
         scaled: _abc.Iterable[Global___SheetEntry] | None = ...,
+        criteria_confirmed: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "grade_adjustment", b"grade_adjustment"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "current", b"current", "grade_adjustment", b"grade_adjustment", "last_number", b"last_number", "saved", b"saved", "scaled", b"scaled"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment", "criteria_confirmed", b"criteria_confirmed", "current", b"current", "grade_adjustment", b"grade_adjustment", "last_number", b"last_number", "saved", b"saved", "scaled", b"scaled"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__grade_adjustment: _TypeAlias = _typing.Literal["grade_adjustment"]  # noqa: Y015
     _WhichOneofArgType__grade_adjustment: _TypeAlias = _typing.Literal["_grade_adjustment", b"_grade_adjustment"]  # noqa: Y015

@@ -5664,7 +5664,7 @@ class Grade(_message.Message):
     def released_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
-        """After NewScores, or a grade or import with `keep_scores`, they need not add up to the points."""
+        """They need not add up to the points. The difference is from comments on the whole, and from an adjustment."""
 
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
@@ -10759,7 +10759,7 @@ class NewGrade(_message.Message):
     """Instead of submission_id: the newest attempt of this student. If there is none, a submission is recorded."""
     student: _builtins.str
     keep_scores: _builtins.bool
-    """Without `rubric`, the earlier scores of the rubric stay; otherwise new points remove them. NewPieceGrade ignores it."""
+    """Only for logs before rules 16. Since then, the earlier scores always stay if there is no `rubric`."""
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
         """One score for each line of the assignment's rubric, or none. They add up to `points`. If the autograder's criterion is left out, the
@@ -10822,6 +10822,7 @@ class Piece(_message.Message):
     TOTAL_FIELD_NUMBER: _builtins.int
     PART_NAMES_FIELD_NUMBER: _builtins.int
     SUBMISSION_IDS_FIELD_NUMBER: _builtins.int
+    ALONE_FIELD_NUMBER: _builtins.int
     UNSAVED_FIELD_NUMBER: _builtins.int
     OUTDATED_FIELD_NUMBER: _builtins.int
     EXCUSED_FIELD_NUMBER: _builtins.int
@@ -10857,6 +10858,8 @@ class Piece(_message.Message):
     """An open regrade request for this work."""
     total: _builtins.int
     """The points of the whole with the saved parts and this one. With `part`, the fields `earned`, `adjustment` and `own_feedback` are the part's."""
+    alone: _builtins.bool
+    """The default of NewPieceGrade.alone. It is set if this member's points alone differ from the team's, and no comment has changed."""
     unsaved: _builtins.bool
     """There are changes that NewClaim.discard would drop."""
     outdated: _builtins.bool
@@ -10887,7 +10890,7 @@ class Piece(_message.Message):
 
     @_builtins.property
     def submission_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The submissions that saving grades. Of a graded team: the members with the same points and words."""
+        """The submissions that saving grades, beginning with `submission_id` if the piece is graded."""
 
     @_builtins.property
     def sections(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
@@ -10927,6 +10930,7 @@ class Piece(_message.Message):
         total: _builtins.int = ...,
         part_names: _abc.Iterable[_builtins.str] | None = ...,
         submission_ids: _abc.Iterable[_builtins.str] | None = ...,
+        alone: _builtins.bool = ...,
         unsaved: _builtins.bool = ...,
         outdated: _builtins.bool = ...,
         excused: _builtins.bool = ...,
@@ -10938,7 +10942,7 @@ class Piece(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["earlier", b"earlier"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "hides_names", b"hides_names", "in_parts", b"in_parts", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["adjustment", b"adjustment", "alone", b"alone", "assignment_id", b"assignment_id", "claimed", b"claimed", "comments", b"comments", "earlier", b"earlier", "earlier_feedback", b"earlier_feedback", "earned", b"earned", "effects_digest", b"effects_digest", "excused", b"excused", "hides_names", b"hides_names", "in_parts", b"in_parts", "left", b"left", "left_of_others", b"left_of_others", "marks", b"marks", "next_submission_id", b"next_submission_id", "outdated", b"outdated", "own_feedback", b"own_feedback", "part", b"part", "part_names", b"part_names", "parts", b"parts", "regrade_id", b"regrade_id", "rubric", b"rubric", "sections", b"sections", "submission_id", b"submission_id", "submission_ids", b"submission_ids", "total", b"total", "undecided_parts", b"undecided_parts", "unsaved", b"unsaved", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -11522,6 +11526,7 @@ class NewClaim(_message.Message):
     TAKE_OVER_FIELD_NUMBER: _builtins.int
     SCORE_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
+    BESIDE_CRITERIA_FIELD_NUMBER: _builtins.int
     REOPEN_FIELD_NUMBER: _builtins.int
     SHOWN_DIGEST_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
@@ -11553,6 +11558,8 @@ class NewClaim(_message.Message):
     """Claims only this part, so that others can grade the other parts at the same time. Its name in any case, the number of a
     question, or a position in Piece.part_names such as "#2".
     """
+    beside_criteria: _builtins.bool
+    """With `adjustment`: the grader has typed it beside the criteria, and not as a total. So the grade stores them even if all are full."""
     reopen: _builtins.bool
     """With `submission_id`: also if it is graded. The piece then begins with the marks of its grade."""
     shown_digest: _builtins.int
@@ -11592,6 +11599,7 @@ class NewClaim(_message.Message):
         take_over: _builtins.bool = ...,
         score: Global___RubricScore | None = ...,
         part: _builtins.str = ...,
+        beside_criteria: _builtins.bool = ...,
         reopen: _builtins.bool = ...,
         shown_digest: _builtins.int | None = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
@@ -11599,7 +11607,7 @@ class NewClaim(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "own_feedback", b"own_feedback", "remove", b"remove", "score", b"score", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "take_over", b"take_over"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "score", b"score", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names", "_shown_digest", b"_shown_digest", "add", b"add", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "beside_criteria", b"beside_criteria", "change", b"change", "discard", b"discard", "forget", b"forget", "hides_names", b"hides_names", "mark", b"mark", "new_comment", b"new_comment", "others", b"others", "own_feedback", b"own_feedback", "part", b"part", "remove", b"remove", "reopen", b"reopen", "score", b"score", "sections", b"sections", "shown_digest", b"shown_digest", "skip", b"skip", "stop", b"stop", "submission_id", b"submission_id", "take_over", b"take_over"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__hides_names: _TypeAlias = _typing.Literal["hides_names"]  # noqa: Y015
     _WhichOneofArgType__hides_names: _TypeAlias = _typing.Literal["_hides_names", b"_hides_names"]  # noqa: Y015
@@ -11630,6 +11638,7 @@ class NewPieceGrade(_message.Message):
     REGRADE_REPLY_FIELD_NUMBER: _builtins.int
     STOP_FIELD_NUMBER: _builtins.int
     CHECK_PARTS_FIELD_NUMBER: _builtins.int
+    ALONE_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     earned: _builtins.int
     """Piece.earned as the grader has seen it. Fails with ABORTED if it has changed."""
@@ -11641,6 +11650,10 @@ class NewPieceGrade(_message.Message):
     """No next piece is claimed."""
     check_parts: _builtins.bool
     """With `earned`: points for Piece.undecided_parts are a further effect, which Piece.effects_digest does not cover."""
+    alone: _builtins.bool
+    """For a graded team: changes only this member's grade. Otherwise each member gets the same change, and keeps their difference.
+    Absent: Piece.alone.
+    """
     @_builtins.property
     def grade(self) -> Global___NewGrade:
         """Other points, in `points`, `hundredths`, `rubric`, `bonus` and `excused`. Its feedback becomes a comment with the missing points."""
@@ -11660,13 +11673,19 @@ class NewPieceGrade(_message.Message):
         regrade_reply: Global___NewRegradeReply | None = ...,
         stop: _builtins.bool = ...,
         check_parts: _builtins.bool = ...,
+        alone: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["earned", b"earned", "grade", b"grade", "points", b"points", "regrade_reply", b"regrade_reply"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_alone", b"_alone", "alone", b"alone", "earned", b"earned", "grade", b"grade", "points", b"points", "regrade_reply", b"regrade_reply"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["check_parts", b"check_parts", "earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "stop", b"stop", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_alone", b"_alone", "alone", b"alone", "check_parts", b"check_parts", "earned", b"earned", "grade", b"grade", "part", b"part", "points", b"points", "regrade_reply", b"regrade_reply", "stop", b"stop", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__alone: _TypeAlias = _typing.Literal["alone"]  # noqa: Y015
+    _WhichOneofArgType__alone: _TypeAlias = _typing.Literal["_alone", b"_alone"]  # noqa: Y015
     _WhichOneofReturnType_points: _TypeAlias = _typing.Literal["earned", "grade"]  # noqa: Y015
     _WhichOneofArgType_points: _TypeAlias = _typing.Literal["points", b"points"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__alone) -> _WhichOneofReturnType__alone | None: ...
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType_points) -> _WhichOneofReturnType_points | None: ...
 
 Global___NewPieceGrade: _TypeAlias = NewPieceGrade  # noqa: Y015
@@ -11814,6 +11833,7 @@ class NewGradeImport(_message.Message):
     STAGED_SHA256_FIELD_NUMBER: _builtins.int
     MISSING_WORK_FIELD_NUMBER: _builtins.int
     KEEP_SCORES_FIELD_NUMBER: _builtins.int
+    SKIP_CONFLICTS_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
     staged_sha256: _builtins.str
@@ -11823,7 +11843,9 @@ class NewGradeImport(_message.Message):
     know it.
     """
     keep_scores: _builtins.bool
-    """As in NewGrade, for the rows without new scores of the rubric. Ignored until all nodes know it."""
+    """As in NewGrade."""
+    skip_conflicts: _builtins.bool
+    """A row that conflicts with a newer version is left out and listed in PostResponse.conflicts. Otherwise the import fails with ABORTED."""
     @_builtins.property
     def grades(self) -> _containers.RepeatedCompositeFieldContainer[Global___ImportedGrade]:
         """At most 2,000."""
@@ -11836,10 +11858,11 @@ class NewGradeImport(_message.Message):
         staged_sha256: _builtins.str = ...,
         missing_work: _builtins.bool = ...,
         keep_scores: _builtins.bool = ...,
+        skip_conflicts: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades", "keep_scores", b"keep_scores", "missing_work", b"missing_work", "staged_sha256", b"staged_sha256"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "grades", b"grades", "keep_scores", b"keep_scores", "missing_work", b"missing_work", "skip_conflicts", b"skip_conflicts", "staged_sha256", b"staged_sha256"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -11916,11 +11939,14 @@ class ImportedGrade(_message.Message):
     EXCUSED_FIELD_NUMBER: _builtins.int
     RECORDED_FIELD_NUMBER: _builtins.int
     RUBRIC_FIELD_NUMBER: _builtins.int
+    OVERWRITES_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     student: _builtins.str
     points: _builtins.int
     version: _builtins.int
-    """The version of the grade that the row is based on. A row that equals this version changes nothing, even if there is a newer one."""
+    """The version of the grade that the row is based on. Points or feedback that equal this version change nothing, even if there is a
+    newer one. The row conflicts with a newer version that has changed the same as the row.
+    """
     score_hundredths: _builtins.int
     """Instead of points: the score after the late penalty, in hundredths of a point."""
     feedback: _builtins.str
@@ -11935,9 +11961,13 @@ class ImportedGrade(_message.Message):
     excused: _builtins.bool
     recorded: _builtins.bool
     """The student has handed in nothing: a submission is recorded. Fails with ABORTED if there is one by then."""
+    overwrites: _builtins.int
+    """If this is the newest version, the row wins a conflict with it."""
     @_builtins.property
     def rubric(self) -> _containers.RepeatedCompositeFieldContainer[Global___RubricScore]:
-        """As in NewGrade, not with `score_hundredths`. If they do not add up to the points, whichever differs from `version` counts."""
+        """As in NewGrade, not with `score_hundredths`. If only they differ from `version`, the points follow. Otherwise the difference
+        from the points is an adjustment.
+        """
 
     def __init__(
         self,
@@ -11954,10 +11984,11 @@ class ImportedGrade(_message.Message):
         excused: _builtins.bool = ...,
         recorded: _builtins.bool = ...,
         rubric: _abc.Iterable[Global___RubricScore] | None = ...,
+        overwrites: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "score_hundredths", b"score_hundredths"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "hundredths", b"hundredths", "points", b"points", "recorded", b"recorded", "rubric", b"rubric", "score_hundredths", b"score_hundredths", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths", "assignment_id", b"assignment_id", "bonus", b"bonus", "excused", b"excused", "feedback", b"feedback", "hundredths", b"hundredths", "overwrites", b"overwrites", "points", b"points", "recorded", b"recorded", "rubric", b"rubric", "score_hundredths", b"score_hundredths", "student", b"student", "submission_id", b"submission_id", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__score_hundredths: _TypeAlias = _typing.Literal["score_hundredths"]  # noqa: Y015
     _WhichOneofArgType__score_hundredths: _TypeAlias = _typing.Literal["_score_hundredths", b"_score_hundredths"]  # noqa: Y015
@@ -12754,6 +12785,7 @@ class CellVersion(_message.Message):
     GRADED_AT_FIELD_NUMBER: _builtins.int
     RELEASED_AT_FIELD_NUMBER: _builtins.int
     RESTORED_FIELD_NUMBER: _builtins.int
+    HIDDEN_FIELD_NUMBER: _builtins.int
     value: _builtins.int
     deducted: _builtins.int
     attempt: _builtins.int
@@ -12765,6 +12797,10 @@ class CellVersion(_message.Message):
     def graded_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def released_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def hidden(self) -> _containers.RepeatedCompositeFieldContainer[Global___HiddenRelease]:
+        """The releases of this version that staff have hidden or undone, the oldest first."""
+
     def __init__(
         self,
         *,
@@ -12775,14 +12811,39 @@ class CellVersion(_message.Message):
         graded_at: _timestamp_pb2.Timestamp | None = ...,
         released_at: _timestamp_pb2.Timestamp | None = ...,
         restored: _builtins.bool = ...,
+        hidden: _abc.Iterable[Global___HiddenRelease] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["graded_at", b"graded_at", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "deducted", b"deducted", "graded_at", b"graded_at", "grader", b"grader", "released_at", b"released_at", "restored", b"restored", "value", b"value"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attempt", b"attempt", "deducted", b"deducted", "graded_at", b"graded_at", "grader", b"grader", "hidden", b"hidden", "released_at", b"released_at", "restored", b"restored", "value", b"value"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___CellVersion: _TypeAlias = CellVersion  # noqa: Y015
+
+@_typing.final
+class HiddenRelease(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RELEASED_AT_FIELD_NUMBER: _builtins.int
+    HIDDEN_AT_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def released_at(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def hidden_at(self) -> _timestamp_pb2.Timestamp: ...
+    def __init__(
+        self,
+        *,
+        released_at: _timestamp_pb2.Timestamp | None = ...,
+        hidden_at: _timestamp_pb2.Timestamp | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["hidden_at", b"hidden_at", "released_at", b"released_at"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["hidden_at", b"hidden_at", "released_at", b"released_at"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HiddenRelease: _TypeAlias = HiddenRelease  # noqa: Y015
 
 @_typing.final
 class NewScores(_message.Message):
@@ -15241,6 +15302,7 @@ class PostResponse(_message.Message):
     CHANGED_FIELD_NUMBER: _builtins.int
     UNCHANGED_FIELD_NUMBER: _builtins.int
     CHANGES_FIELD_NUMBER: _builtins.int
+    CONFLICTS_FIELD_NUMBER: _builtins.int
     UNDO_FIELD_NUMBER: _builtins.int
     HIDDEN_GRADES_FIELD_NUMBER: _builtins.int
     RATING_GRADES_FIELD_NUMBER: _builtins.int
@@ -15286,6 +15348,10 @@ class PostResponse(_message.Message):
     @_builtins.property
     def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___GradeChange]:
         """For a dry run of a grade import that is not staged: the results of the new and changed rows, in their order."""
+
+    @_builtins.property
+    def conflicts(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """With NewGradeImport.skip_conflicts: the indexes of the rows that were left out, from 0."""
 
     @_builtins.property
     def undo(self) -> _containers.RepeatedCompositeFieldContainer[Global___ScoreEdit]:
@@ -15369,6 +15435,7 @@ class PostResponse(_message.Message):
         changed: _builtins.int = ...,
         unchanged: _builtins.int = ...,
         changes: _abc.Iterable[Global___GradeChange] | None = ...,
+        conflicts: _abc.Iterable[_builtins.int] | None = ...,
         undo: _abc.Iterable[Global___ScoreEdit] | None = ...,
         hidden_grades: Global___HiddenGrades | None = ...,
         rating_grades: Global___RatingGrades | None = ...,
@@ -15390,7 +15457,7 @@ class PostResponse(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

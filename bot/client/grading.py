@@ -43,7 +43,9 @@ class ImportedGrade:
     recorded: bool = False
     """The student has handed in nothing. If there is a submission by then, the import fails with ABORTED."""
     rubric: tuple[RubricScore, ...] = ()
-    """If they do not add up to `earned`, whichever differs from the grade's `version` counts."""
+    """If only they differ from the grade's `version`, the points follow them."""
+    overwrites: int = 0
+    """The newer version whose changes the row may replace."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +55,8 @@ class GradeImportOutcome:
     """Returned by a dry run only."""
     missing_files: tuple[str, ...] = ()
     """For a dry run of a staged import: the SHA-256 of the feedback files that are not uploaded yet."""
+    conflicts: tuple[int, ...] = ()
+    """With `skip_conflicts`: the indexes of the rows that were left out."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +90,7 @@ def _imported_grade(grade: ImportedGrade) -> lms_pb2.ImportedGrade:
         excused=grade.excused,
         recorded=grade.recorded,
         rubric=to_scores(grade.rubric),
+        overwrites=grade.overwrites,
     )
 
 
@@ -140,7 +145,6 @@ class GradingCalls(Calls):
             rubric=to_scores(rubric),
             files=[to_file(each) for each in files],
             release=release,
-            keep_scores=not (rubric or excused) and any((version, *(replaced or {}).values())),
         )
         return await self._write_grade(request_id, new, replaced)
 
@@ -211,12 +215,17 @@ class GradingCalls(Calls):
         return await self._write(Grade, request_id, new)
 
     async def import_grades(
-        self, request_id: str, grades: Sequence[ImportedGrade], *, missing_work: bool = False
+        self,
+        request_id: str,
+        grades: Sequence[ImportedGrade],
+        *,
+        missing_work: bool = False,
+        skip_conflicts: bool = False,
     ) -> Receipt[GradeImportOutcome]:
         """Imports all grades as drafts, or none. With `missing_work`, raises LmsError ABORTED if a student
         still has time."""
         new = lms_pb2.NewGradeImport(
-            grades=map(_imported_grade, grades), missing_work=missing_work, keep_scores=True
+            grades=map(_imported_grade, grades), missing_work=missing_work, skip_conflicts=skip_conflicts
         )
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request))
@@ -225,7 +234,7 @@ class GradingCalls(Calls):
         self, request_id: str, staged: File, *, missing_work: bool = False
     ) -> Receipt[GradeImportOutcome]:
         """Imports all grades of `staged`, the uploaded result of `staged_import`, or none."""
-        new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, missing_work=missing_work, keep_scores=True)
+        new = lms_pb2.NewGradeImport(staged_sha256=staged.sha256, missing_work=missing_work)
         request = post_request(request_id, new, "exact_grade_import")
         return _import_receipt(await self._post(request, STAGED_SECONDS))
 
@@ -237,5 +246,10 @@ class GradingCalls(Calls):
 
 def _import_receipt(response: lms_pb2.PostResponse) -> Receipt[GradeImportOutcome]:
     changes = tuple(from_message(GradeChange, each) for each in response.changes)
-    outcome = GradeImportOutcome(from_message(ImportCounts, response), changes, tuple(response.missing_files))
+    outcome = GradeImportOutcome(
+        from_message(ImportCounts, response),
+        changes,
+        tuple(response.missing_files),
+        tuple(response.conflicts),
+    )
     return receipt(response, outcome)

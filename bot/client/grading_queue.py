@@ -125,10 +125,12 @@ class GradingQueueCalls(Calls):
         *,
         stop: bool = False,
         check_parts: bool = False,
+        alone: bool | None = None,
     ) -> Receipt[GradedPiece]:
-        """`given`: typed points, or Piece.earned as the user has seen it. `stop` claims no next piece."""
+        """`given`: typed points, or Piece.earned as the user has seen it. `stop` claims no next piece.
+        `alone` leaves the grades of teammates as they are; the default is Piece.alone."""
         new = lms_pb2.NewPieceGrade(
-            submission_id=key.submission_id, part=key.part, version=key.version or 0, stop=stop
+            submission_id=key.submission_id, part=key.part, version=key.version or 0, stop=stop, alone=alone
         )
         if answer:
             new.regrade_reply.CopyFrom(to_message(lms_pb2.NewRegradeReply, answer, resolve=True))

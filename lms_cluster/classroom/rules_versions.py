@@ -219,3 +219,9 @@ STAFF_OUTCOMES_VERSION: Final = 15
 
 RELEASED_ZEROS_VERSION: Final = 16
 """The release of an assignment, and the close of a quiz without essays, give the zeros for missing work."""
+KEPT_CRITERIA_VERSION: Final = 16
+"""A grade keeps the scores of its criteria, also if they do not add up to its points."""
+TEAM_CORRECTIONS_VERSION: Final = 16
+"""A change of a graded piece is for all members of its team, who keep their differences."""
+MERGED_IMPORTS_VERSION: Final = 16
+"""An imported row changes only what differs from the version that it was exported from."""

@@ -98,6 +98,7 @@ __all__ = [
     "Handover",
     "Heading",
     "HiddenGrades",
+    "HiddenRelease",
     "Invitation",
     "JoinMatch",
     "JoinRequest",

@@ -80,6 +80,7 @@ class CellVersion:
     graded_at: datetime
     released_at: datetime | None = None
     restored: bool = False
+    hidden: tuple[HiddenRelease, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -231,6 +232,12 @@ class GroupTotalFields:
     extra_credit: bool = False
     percent_hundredths: int | None = None
     fixed_bonus: bool = False
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HiddenRelease:
+    released_at: datetime
+    hidden_at: datetime
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -236,6 +236,7 @@ class Piece:
     total: int = 0
     part_names: tuple[str, ...] = ()
     submission_ids: tuple[str, ...] = ()
+    alone: bool = False
     unsaved: bool = False
     outdated: bool = False
     excused: bool = False

@@ -47,6 +47,6 @@ def _save_without_card(chat: Chat, piece: Piece) -> int:
 
 @scripts.instead_of(send_grade)
 async def _send_without_checking_parts(
-    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool
+    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool, alone: bool | None
 ) -> Receipt[GradedPiece]:
-    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops)
+    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops, alone=alone)

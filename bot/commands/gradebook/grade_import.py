@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from types import MappingProxyType
 
-from bot.arguments import EXCUSED, number_of
+from bot.arguments import EXCUSED, number_of, yes_no_option
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -31,7 +31,7 @@ from bot.commands.gradebook.import_penalties import (
     question_about,
 )
 from bot.content.tables import csv_files
-from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem, row_problems
+from bot.content.tables.csv_files import BadSheet, ImportedTable, row_problems
 from bot.content.tables.grade_changes import Change, find_changes, parse_selected
 from bot.content.tables.grade_columns import (
     NEW,
@@ -44,28 +44,41 @@ from bot.content.tables.grade_columns import (
     parse_grade_columns,
     student_columns,
 )
-from bot.content.tables.grade_files import FoundGrade, NoGrades, read_grades, students_by_assignment
+from bot.content.tables.grade_files import (
+    FoundGrade,
+    NoGrades,
+    SinceExport,
+    read_grades,
+    students_by_assignment,
+)
 from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.late_scores import Deduct, late_scores, to_deduct
+from bot.content.tables.later_grades import overwriting, replaces_later_grade
 from bot.content.tables.student_rows import users_in_rows
+from bot.content.tables.team_rows import changes_for_teammates
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Content, Text, with_formulas
+from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card
 from bot.replies.grade_lines import excuse_warning, grade_points, points_after_lateness
+from bot.replies.mark_lines import signed
 
 _REPLACED_SHOWN = 200
 """Characters of the old feedback that are shown."""
 _THEY_BECOME_DRAFTS = N_("Imported grades are drafts: students see them after you release them.")
+
+_ONLY_CONFLICTS = "conflicts"
+"""The prepared input of an import that would change nothing but later grades."""
 
 CHANGES_SHOWN = 10
 RELEASES_OFFERED = 4
@@ -84,12 +97,15 @@ class CheckedSheet:
     prepared: str = ""
     nothing: BadValue | None = None
     """Why there is nothing to import."""
+    conflicts: int = 0
+    """The number of later grades that stay, although the file has other ones."""
 
 
 class ImportGradesArgs(Prepared):
     file: tuple[FileRef, ...]
     columns: Mapping[str, str] | None
     deduct: Deduct | None
+    overwrite: bool | None
 
 
 async def _ask_for_columns(chat: Chat, values: ImportGradesArgs) -> PartQuestion | None:
@@ -162,14 +178,16 @@ async def assignments_and_users(
     return assignments, await users_in_rows(chat.lms, sheet.rows, student_columns(sheet, columns))
 
 
-async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
+async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card | NoCard:
     (file,) = values["file"]
     columns = values["columns"] or {}
     if NEW in columns:
         return await new_columns.preview(
             chat, await _new_titles(chat, values, columns[NEW]), columns.get(POINTS, "")
         )
-    checked = await check_sheet(chat, await chat.fetch(file), columns, deduct=values["deduct"])
+    checked = await _check_file(chat, values)
+    if checked.conflicts and not checked.prepared:
+        return NoCard(_ONLY_CONFLICTS)
     if checked.nothing is not None:
         raise checked.nothing
     headline = ngettext(
@@ -178,7 +196,23 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         len(checked.graded),
         name=file.name,
     )
-    return Card(card(headline, *checked.details), checked.prepared)
+    return Card(card(headline, *checked.details, buttons=_overwrite_button(chat, checked)), checked.prepared)
+
+
+async def _check_file(chat: Chat, values: ImportGradesArgs) -> CheckedSheet:
+    content, columns = await chat.fetch(values["file"][0]), values["columns"] or {}
+    return await check_sheet(
+        chat, content, columns, deduct=values["deduct"], overwrites=bool(values["overwrite"])
+    )
+
+
+def _overwrite_button(chat: Chat, checked: CheckedSheet) -> list[Button]:
+    """It leads to a card with these grades too."""
+    if not checked.conflicts or chat.running is None:
+        return []
+    words = {name: word for name, word in chat.running.words.items() if name != PREPARED}
+    label = ngettext("Overwrite {count} later grade…", "Overwrite {count} later grades…", checked.conflicts)
+    return [repeatable.instead(chat, label, "importgrades", words | {"overwrite": "yes"})]
 
 
 @router.command(
@@ -204,12 +238,16 @@ async def preview_import(chat: Chat, values: ImportGradesArgs) -> Card:
         meaning=Meaning(Sort.COLUMNS),
     ),
     deduct_option(_ask_about_penalty),
+    yes_no_option("overwrite", N_("Overwrite grades that are newer than the file, yes or no?")),
     confirm=Confirmation(preview_import, label=N_("Import")),
     label=N_("Import grades"),
 )
 async def import_grades(chat: Chat, values: ImportGradesArgs) -> Reply:
     if NEW in (values["columns"] or {}):
         return await new_columns.create(chat, values[PREPARED])
+    if values[PREPARED] == _ONLY_CONFLICTS:
+        checked = await _check_file(chat, values)
+        return card(_("Nothing was imported."), *checked.details, buttons=_overwrite_button(chat, checked))
     (file,) = values["file"]
     receipt, assignments = await run_import(
         chat, await chat.fetch(file), values[PREPARED], values["columns"] or {}
@@ -230,6 +268,7 @@ async def check_sheet(
     columns: Mapping[str, str] = MappingProxyType({}),
     *,
     deduct: Deduct | None = None,
+    overwrites: bool = False,
 ) -> CheckedSheet:
     """What an import would change. `columns`: as in `read_grades`. Raises BadSheet with all errors."""
     sheet = await asyncio.to_thread(csv_files.read, content)
@@ -249,11 +288,26 @@ async def check_sheet(
     reasons = [each.skip_reason(each.chosen.submission) for each in changed_rows]
     skipped = [reason for reason in reasons if reason is not None]
     differing = [each for each, reason in zip(changed_rows, reasons, strict=True) if reason is None]
-    result = await _preview_changes(chat, found.grades, differing)
+    user = await chat.lms.get(User, chat.username)
+    differing, conflicts = await _without_later_grades(chat, differing, user, overwrites=overwrites)
+    for_teammates = await changes_for_teammates(chat.lms, differing, found.grades)
+    differing += [change for change, _user in for_teammates]
+    book = replace(book, students=[*book.students, *(each for _change, each in for_teammates)])
+    rows, lines = (
+        [each.chosen.row(found.grades) for each in differing],
+        [each.found.line for each in differing],
+    )
+    result = await preview_all(chat, rows, lines)
+    conflicts += [differing[row] for row in result.conflicts]
+    unedited = _unedited_cells(found.grades)
+    left_out += unedited
     reasons_shown = [
+        *_kept_grades(chat, conflicts, book),
         *([_("Skipped, because the file is out of date:")] if skipped else []),
         *phrases.first_lines(skipped, CHANGES_SHOWN),
     ]
+    if conflicts and not result.changes:
+        return CheckedSheet(details=reasons_shown, conflicts=len(conflicts))
     if skipped and not result.changes:
         return CheckedSheet(details=reasons_shown, nothing=BadSheet(skipped))
     if not result.changes:
@@ -262,9 +316,11 @@ async def check_sheet(
             "Nothing to import: all {count} grades are up to date.",
             len(found.grades),
         )
+        if unedited:
+            up_to_date = _("Nothing to import.")
         return CheckedSheet(details=kept, nothing=BadValue("\n".join([up_to_date, *left_out])))
     changed = [differing[each.row] for each in result.changes]
-    user = await chat.lms.get(User, chat.username)
+    unchanged = len(found.grades) + len(for_teammates) - len(skipped) - len(conflicts) - len(changed)
 
     def is_of_other(change: Change) -> bool:
         return change.before is not None and change.before.grader != user.name
@@ -275,9 +331,7 @@ async def check_sheet(
         key=lambda each: (not is_of_other(each[0]), not each[0].found.bonus, not _replaced_text(*each)),
     )
     details: list[Content] = [
-        _import_counts(
-            result.counts.added, result.counts.changed, len(found.grades) - len(skipped) - len(changed)
-        ),
+        _import_counts(result.counts.added, result.counts.changed, unchanged),
         *(
             _(
                 "The file gives {assignment} a maximum of {stated} points, but it has {points_max}. "
@@ -299,7 +353,55 @@ async def check_sheet(
         str(_THEY_BECOME_DRAFTS),
     ]
     prepared = f"{_fingerprint(content, found.grades)}:{','.join(str(each.chosen) for each in changed)}"
-    return CheckedSheet(tuple(each.chosen.submission for each in changed), details, prepared)
+    return CheckedSheet(
+        tuple(each.chosen.submission for each in changed), details, prepared, conflicts=len(conflicts)
+    )
+
+
+async def _without_later_grades(
+    chat: Chat, changes: Sequence[Change], user: User, *, overwrites: bool
+) -> tuple[list[Change], list[Change]]:
+    """Returns the changes to import, and those that would replace a later grade."""
+    if overwrites:
+        return [*map(overwriting, changes)], []
+    imported, conflicts = list[Change](), list[Change]()
+    for each in changes:
+        (conflicts if await replaces_later_grade(chat.lms, each, user.name) else imported).append(each)
+    return imported, conflicts
+
+
+def _kept_grades(chat: Chat, conflicts: Sequence[Change], book: Gradebook) -> list[Content]:
+    if not conflicts:
+        return []
+    rows = []
+    for each in conflicts[:CHANGES_SHOWN]:
+        found, details = each.found, []
+        if before := each.before:
+            details.append(
+                f"{grade_points(before)} ({before.grader}, {chat.calendar.absolute(before.graded_at)})"
+            )
+        points = (
+            EXCUSED if found.excused else phrases.format_points(found.earned or found.score_hundredths or 0)
+        )
+        details.append(_("the file has {points}", points=points))
+        rows.append(Row(_cell_label(found, book), details, badge=Badge(_("Kept"))))
+    heading = _("These grades are newer than the file, so they stay:")
+    return [heading, Listing(rows), *phrases.and_more(len(conflicts) - CHANGES_SHOWN)]
+
+
+def _unedited_cells(found: Sequence[FoundGrade]) -> list[str]:
+    return [
+        *unless_zero(
+            "{count} grade has changed since the export. It stays, because its cell was not edited.",
+            "{count} grades have changed since the export. They stay, because their cells were not edited.",
+            sum(each.since_export is SinceExport.ONLY_GRADE_CHANGED for each in found),
+        )
+    ]
+
+
+def _cell_label(found: FoundGrade, book: Gradebook) -> str:
+    name = next(each.name for each in book.students if each.username == found.student)
+    return f"{name}, {next(each.label for each in book.assignments if each.id == found.assignment_id)}"
 
 
 def _skipped_summaries(labels: Mapping[int, str]) -> list[str]:
@@ -338,7 +440,7 @@ async def run_import(
         # An edit conflict: the core shows a new card.
         if error.code == "ABORTED" or not problems:
             raise
-        submissions = {each.place: each.submission for each in selected}
+        submissions = {each.place: each.submission for each in selected if not each.teammate}
         changed_rows = await find_changes(chat.lms, found, book)
         reasons = [
             each.skip_reason(submissions[each.chosen.place])
@@ -359,43 +461,12 @@ async def _gradebook_for(chat: Chat, sheet: ImportedTable, columns: Mapping[str,
     return with_grades(book, grades)
 
 
-async def _preview_changes(
-    chat: Chat, found: Sequence[FoundGrade], differing: Sequence[Change]
-) -> GradeImportOutcome:
-    """What importing the differing rows would change. Raises BadSheet with all errors."""
-    rows = [each.chosen.row(found) for each in differing]
-    lines = [each.found.line for each in differing]
-    try:
-        return await preview_all(chat, rows, lines)
-    except BadSheet as invalid:
-        by_line = {each.found.line: each for each in differing}
-        raise BadSheet(
-            [_with_current_grade(problem, by_line[problem.line]) for problem in invalid.problems]
-        ) from invalid
-
-
-def _with_current_grade(problem: Problem, change: Change) -> Problem:
-    """Adds the current grade if somebody has changed it since the export."""
-    before, version = change.before, change.found.version
-    if before is None or version is None or version >= before.version:
-        return problem
-    return Problem(
-        problem.line,
-        _(
-            "the grade has changed since (now {points}); to overwrite it, delete the version in this row",
-            points=grade_points(before),
-        ),
-    )
-
-
 def _change_row(chat: Chat, change: Change, outcome: GradeChange, book: Gradebook) -> Row:
     found, before = change.found, change.before
-    name = next(each.name for each in book.students if each.username == found.student)
     assignment = next(each for each in book.assignments if each.id == found.assignment_id)
-    maximum, title = assignment.maximum, assignment.label
     points = points_after_lateness(
         outcome.earned,
-        maximum,
+        assignment.maximum,
         outcome.late_percent,
         outcome.deducted_hundredths,
         assignment.rules.pass_percent,
@@ -408,8 +479,12 @@ def _change_row(chat: Chat, change: Change, outcome: GradeChange, book: Gradeboo
         if points != grade_points(before):
             when = chat.calendar.absolute(before.graded_at)
             details = [f"{grade_points(before)} ({before.grader}, {when}) → {points}"]
-    if found.rubric and sum(each.earned for each in found.rubric) == outcome.earned:
+    if found.rubric:
         details[0] += f" ({' + '.join(phrases.format_points(each.earned) for each in found.rubric)})"
+        if adjustment := outcome.earned - sum(each.earned for each in found.rubric):
+            details.append(_("Adjustment: {points}", points=signed(adjustment)))
+    if change.chosen.teammate:
+        details.append(_("the team's grade"))
     if change.chosen.for_student:
         details.append(_("replaces the grades of all attempts"))
     rival = change.rival
@@ -420,7 +495,7 @@ def _change_row(chat: Chat, change: Change, outcome: GradeChange, book: Gradeboo
         if outcome.new_feedback
         else None
     )
-    return Row(f"{name}, {title}", details, badge=badge, body=feedback)
+    return Row(_cell_label(found, book), details, badge=badge, body=feedback)
 
 
 def _written_text(change: Change) -> str:

@@ -48,10 +48,11 @@ async def preview_all(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence
     counts = ImportCounts(0, 0, 0)
     changes: list[GradeChange] = []
     problems: list[Problem] = []
+    conflicts: list[int] = []
     for places in requests:
         sent = [rows[place] for place in places]
         try:
-            receipt = await chat.lms.previewing.import_grades(chat.request_id, sent)
+            receipt = await chat.lms.previewing.import_grades(chat.request_id, sent, skip_conflicts=True)
         except LmsError as error:
             found = row_problems(error, [lines[place] for place in places])
             if not found:
@@ -60,9 +61,11 @@ async def preview_all(chat: Chat, rows: Sequence[ImportedGrade], lines: Sequence
         else:
             counts = _sum(counts, receipt.item.counts)
             changes += (replace(each, row=places[each.row]) for each in receipt.item.changes)
+            conflicts += (places[row] for row in receipt.item.conflicts)
     if problems:
         raise BadSheet(sorted(problems, key=lambda problem: problem.line))
-    return GradeImportOutcome(counts, tuple(sorted(changes, key=lambda change: change.row)))
+    changes.sort(key=lambda change: change.row)
+    return GradeImportOutcome(counts, tuple(changes), conflicts=tuple(sorted(conflicts)))
 
 
 async def import_all(

@@ -23,6 +23,7 @@ from bot.content.tables.grade_export import (
     canvas_rows,
     canvas_tables,
     long_rows,
+    with_exported_scores,
     workbook_rows,
 )
 from bot.content.tables.gradebook import (
@@ -313,11 +314,11 @@ def _for_moodle(book: Gradebook, now: datetime, *, with_drafts: bool | None, who
 
 
 def _as_file(book: Gradebook, form: str) -> Reply:
-    rows = long_rows(book) if form == LONG else canvas_rows(book)
+    rows = long_rows(book) if form == LONG else with_exported_scores(canvas_rows(book), book)
     name = "gradebook-long" if form == LONG else "gradebook"
     suffix, media_type = ("xlsx", workbooks.MEDIA_TYPE) if form == XLSX else ("csv", "text/csv")
     if form == XLSX:
-        parts = [workbooks.write_workbook(_("Gradebook"), workbook_rows(book))]
+        parts = [workbooks.write_workbook(_("Gradebook"), with_exported_scores(workbook_rows(book), book))]
     else:
         parts = csv_files.write_in_parts(rows)
     names, notes = [f"{name}.{suffix}"], []

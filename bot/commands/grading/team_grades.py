@@ -97,16 +97,12 @@ def parse_versions(word: str) -> Versions:
 
 
 def whose_grades(team: Sequence[MemberGrade]) -> list[Choice]:
-    """Whose grade to replace: everybody's, or those of members with the same current grade."""
+    """Whose grade to replace: everybody's, or that of one member."""
     current = [each for each in team if each.is_newest]
     choices = [Choice(_versions(team, current), phrases.shorten(_("For {names}", names=_names(current))))]
-    alike: dict[str, list[MemberGrade]] = {}
     for each in current:
-        alike.setdefault(each.points, []).append(each)
-    parts = list(alike.values()) if len(alike) > 1 else [[each] for each in current]
-    for members in parts:
-        label = _("Only for {names} ({points})", names=_names(members), points=members[0].points)
-        choices.append(Choice(_versions(team, members), phrases.shorten(label)))
+        label = _("Only for {names} ({points})", names=_names([each]), points=each.points)
+        choices.append(Choice(_versions(team, [each]), phrases.shorten(label)))
     return choices[:CHOICES_MAX]
 
 

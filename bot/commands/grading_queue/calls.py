@@ -211,7 +211,10 @@ async def _answer(chat: Chat, work: Work, values: CallArgs) -> Outcome | Reply:
         return await marking.write_typed(chat, work, Comment(text=text))
     if earned is None or values["read"] is None:
         return await regrading.confirmation(chat, work, text)
-    request = AnswerRegrade(work.key, earned, values["shown"], answer=text, messages_read=int(values["read"]))
+    alone = {regrading.FOR_ONE: True, regrading.FOR_TEAM: False}.get(values.get(PREPARED, ""))
+    request = AnswerRegrade(
+        work.key, earned, values["shown"], alone=alone, answer=text, messages_read=int(values["read"])
+    )
     outcome = await regrading.answer_regrade(chat, work, request)
     if outcome.refusal and not released_desk.has_sent(chat):
         return refused(outcome.refusal, await regrading.confirmation(chat, work, text))

@@ -18,6 +18,7 @@ from bot.commands.grading_queue.desk_block import (
     DeskPart,
     DeskPlace,
     DeskRegrade,
+    DeskTeam,
     DeskWork,
 )
 from bot.commands.grading_queue.hidden_names import piece_label, place_label, shown_place
@@ -25,7 +26,7 @@ from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece
 from bot.commands.grading_queue.regions import Region
 from bot.commands.grading_queue.regrade_previews import released_scores
 from bot.commands.grading_queue.requests import Wording
-from bot.commands.grading_queue.work import Work, open_part, previous_call
+from bot.commands.grading_queue.work import Work, is_graded_team, open_part, previous_call
 from bot.content.autograder import runs
 from bot.content.files.covered_names import paper_of
 from bot.content.quiz_formats.pictures import for_page
@@ -88,6 +89,9 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
         parts=[_part(each, assignment) for each in piece.parts],
         undecided_parts=piece.undecided_parts,
         regrade=regrade,
+        team=DeskTeam(*piece_cards.choices_in_team(chat, work), piece.alone)
+        if is_graded_team(piece)
+        else None,
         next_submission=piece.next_submission_id,
         earlier=lines(*piece_cards.earlier_grading(piece, work)),
         can_take_over=bool(piece.earlier and piece.earlier.can_take_over),
@@ -104,7 +108,7 @@ async def _with_piece(chat: Chat, outcome: ShownPiece) -> Desk:
         part=piece.part,
         hides_names=chat.hides_names,
         previous_piece=_previous_piece(chat, assignment, work),
-        buttons=piece_cards.further_buttons(chat, piece, work),
+        buttons=[],
         work=shown,
         begins_check=outcome.begins_check,
     )
@@ -188,11 +192,13 @@ async def _regrade(chat: Chat, piece: Piece, work: Work) -> DeskRegrade | None:
         )
         for each in regrade.messages
     ]
-    may_release, outcome = bool(chat.roles & MAY_RELEASE), ""
+    may_release, outcomes = bool(chat.roles & MAY_RELEASE), ["", ""]
     if may_release:
         # The desk must also show a piece that cannot be saved as it is.
         with suppress(LmsError):
-            outcome = await released_scores(chat, piece, work)
+            outcomes[0] = await released_scores(chat, piece, work, alone=False)
+            if is_graded_team(piece):
+                outcomes[1] = await released_scores(chat, piece, work, alone=True)
     if regrade.student_disabled:
-        outcome = f"{outcome} {REPLY_NOT_READ}".lstrip()
-    return DeskRegrade(messages, may_release, outcome)
+        outcomes = [f"{each} {REPLY_NOT_READ}".lstrip() for each in outcomes]
+    return DeskRegrade(messages, may_release, *outcomes)

@@ -122,6 +122,11 @@ async def save_piece(chat: Chat, request: requests.SavePiece) -> DeskResult:
     return await _take(chat, saving.save_piece, request)
 
 
+@router.action("reply_to_regrade", STAFF, adapt=without_names)
+async def reply_to_regrade(chat: Chat, request: requests.ReplyToRegrade) -> DeskResult:
+    return await _take(chat, regrading.reply_to_regrade, request)
+
+
 @router.action("answer_regrade", STAFF, adapt=without_names)
 async def answer_regrade(chat: Chat, request: requests.AnswerRegrade) -> DeskResult:
     return await _take(chat, regrading.answer_regrade, request)

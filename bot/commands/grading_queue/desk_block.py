@@ -80,6 +80,18 @@ class DeskRegrade:
     may_release: bool
     outcome: str
     """It names the scores that the answer releases."""
+    outcome_alone: str
+    """The same if the grades of teammates stay as they are."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeskTeam:
+    """A change of a graded team is for one member or for all."""
+
+    for_one: str
+    for_team: str
+    is_alone: bool
+    """It applies unless the grader chooses."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +120,7 @@ class DeskWork:
     undecided_parts: Sequence[str]
     """Saving asks before it gives points for these."""
     regrade: DeskRegrade | None
+    team: DeskTeam | None
     next_submission: str
     earlier: Text
     """The grading of an earlier attempt."""

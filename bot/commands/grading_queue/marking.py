@@ -89,7 +89,10 @@ async def adjust_points(chat: Chat, work: Work, request: AdjustPoints) -> Outcom
         points += piece.adjustment - piece.earned
     elif request.is_beside_parts and not work.part:
         points += (await current_piece(chat, work)).in_parts
-    return same_work(await chat.lms.claim(chat.request_id, work.key, adjustment=points), work)
+    piece = await chat.lms.claim(
+        chat.request_id, work.key, adjustment=points, beside_criteria=request.is_beside_parts
+    )
+    return same_work(piece, work)
 
 
 async def set_feedback(chat: Chat, work: Work, request: SetFeedback) -> Outcome:

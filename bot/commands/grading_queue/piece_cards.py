@@ -20,7 +20,7 @@ from bot.commands.grading_queue.hidden_names import (
     place_label,
     with_cover,
 )
-from bot.commands.grading_queue.work import Work, open_part, points_of, previous_call
+from bot.commands.grading_queue.work import Work, is_graded_team, open_part, points_of, previous_call
 from bot.commands.submissions.submissions import circumstances, essays_wait, grade_of, same_files
 from bot.content.autograder import runs
 from bot.content.files.previews import preview_of, work_document
@@ -130,6 +130,7 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         f"{with_part(await piece_label(chat, submission, piece.submission_ids), piece.part)}: {points}",
         *([] if piece.part else rubric_table(piece.rubric, assignment.rules.rubric)),
         *chosen_lines(chat, piece, work),
+        *who_is_changed(chat, piece, work),
         *await warnings(chat, piece, work),
         *earlier_grading(piece, work),
         *([] if piece.part else essays_wait(submission, for_staff=True)),
@@ -202,6 +203,20 @@ async def _since_the_request(chat: Chat, piece: Piece) -> list[Content]:
     for id_ in sorted(contested.keys() - {each.id for each in grade.marks}):
         found.append(_("“{comment}” has since been removed or merged.", comment=comment_line(contested[id_])))
     return found
+
+
+def choices_in_team(chat: Chat, work: Work) -> tuple[str, str]:
+    """Returns the labels for a change of one member's grade, and for that of the team."""
+    name = _("this student") if chat.hides_names else work.submission.student_name
+    return _("Only for {student}", student=name), _("For the whole team")
+
+
+def who_is_changed(chat: Chat, piece: Piece, work: Work) -> list[str]:
+    if not is_graded_team(piece):
+        return []
+    if piece.alone:
+        return [f"{choices_in_team(chat, work)[0]}."]
+    return [_("Each member of the team gets the same change.")]
 
 
 def further_buttons(chat: Chat, piece: Piece, work: Work) -> list[Button]:

@@ -11,14 +11,19 @@ from bot.core.previews.effects import Preview, collecting_previews
 _RELEASES = frozenset({"RELEASES_GRADE", "RELEASES_PASS", "RELEASES_FAIL", "RELEASES_EXCUSE"})
 
 
-async def preview_of(chat: Chat, work: Work, earned: int, answer: RegradeAnswer | None) -> Preview:
+async def preview_of(
+    chat: Chat, work: Work, earned: int, answer: RegradeAnswer | None, *, alone: bool | None
+) -> Preview:
     """It is empty if the piece has changed."""
     with collecting_previews() as previews, ignoring("ABORTED"):
-        await chat.lms.previewing.grade_piece(chat.request_id, work.key, earned, answer)
+        await chat.lms.previewing.grade_piece(chat.request_id, work.key, earned, answer, alone=alone)
     return Preview.sum_of(previews)
 
 
-async def released_scores(chat: Chat, piece: Piece, work: Work, text: str = "") -> str:
+async def released_scores(
+    chat: Chat, piece: Piece, work: Work, text: str = "", *, alone: bool | None = None
+) -> str:
     """Says what students would get. The scores are after the late penalty, and include those of teammates."""
-    effects = (await preview_of(chat, work, piece.earned, RegradeAnswer(piece.regrade_id, text))).effects
+    answer = RegradeAnswer(piece.regrade_id, text)
+    effects = (await preview_of(chat, work, piece.earned, answer, alone=alone)).effects
     return " ".join(str(each.shown(chat.hides_names)) for each in effects if each.reason in _RELEASES)

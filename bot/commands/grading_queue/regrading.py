@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import replace
 
 from bot.chat import Chat
 from bot.client import (
@@ -18,11 +19,16 @@ from bot.client import (
 from bot.commands.grading_queue import unapplied_lines
 from bot.commands.grading_queue.hidden_names import piece_label
 from bot.commands.grading_queue.outcomes import NoPiece, ShownPiece, same_work
-from bot.commands.grading_queue.piece_cards import chosen_lines, request_lines
+from bot.commands.grading_queue.piece_cards import (
+    choices_in_team,
+    chosen_lines,
+    request_lines,
+    who_is_changed,
+)
 from bot.commands.grading_queue.regrade_previews import preview_of, released_scores
-from bot.commands.grading_queue.requests import AnswerRegrade
+from bot.commands.grading_queue.requests import AnswerRegrade, ReplyToRegrade
 from bot.commands.grading_queue.saving import is_as_expected
-from bot.commands.grading_queue.work import COMMAND, Work, current_piece, points_of
+from bot.commands.grading_queue.work import COMMAND, Work, current_piece, is_graded_team, points_of
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -34,12 +40,12 @@ from bot.core.messages import Reply
 from bot.core.previews.effects import EffectsChanged, agreed_to
 from bot.core.richtext import lines, quote
 from bot.core.turn import repeatable
-from bot.replies import PAGE_ITEMS, button, card
+from bot.replies import PAGE_ITEMS, button, card, saved_card
 from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.grade_lines import grade_points
 from protos.limits import COMMENT_CHARACTERS_MAX
 
-AS_ANSWER, AS_COMMENT = "answer", "comment"
+AS_ANSWER, AS_COMMENT, FOR_ONE, FOR_TEAM = "answer", "comment", "one", "team"
 """The keys of the buttons below a typed answer."""
 
 
@@ -61,6 +67,9 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
     else:
         labels = {AS_ANSWER: _("Save {points} and answer", points=points)}
         outcome = _("If the grade has changed, the request stays open until an instructor releases it.")
+    if is_graded_team(piece):
+        one, team = choices_in_team(chat, work)
+        labels |= {FOR_TEAM: team} if piece.alone else {FOR_ONE: one}
     words = {"save": phrases.plain_points(piece.earned), SHOWN: str(piece.effects_digest), "close": "yes"}
     words["of"] = work.scope.word
     regrade = await chat.lms.get(Regrade, piece.regrade_id)
@@ -73,6 +82,7 @@ async def confirmation(chat: Chat, work: Work, text: str) -> Reply:
     reply = card(
         f"{await piece_label(chat, work.submission, piece.submission_ids)}: {points}",
         *chosen_lines(chat, piece, work),
+        *who_is_changed(chat, piece, work),
         request_lines(chat, regrade),
         *([lines(_("Your answer:"), quote(text))] if text else []),
         outcome,
@@ -90,23 +100,36 @@ async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> Show
     if request.expected:
         earned, has_seen_marks = piece.earned, is_as_expected(piece, work, request.expected)
     if has_seen_marks and work.scope.version == piece.version:
-        preview = await unless_failed(preview_of(chat, work, earned, answer if may_release else None))
+        preview = await unless_failed(
+            preview_of(chat, work, earned, answer if may_release else None, alone=request.alone)
+        )
         has_read = request.messages_read == len((await chat.lms.get(Regrade, piece.regrade_id)).messages)
         # With 0 the nodes refuse the write, unless it is the repetition of one that they have saved.
         digest = preview.digest if preview and has_read and piece.effects_digest in preview.digests else 0
         with agreed_to(digest), suppress(EffectsChanged), ignoring("ABORTED"):
             if may_release:
-                saved = await chat.lms.grade_piece(chat.request_id, work.key, earned, answer)
+                saved = await chat.lms.grade_piece(
+                    chat.request_id, work.key, earned, answer, alone=request.alone
+                )
             else:
-                saved = await _save_draft(chat, work, earned, answer)
+                saved = await _save_draft(chat, work, earned, answer, alone=request.alone)
             return await _receipt(chat, work, saved, piece.regrade_id)
     why = _("Nothing was saved, because the grade or the request has changed. Please check them again.")
     return same_work(await current_piece(chat, work, "changed"), work, why)
 
 
-async def _save_draft(chat: Chat, work: Work, earned: int, answer: RegradeAnswer) -> Receipt[GradedPiece]:
+async def reply_to_regrade(chat: Chat, work: Work, request: ReplyToRegrade) -> ShownPiece:
+    piece = await _piece_with_request(chat, work)
+    reply = NewRegradeReply(regrade_id=piece.regrade_id, text=request.answer)
+    sent = await chat.lms.post(chat.request_id, reply)
+    return replace(same_work(piece, work), receipt=saved_card(sent, _("Sent. The request stays open.")))
+
+
+async def _save_draft(
+    chat: Chat, work: Work, earned: int, answer: RegradeAnswer, *, alone: bool | None
+) -> Receipt[GradedPiece]:
     """Without the permission to release, the request is closed only if the student already has this grade."""
-    saved = await chat.lms.grade_piece(chat.request_id, work.key, earned)
+    saved = await chat.lms.grade_piece(chat.request_id, work.key, earned, alone=alone)
     closes = saved.item.grades[0].released
     if answer.text or closes:
         await chat.lms.post(

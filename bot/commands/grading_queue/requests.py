@@ -169,6 +169,15 @@ class SavePiece(PieceRequest):
     """Replaces both if the card showed changes that the nodes did not have yet."""
     stops: bool = False
     """The page chooses what comes next, so no piece of the pile is claimed."""
+    alone: bool | None = None
+    """The grader has chosen between this member and the team. Otherwise `DeskTeam.is_alone` applies."""
+
+
+@dataclass(frozen=True, slots=True)
+class ReplyToRegrade(PieceRequest):
+    """The request stays open, and the grade as it is."""
+
+    answer: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -74,7 +74,7 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
         earned, shown = piece.earned, piece.effects_digest
     agree_to(shown)
     try:
-        return await save(chat, work, earned, request_id, stops=request.stops)
+        return await save(chat, work, earned, request_id, stops=request.stops, alone=request.alone)
     except EffectsChanged as changed:
         saved = changed.preview.effect("SAVES_COMMENTS")
         if saved is None or not shown or shown == saved.digest:
@@ -84,15 +84,21 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
 
 @Replaceable
 async def send_grade(
-    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool
+    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool, alone: bool | None
 ) -> Receipt[GradedPiece]:
-    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops, check_parts=True)
+    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops, check_parts=True, alone=alone)
 
 
 async def save(
-    chat: Chat, work: Work, given: GivenGrade | int, request_id: str = "", *, stops: bool = False
+    chat: Chat,
+    work: Work,
+    given: GivenGrade | int,
+    request_id: str = "",
+    *,
+    stops: bool = False,
+    alone: bool | None = None,
 ) -> Outcome:
-    saved = await send_grade(chat, request_id or chat.request_id, work, given, stops=stops)
+    saved = await send_grade(chat, request_id or chat.request_id, work, given, stops=stops, alone=alone)
     note_left(chat, work)
     receipt = await _receipt(chat, work, saved)
     if work.scope.is_regrade:  # The request still needs its answer.

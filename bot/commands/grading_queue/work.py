@@ -71,6 +71,10 @@ def open_part(piece: Piece) -> PiecePart | None:
     return next((each for each in piece.parts if each.name == piece.part), None)
 
 
+def is_graded_team(piece: Piece) -> bool:
+    return bool(piece.version) and len(piece.submission_ids) > 1
+
+
 def points_of(piece: Piece, assignment: Assignment) -> str:
     """Returns the points of the part that the grader has, or else of the whole piece."""
     if piece.excused:

@@ -122,8 +122,7 @@ def sheet_rows(
     for user in missing:
         grade = recorded.get(user.username)
         graded = ["" if grade is None else grade.id, "", "", "", *score_cells(grade, rubric)]
-        graded += [""] * len(_GRADE) if grade is None else _grade_cells(grade)
-        rows.append(["", user.display_name, user.username, assignment_id, *graded])
+        rows.append(["", user.display_name, user.username, assignment_id, *graded, *_grade_cells(grade)])
     head = [*_STUDENT_AND_WORK, *map(column_name, rubric), *_GRADE]
     return [head, *in_name_order(rows, itemgetter(head.index("name"), head.index("username")))]
 

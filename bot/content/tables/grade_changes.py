@@ -5,15 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
+from urllib.parse import quote, unquote
 
-from bot.client import Grade, ImportedGrade, LmsClient, Submission
+from bot.client import CellVersion, Grade, GradeGrid, ImportedGrade, LmsClient, Submission
 from bot.content.tables.csv_files import Problem
-from bot.content.tables.grade_files import FoundGrade, students_by_assignment
+from bot.content.tables.grade_files import FoundGrade, SinceExport, students_by_assignment
 from bot.content.tables.gradebook import Gradebook
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
 
-_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)(d?)", re.ASCII)
+_CHOSEN = re.compile(r"(\d+)-(S\d+|)-(\d+)(f?)(s?)(d?)(?:o(\d+))?(?:@(.+))?", re.ASCII)
 
 
 @dataclass(frozen=True, slots=True)
@@ -32,16 +33,22 @@ class SelectedGrade:
     """It replaces the grades of all attempts. `submission` is the newest."""
     deducts: bool = False
     """The file has the points before the late penalty."""
+    overwrites: int = 0
+    """As in ImportedGrade."""
+    teammate: str = ""
+    """The username of a member of the team who gets the grade instead of the row's student."""
 
     def __str__(self) -> str:
         flags = "f" * self.with_feedback + "s" * self.for_student + "d" * self.deducts
-        return f"{self.place}-{self.submission}-{self.version}{flags}"
+        overwrites = f"o{self.overwrites}" if self.overwrites else ""
+        teammate = f"@{quote(self.teammate, safe='')}" if self.teammate else ""
+        return f"{self.place}-{self.submission}-{self.version}{flags}{overwrites}{teammate}"
 
     def row(self, found: Sequence[FoundGrade]) -> ImportedGrade:
         grade = before_penalty(found[self.place]) if self.deducts else found[self.place]
         return ImportedGrade(
             grade.assignment_id,
-            grade.student,
+            self.teammate or grade.student,
             self.version,
             grade.earned,
             grade.score_hundredths,
@@ -51,6 +58,7 @@ class SelectedGrade:
             excused=grade.excused,
             recorded=not self.submission,
             rubric=grade.rubric,
+            overwrites=self.overwrites,
         )
 
 
@@ -59,7 +67,17 @@ def parse_selected(words: str) -> SelectedGrade:
     match = _CHOSEN.fullmatch(words)
     if match is None:
         raise ValueError(words)
-    return SelectedGrade(int(match[1]), match[2], int(match[3]), *map(bool, match.groups()[3:]))
+    place, submission, version, with_feedback, for_student, deducts, overwrites, teammate = match.groups("")
+    return SelectedGrade(
+        int(place),
+        submission,
+        int(version),
+        bool(with_feedback),
+        bool(for_student),
+        bool(deducts),
+        int(overwrites or 0),
+        unquote(teammate),
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -137,6 +155,14 @@ async def find_changes(lms: LmsClient, found: Sequence[FoundGrade], book: Gradeb
     return changes
 
 
+async def history_of(lms: LmsClient, change: Change) -> Sequence[CellVersion]:
+    """Returns the versions of the cell, or none if it has never had another grade than its present one."""
+    found, before = change.found, change.before
+    if before is None or (before.version == 1 and len(set(change.known)) == 1):
+        return ()
+    return (await lms.get_only(GradeGrid, assignment_id=found.assignment_id, student=found.student)).history
+
+
 def before_penalty(found: FoundGrade) -> FoundGrade:
     """Takes the score as earned points, from which the nodes deduct the late penalty."""
     if found.score_hundredths is None:
@@ -180,6 +206,8 @@ def _is_same_feedback(imported: str, current: str) -> bool:
 
 
 def _is_unchanged(found: FoundGrade, book: Gradebook) -> bool:
+    if found.since_export is SinceExport.ONLY_GRADE_CHANGED:
+        return True
     current = book.grade_for(found.student, found.assignment_id, found.submission)
     if current is None or (found.feedback and not _is_same_feedback(found.feedback, current.feedback)):
         return False

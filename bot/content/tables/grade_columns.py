@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from bot.arguments import YES_WORDS
 from bot.arguments.titles import id_of
 from bot.client import Assignment, User
+from bot.content.tables import exported_scores
 from bot.content.tables.column_guesses import guesses
 from bot.content.tables.columns import (
     NAME_CHARACTERS_READ,
@@ -119,6 +120,7 @@ def find_grade_columns(
         for meant, name in chosen.items()
         if meant not in {STUDENT, NEW, POINTS} and name in places
     ]
+    places.pop(exported_scores.COLUMN, None)
     free = [place for place in places.values() if place not in student.values()]
     if not named:
         with_ids = ((_id_in(sheet.columns[place], assignments), place) for place in free)

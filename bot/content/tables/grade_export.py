@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from bot.arguments.assignment_rules import typed_criterion
 from bot.arguments.pass_or_fail import FAIL, PASS
 from bot.client import Grade
+from bot.content.tables import exported_scores
 from bot.content.tables.gaps import without_gaps
 from bot.content.tables.grade_columns import column_name
 from bot.content.tables.gradebook import Gradebook
@@ -71,6 +72,16 @@ def canvas_rows(book: Gradebook, *, only_points: bool = False) -> list[list[str]
         person = (student.display_name, "", student.sourced_id, student.username, ", ".join(student.sections))
         rows.append([*person, *scores, *totals, *_last_cells(book, student.username)])
     return rows
+
+
+def with_exported_scores[Cell](rows: Sequence[Sequence[Cell]], book: Gradebook) -> list[list[Cell | str]]:
+    """Appends the column by which an import finds the edited cells. `rows` are laid out as `canvas_rows`."""
+    cells = [exported_scores.COLUMN, ""]
+    for student in book.students:
+        grades = {each.id: book.grade_for(student.username, each.id) for each in book.assignments}
+        scores = {id_: _result(grade) or _canvas_score(grade) for id_, grade in grades.items()}
+        cells.append(exported_scores.exported_cell(student.username, scores))
+    return [[*row, cell] for row, cell in zip(rows, cells, strict=True)]
 
 
 def canvas_tables(book: Gradebook) -> list[bytes]:

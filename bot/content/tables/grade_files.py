@@ -5,16 +5,18 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP, Decimal
+from enum import Enum, auto
 from types import MappingProxyType
 
 from bot.arguments import EXCUSED_WORDS
-from bot.arguments.pass_or_fail import points_for_result, read_result
+from bot.arguments.pass_or_fail import FAIL, PASS, points_for_result, read_result
 from bot.arguments.titles import id_of
 from bot.client import Assignment, RubricScore, User
 from bot.content.tables.columns import find_columns, plain
 from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
+from bot.content.tables.exported_scores import read_exported
 from bot.content.tables.grade_columns import (
     find_grade_columns,
     has_row_per_grade,
@@ -63,6 +65,15 @@ _COMPUTED = frozenset(GRADE_COLUMNS) - _EDITABLE - {"title", "graded_at"}
 _ZEROS_AFTER_POINT = re.compile(r"(?<=\d)\.0+$", re.ASCII)
 
 
+class SinceExport(Enum):
+    """What has happened since a cell of a table was exported."""
+
+    UNKNOWN = auto()
+    SAME_GRADE = auto()
+    ONLY_GRADE_CHANGED = auto()
+    BOTH_CHANGED = auto()
+
+
 @dataclass(frozen=True, slots=True)
 class FoundGrade:
     """A grade in the file: either `earned`, or `score_hundredths` after the late penalty, or `excused`."""
@@ -85,6 +96,7 @@ class FoundGrade:
     """Empty if the file has none."""
     rubric: tuple[RubricScore, ...] = ()
     """As in ImportedGrade."""
+    since_export: SinceExport = field(default=SinceExport.UNKNOWN, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -129,6 +141,7 @@ class GradeReader:
         self._current_usernames = {
             name: each.username for each in book.students for name in each.former_usernames
         }
+        self._exported: Mapping[str, Mapping[str, str]] = {}
         self._lines: dict[tuple[str, str], int] = {}
         self._ids: dict[str, str] = {}
 
@@ -140,6 +153,35 @@ class GradeReader:
             by_title = id_of(words, self.book.assignments)
             self._ids[words] = (by_id or by_title) if self._is_export else (by_title or by_id)
         return self._ids[words]
+
+    def note_exported(self, cells: Mapping[str, Mapping[str, str]]) -> None:
+        """`cells`: as `read_exported` returns them."""
+        self._exported = {self._current_usernames.get(name, name): own for name, own in cells.items()}
+
+    def _since_export(self, found: FoundGrade) -> SinceExport:
+        if found.student not in self._exported:
+            return SinceExport.UNKNOWN
+        exported = self._exported[found.student].get(found.assignment_id, "")
+        grade = self.book.grade_for(found.student, found.assignment_id)
+        if grade is None:
+            is_same_grade = not exported
+        else:
+            is_same_grade = self._shows(
+                exported, found.assignment_id, None if grade.excused else grade.score_hundredths
+            )
+        if is_same_grade:
+            return SinceExport.SAME_GRADE
+        is_unedited = self._shows(exported, found.assignment_id, found.score_hundredths)
+        return SinceExport.ONLY_GRADE_CHANGED if is_unedited else SinceExport.BOTH_CHANGED
+
+    def _shows(self, cell: str, assignment_id: str, score: int | None) -> bool:
+        """Whether the exported cell stands for this score. None is an excuse."""
+        if score is None:
+            return cell == CANVAS_EXCUSED
+        if cell in {PASS, FAIL}:
+            assignment = self.assignments[assignment_id]
+            return passes(score, assignment.maximum, assignment.rules.pass_percent) == (cell == PASS)
+        return cell == phrases.plain_points(score)
 
     def add(self, grade: FoundGrade) -> bool:
         """Returns False if the grade is skipped."""
@@ -164,7 +206,7 @@ class GradeReader:
             self.wrong(grade.line, "", problem)
             return False
         self._lines[place] = grade.line
-        self.found.append(grade)
+        self.found.append(replace(grade, since_export=self._since_export(grade)))
         return True
 
     def hundredths(
@@ -216,6 +258,7 @@ def read_wide_form(sheet: ImportedTable, reader: GradeReader, chosen: Mapping[st
     staff, and "Test Student"."""
     everyone = [*reader.book.students, *reader.book.disabled.values()]
     columns = find_grade_columns(sheet, reader.book.assignments, everyone, chosen)
+    reader.note_exported(read_exported(sheet))
     places: dict[str, int] = {}
     for id_, place in columns.assignments:
         if id_ in places:

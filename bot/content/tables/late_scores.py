@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
 
-from bot.client import GradeGrid, LmsClient, Submission
-from bot.content.tables.grade_changes import Change, before_penalty, find_changes
-from bot.content.tables.grade_files import FoundGrade, students_by_assignment
+from bot.client import LmsClient, Submission
+from bot.content.tables.grade_changes import Change, before_penalty, find_changes, history_of
+from bot.content.tables.grade_files import FoundGrade, SinceExport, students_by_assignment
 from bot.content.tables.gradebook import Gradebook
 
 
@@ -39,6 +39,7 @@ class LateScores:
 
 async def late_scores(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebook) -> LateScores:
     """Leaves out the unchanged columns of a table in which others were edited."""
+    found = [each for each in found if each.since_export is not SinceExport.ONLY_GRADE_CHANGED]
     with_policy = {each.id for each in book.assignments if each.rules.late}
     scores = [each for each in found if each.score_hundredths and each.assignment_id in with_policy]
     changes = [each for each in await find_changes(lms, scores, book) if each.newest]
@@ -83,9 +84,5 @@ async def _is_earlier_score(lms: LmsClient, change: Change) -> bool:
     found, before = change.found, change.before
     if before is None or found.score_hundredths == before.earned:
         return False
-    if before.version == 1 and len(set(change.known)) == 1:
-        return False
-    history = (
-        await lms.get_only(GradeGrid, assignment_id=found.assignment_id, student=found.student)
-    ).history
+    history = await history_of(lms, change)
     return any(each.deducted and each.value - each.deducted == found.score_hundredths for each in history)

@@ -17,7 +17,12 @@ from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
 from lms_cluster.classroom.grading.typed_totals import TypedTotals, adjust_wholes, version_with_scores
 from lms_cluster.classroom.people.accounts import enrolled_among
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.rules_versions import EXACT_GRADES_VERSION, STANDING_VERSION
+from lms_cluster.classroom.rules_versions import (
+    EXACT_GRADES_VERSION,
+    KEPT_CRITERIA_VERSION,
+    MERGED_IMPORTS_VERSION,
+    STANDING_VERSION,
+)
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.standing.mark_lines import own_part, windows_1252_copies
 from lms_cluster.classroom.standing.markings import markings
@@ -60,25 +65,27 @@ def import_rows(
 ) -> tuple[lms.PostResponse, dict[int, int]]:
     """Returns the response, and the assignment number of each submission whose grade changes. The state
     machine undoes a dry run."""
-    check = _Check(grades, context, missing_work=options.missing_work)
+    check = _Check(grades, context, missing_work=options.missing_work, skips_conflicts=options.skip_conflicts)
     context.grades_missing_work = options.missing_work
     changes = [check.row(place, grade) for place, grade in enumerate(grades)]
     check.done()
     rows = [row for row in changes if row is not None]
     accepted = context.accepted()
+    accepted.conflicts.extend(check.skipped)
     if options.dry_run and not options.staged_sha256:
         accepted.changes.extend(_change(row) for row in rows)
     else:
         add_work(check.recorded)
-        write_versions(_with_kept_scores(rows, context) if options.keep_scores else [row.new for row in rows])
+        keeps_scores = options.keep_scores or context.version >= KEPT_CRITERIA_VERSION
+        write_versions(_with_kept_scores(rows, context) if keeps_scores else [row.new for row in rows])
     accepted.changed = sum(row.replaces is not None for row in rows)
     accepted.added = len(rows) - accepted.changed
-    accepted.unchanged = len(changes) - len(rows)
+    accepted.unchanged = len(changes) - len(rows) - len(check.skipped)
     return accepted, {row.new.submission: row.assignment for row in rows}
 
 
 def _with_kept_scores(rows: Sequence[_Change], context: ApplyContext) -> list[NewVersion]:
-    """A new total keeps or corrects the points by question, as a typed one does."""
+    """A new total keeps the scores of the rubric, as a typed one does."""
     totals = [(row.new, row.replaces) for row in rows if row.replaces and not row.new.scores]
     excused = grades_of([old.submission for _, old in totals if old.excused])
     versions = grouped((each.submission, each) for each in excused)
@@ -87,7 +94,10 @@ def _with_kept_scores(rows: Sequence[_Change], context: ApplyContext) -> list[Ne
         for new, old in totals
         if not new.scoring.excused
     }
-    columns = grouped((row.assignment, row.new) for row in rows if row.new.submission in kept)
+    moved = set(kept)
+    if context.version >= KEPT_CRITERIA_VERSION:
+        moved &= {new.submission for new, old in totals if new.scoring.earned != old.earned}
+    columns = grouped((row.assignment, row.new) for row in rows if row.new.submission in moved)
     for number, column in columns.items():
         newest = [(new.submission, new.version - 1) for new in column]
         typed = TypedTotals(Assignment.get_by_id(number), newest, context)
@@ -113,10 +123,18 @@ class _Check:
     """Validates rows against the stored data, which is loaded once for all rows."""
 
     def __init__(
-        self, grades: Sequence[lms.ImportedGrade], context: ApplyContext, *, missing_work: bool
+        self,
+        grades: Sequence[lms.ImportedGrade],
+        context: ApplyContext,
+        *,
+        missing_work: bool,
+        skips_conflicts: bool,
     ) -> None:
         self._context = context
         self._missing_work = missing_work
+        self._skips_conflicts = skips_conflicts
+        self.skipped: list[int] = []
+        """The places of the rows that conflict with a newer version."""
         numbers = {id_: ids.ASSIGNMENT.number(id_) or 0 for id_ in {grade.assignment_id for grade in grades}}
         rows = {
             row.number: row for row in Assignment.select().where(among(Assignment.number, numbers.values()))
@@ -141,7 +159,7 @@ class _Check:
         """The submissions to add, for work that was not handed in here."""
         self._seen: dict[Key, int] = {}
         self._fields = Fields(VIOLATIONS_MAX)
-        self._scores = ImportedScores(self._grades, self._fields)
+        self._scores = ImportedScores(self._grades, self._fields, context.version)
         self._conflicts: list[Violation] = []
 
     def _versions_with_feedback(self, grades: Sequence[lms.ImportedGrade]) -> Iterator[tuple[int, int]]:
@@ -201,16 +219,23 @@ class _Check:
         if attempt != submission:
             old, new = ids.SUBMISSION.id(attempt.number), ids.SUBMISSION.id(submission.number)
             raise _InvalidRow("", "LATER_ATTEMPT_EXISTS", submission=old, newest=new)
-        if newest is not None and newest in with_same_points:
-            scoring = newest.scoring
-        else:
-            scoring = self._scoring(grade, assignment, submission)
-        version = 0 if newest is None else newest.version
-        if grade.version != version:
-            at = f"grades[{place}].version"
-            self._conflicts.append(violation(at, "WRONG_VALUE", expected=version, sent=grade.version))
+        version, feedback = 0 if newest is None else newest.version, grade.feedback
+        keeps_points, has_conflict = newest in with_same_points, grade.version != version
+        if has_conflict and newest and exported and not is_outdone and self._merges:
+            # Only what the row has changed since the export counts.
+            if exported in with_same_points:
+                keeps_points, scores = True, ()
+            feedback = "" if feedback == exported.feedback else feedback
+            both_set_points = not keeps_points and not self._have_same_points(exported, newest)
+            both_set_feedback = feedback not in {"", newest.feedback} and newest.feedback != exported.feedback
+            has_conflict = both_set_points or both_set_feedback
+            if keeps_points and feedback in {"", newest.feedback}:
+                return None
+        scoring = newest.scoring if newest and keeps_points else self._scoring(grade, assignment, submission)
+        if has_conflict and not 0 < grade.overwrites == version:
+            self._note_conflict(place, grade, version)
             return None
-        feedback = grade.feedback or ("" if newest is None else newest.feedback)
+        feedback = feedback or ("" if newest is None else newest.feedback)
         # Without new scores of the rubric, the earlier ones stay if the points do.
         scores_from = version if newest is not None and not scores and scoring == newest.scoring else 0
         if is_outdone or (for_student and (newest is None or scoring != newest.scoring)):
@@ -219,6 +244,22 @@ class _Check:
             submission.number, version + 1, scoring, feedback, scores, (), scores_from, version
         )
         return _Change(place, submission.assignment, written, newest)
+
+    @property
+    def _merges(self) -> bool:
+        return self._context.version >= MERGED_IMPORTS_VERSION
+
+    def _have_same_points(self, one: StoredGrade, other: StoredGrade) -> bool:
+        return (one.earned, one.excused) == (other.earned, other.excused) and self._scores.are_equal(
+            one, other
+        )
+
+    def _note_conflict(self, place: int, grade: lms.ImportedGrade, version: int) -> None:
+        if self._skips_conflicts and grade.version < version:
+            self.skipped.append(place)
+        else:
+            at = f"grades[{place}].version"
+            self._conflicts.append(violation(at, "WRONG_VALUE", expected=version, sent=grade.version))
 
     def _check_feedback(self, place: int, grade: lms.ImportedGrade) -> None:
         if grade.feedback:

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 from functools import cache, cached_property
 
 from lms_cluster.classroom.points import Scores, checked_scores, hundredths_of, rubric_of
+from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, parts_by_version
 from lms_cluster.classroom.validation import Fields
@@ -17,7 +18,8 @@ from storage.state.models.grading import RubricScore
 class ImportedScores:
     """`graded` has the numbers of submissions. Their scores are loaded once, and only if a row has any."""
 
-    def __init__(self, graded: Collection[int], fields: Fields) -> None:
+    def __init__(self, graded: Collection[int], fields: Fields, version: int) -> None:
+        self._takes_adjustments = version >= KEPT_CRITERIA_VERSION
         self._graded = graded
         self._fields = fields
         self._rubric_of = cache(rubric_of)
@@ -47,6 +49,8 @@ class ImportedScores:
         if not grade.rubric:
             return []
         rubric, adjustment = self._rubric_of(assignment), self._adjustment(grade, exported)
+        if self._takes_adjustments:
+            adjustment = hundredths_of(grade) - sum(map(hundredths_of, grade.rubric))
         return checked_scores(grade, rubric, self._fields, f"grades[{place}].", adjustment)
 
     def _adjustment(self, grade: lms.ImportedGrade, exported: StoredGrade | None) -> int:
@@ -59,6 +63,9 @@ class ImportedScores:
     def are_unchanged(self, scores: Scores, version: StoredGrade) -> bool:
         """Whether a row with these scores leaves those of the grade as they are."""
         return not scores or scores == self._stored_scores(version)
+
+    def are_equal(self, one: StoredGrade, other: StoredGrade) -> bool:
+        return self._stored_scores(one) == self._stored_scores(other)
 
     def _stored_scores(self, version: StoredGrade) -> Scores:
         return self._stored[version.submission, version.version]

@@ -61,6 +61,8 @@ _FEEDBACK_TAG = 0x12
         "NewGradeImport.staged_sha256": 9,
         "NewGradeImport.missing_work": 9,
         "NewGradeImport.keep_scores": 13,
+        "NewGradeImport.skip_conflicts": 16,
+        "ImportedGrade.overwrites": 16,
     },
     optional=("missing_work", "keep_scores"),
 )

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.grading.working_copies import load_copies
 from lms_cluster.classroom.points import Scores
+from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION
 from lms_cluster.classroom.standing.grade_versions import (
     IS_MARK_OF_GRADE,
     LINE_SCORE,
@@ -86,7 +87,7 @@ def grades_with(comment: Comment) -> dict[tuple[int, int], bool]:
     return {row[:2]: bool(row[2]) for row in tuples(rows.where(GradeMark.comment == comment, is_newest()))}
 
 
-def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGrade]:
+def changed_grades(comment: Comment, new: lms.Comment | None, version: int) -> list[ChangedGrade]:
     """Calculates the grades with `new` in the place of the comment, sorted by student. It stores nothing."""
     superseded = grades_with(comment)
     marked = markings(superseded)
@@ -114,7 +115,8 @@ def changed_grades(comment: Comment, new: lms.Comment | None) -> list[ChangedGra
             earned, parts = _points(old, marks, shares, scaled.get(grade.submission, ()))
             has_scores = old.start.automatic is None and sum(parts.values()) == earned
             has_typed_total = bool(typed) and sum(typed.values()) != grade.earned
-            scores = list(enumerate(parts.values())) if has_scores or has_typed_total else []
+            keeps_scores = bool(typed) if version >= KEPT_CRITERIA_VERSION else has_typed_total
+            scores = list(enumerate(parts.values())) if has_scores or keeps_scores else []
             for name, *_ in adjusted[grade.submission]:
                 new_shares[name] = parts.get(name, 0) - after.parts.get(name, 0), earned - after.earned
             # A later result of the tests would overwrite a deduction from their criterion or from the total.

@@ -64,7 +64,7 @@ def checked_change(
 def change_comment(data: lms.NewCommentChange, context: ApplyContext) -> lms.PostResponse:
     """Every grader may do it: it only writes drafts, which they could also write one by one."""
     row, old, new = checked_change(data, context)
-    grades = changed_grades(row, new)
+    grades = changed_grades(row, new, context.version)
     write_drafts(grades, context.now_ms)
     if new is not None and new.id == old.id:
         Comment.update(text=new.text, kept=True).where(Comment.number == row.number).execute()
@@ -96,7 +96,7 @@ def _change_comment_effects(data: lms.NewCommentChange, context: ApplyContext) -
                 yield Effect("REPEATS_COMMENT", comment=other.id, text=feedback_line(other))
     if row.uses:
         yield Effect("SKIPS_TEXT_COMMENTS", count=row.uses)
-    grades = [each for each in changed_grades(row, new) if not each.is_superseded]
+    grades = [each for each in changed_grades(row, new, context.version) if not each.is_superseded]
     repriced = [each for each in grades if each.new.score != each.old.score]
     if adjusted := sorted({each.old.student for each in repriced if each.has_adjustment}):
         yield Effect("MOVES_ADJUSTED_GRADES", students=adjusted)

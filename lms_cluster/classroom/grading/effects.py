@@ -84,7 +84,7 @@ def maximum_effect(assignment: Assignment) -> Effect:
 
 @effects_of("grade_piece")
 def _grade_piece_effects(data: lms.NewPieceGrade, context: ApplyContext) -> Iterator[Effect]:
-    if (piece := piece_to_save(data)) is None:
+    if (piece := piece_to_save(data, context)) is None:
         return
     yield piece.effect_of_saving()
     if data.check_parts and data.HasField("earned") and (undecided := undecided_parts(piece, context)):

@@ -27,7 +27,12 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR, STAFF, STUDENT, require_allowed
 from lms_cluster.classroom.points import Scores, checked_points, hundredths_of, points_text
 from lms_cluster.classroom.quiz_content.essays import essay_attempts
-from lms_cluster.classroom.rules_versions import DRAFTS_DIGEST_VERSION, EFFECTS_VERSION, STANDING_VERSION
+from lms_cluster.classroom.rules_versions import (
+    DRAFTS_DIGEST_VERSION,
+    EFFECTS_VERSION,
+    KEPT_CRITERIA_VERSION,
+    STANDING_VERSION,
+)
 from lms_cluster.classroom.section_members import SectionNames, members
 from lms_cluster.classroom.standing.former_releases import hidden_replaced_grades, regrade_starts
 from lms_cluster.classroom.standing.grade_versions import IS_MARK_OF_GRADE, is_newest, is_superseded
@@ -347,7 +352,8 @@ def grade_with_marks(
     row = NewVersion(
         submission.number, previous + 1, scoring, feedback.text, scores, feedback.files, scores_from
     )
-    if data.keep_scores and newest and not (scores or data.feedback_only or data.excused):
+    keeps_scores = data.keep_scores or (context.version >= KEPT_CRITERIA_VERSION and marks is None)
+    if keeps_scores and newest and not (scores or data.feedback_only or data.excused):
         row = with_kept_scores(row, newest.earned, assignment, context)
     if marks is None:
         row = _with_kept_marks(row, data, assignment)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import cached_property
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.autograding.points import can_count, criterion_points
@@ -25,7 +26,6 @@ from lms_cluster.classroom.standing.stored_grades import (
     StoredGrade,
     newest_grades,
     parts_by_version,
-    stored_marks,
 )
 from lms_cluster.classroom.submissions.claims import piece_of
 from lms_cluster.errors import lms_error
@@ -41,9 +41,9 @@ _OWN_MARK = "N"
 """The letter in the id of a mark that is only for this work."""
 
 
-def equal_grades(submission: Submission) -> dict[int, StoredGrade]:
-    """Returns the submission's grade if it has one, and then those of teammates with the same points and
-    words. A change is for these only, so it undoes no decision about a single member."""
+def grades_of_team(submission: Submission) -> dict[int, StoredGrade]:
+    """Returns the submission's grade, and then those of the teammates for whom this work counts. It returns
+    none if the submission has no grade."""
     piece = piece_of(submission)
     members = Submission.select(Submission.number).join(Assignment).where(can_count())
     members = members.where((Submission.number == piece) | (Submission.team_submission == piece))
@@ -51,23 +51,23 @@ def equal_grades(submission: Submission) -> dict[int, StoredGrade]:
     grades = newest_grades(among(Submission.number, [submission.number, *values(members)]))
     if (named := grades.get(submission.number)) is None:
         return {}
-    scores = parts_by_version(grades, RubricScore.place, LINE_SCORE)
-    marks = stored_marks((number, each.version) for number, each in grades.items())
-
-    def content(grade: StoredGrade) -> object:
-        key = grade.submission, grade.version
-        return grade.earned, grade.excused, grade.feedback, scores[key], marks.get(key)
-
-    return {each.submission: each for each in (named, *grades.values()) if content(each) == content(named)}
+    return {named.submission: named} | grades
 
 
 class OpenPiece:
     """`saved` is the sheet of the grade or of the saved parts, and `current` the one that graders change."""
 
     def __init__(
-        self, assignment: Assignment, members: Sequence[int], grades: Mapping[int, StoredGrade], part: str
+        self,
+        assignment: Assignment,
+        members: Sequence[int],
+        grades: Mapping[int, StoredGrade],
+        part: str,
+        teammates: Sequence[StoredGrade] = (),
     ) -> None:
-        """`members` are the submissions that Save grades. Raises LmsError PART_NOT_ANSWERED."""
+        """`members` are the submissions that share this sheet. `teammates` have grades of their own, which
+        follow its changes. Raises LmsError PART_NOT_ANSWERED."""
+        self.teammates = teammates
         self.assignment, self.members, self.grades, self.part = assignment, list(members), grades, part
         self.number, self.id = members[0], ids.SUBMISSION.id(members[0])
         self.grade = grades.get(self.number)
@@ -105,6 +105,7 @@ class OpenPiece:
         self.saved, self.current, self.is_outdated = before, after, False
         had_grade = stored.HasField("grade_adjustment")
         self._scaled = list(stored.scaled)
+        self.criteria_confirmed: bool = stored.criteria_confirmed
         if self.grade:
             self._add_points_and_feedback(newest, self.grade)
         if self.grade or had_grade:
@@ -119,6 +120,18 @@ class OpenPiece:
                 self.current.fit(self.start, points.parts, points.earned)
                 self.is_outdated = self.current != newest
         self._last_number = max(stored.last_number, _last_number(self.saved), _last_number(self.current))
+
+    @property
+    def team(self) -> list[int]:
+        """The submissions of all for whom the piece can be saved."""
+        return [*self.members, *(each.submission for each in self.teammates)]
+
+    @cached_property
+    def pieces_of_teammates(self) -> list[OpenPiece]:
+        return [
+            OpenPiece(self.assignment, [each.submission], {each.submission: each}, self.part)
+            for each in self.teammates
+        ]
 
     def _add_points_and_feedback(self, sheet: GradingSheet, grade: StoredGrade) -> None:
         sheet.feedback = split_feedback(grade.feedback, self.start.parts)
@@ -137,7 +150,7 @@ class OpenPiece:
     def store(self, *, is_graded: bool = False) -> None:
         """`is_graded` says that `saved` has just become the first grade."""
         is_graded = is_graded or self.grade is not None
-        stored = StoredSheets(last_number=self._last_number)
+        stored = StoredSheets(last_number=self._last_number, criteria_confirmed=self.criteria_confirmed)
         if not is_graded or self.current != self.saved:
             stored.saved.extend(self.saved.entries())
             stored.current.extend(self.current.entries())
@@ -145,13 +158,14 @@ class OpenPiece:
             stored.grade_adjustment = self.saved.points(self.start).adjustment
             scaled = self.saved.scaled_entries()
             stored.scaled.extend([*scaled, *(each for each in self._scaled if each not in scaled)])
-        has_entries = stored.saved or stored.current or stored.scaled
+        has_entries = stored.saved or stored.current or stored.scaled or stored.criteria_confirmed
         is_needed = has_entries or self._last_number > _last_number(self.saved)
         store_copies(dict.fromkeys(self.members, stored if is_needed else None))
 
     def new_mark_id(self) -> str:
-        """An id is not used again, so an old button never removes other words."""
-        self._last_number += 1
+        """An id is not used again, so an old button never removes other words. Teammates get the
+        mark too, so it also differs from their ids."""
+        self._last_number = 1 + max(each._last_number for each in (self, *self.pieces_of_teammates))
         return f"{_OWN_MARK}{self._last_number}"
 
     @property
@@ -208,6 +222,7 @@ class OpenPiece:
         details.append(sorted((part, nearest(amount)) for part, amount in own.adjustments.items()))
         if not self.part:
             details += [own.points(self.start).parts.items(), [each.version for each in self.grades.values()]]
+            details += [(each.submission, each.version) for each in self.teammates]
         points, most = points_text(self.earned()), points_text(self.maximum)
         return Effect("SAVES_COMMENTS", details, points=points, points_max=most)
 

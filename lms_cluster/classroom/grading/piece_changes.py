@@ -9,7 +9,7 @@ from lms_cluster.classroom.grading.earlier_grading import take_over
 from lms_cluster.classroom.grading.mark_places import checked_place
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
+from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION, KEPT_PARTS_VERSION
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
 from lms_cluster.classroom.standing.mark_points import amounts, nearest
 from lms_cluster.classroom.standing.sheets import (
@@ -30,6 +30,8 @@ from protos.shared import fixed_unicode
 def change_piece(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
     before = GradingSheet.of(piece.current.entries())
     _apply(data, piece, context)
+    if context.version >= KEPT_CRITERIA_VERSION and (data.HasField("score") or data.beside_criteria):
+        piece.criteria_confirmed = bool(piece.start.parts)
     _keep_automatic_points(piece, before)
     check_size(piece, before)
     piece.store()
@@ -59,7 +61,7 @@ def _apply(data: lms.NewClaim, piece: OpenPiece, context: ApplyContext) -> None:
     elif data.take_over:
         take_over(piece)
     elif data.discard:
-        piece.current = piece.without_changes()
+        piece.current, piece.criteria_confirmed = piece.without_changes(), False
     elif data.forget:
         comments.forget(comments.existing_comment(data.forget, piece.assignment))
     for key in _keys(data.remove or data.forget, piece):

@@ -11,6 +11,7 @@ from lms_cluster.classroom.grading.piece_queue import Queue
 from lms_cluster.classroom.grading.piece_saving import rubric_scores
 from lms_cluster.classroom.grading.positions import undecided_parts
 from lms_cluster.classroom.grading.regrades import open_request
+from lms_cluster.classroom.grading.team_changes import is_alone_by_default
 from lms_cluster.classroom.grading.working_copies import earlier_feedback
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.rules_versions import CORRECTIONS_VERSION, TYPED_CRITERIA_VERSION
@@ -33,7 +34,8 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
     shown.MergeFrom(
         lms.Piece(
             submission_id=piece.id,
-            submission_ids=map(ids.SUBMISSION.id, piece.members),
+            submission_ids=map(ids.SUBMISSION.id, piece.team),
+            alone=is_alone_by_default(piece),
             comments=[mark.comment for mark in marks if mark.comment.id],
             marks=marks,
             earned=piece.earned(),
@@ -41,7 +43,7 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
             parts=_parts(queue, piece, piece_of(submission), points.parts),
             version=piece.grade.version if piece.grade else 0,
             next_submission_id=queue.next_id(),
-            regrade_id=open_request(piece.members) if piece.grade else "",
+            regrade_id=_open_request(piece),
             unsaved=piece.current != piece.without_changes(),
             outdated=piece.is_outdated,
             excused=piece.is_excused,
@@ -60,6 +62,14 @@ def describe(queue: Queue, piece: OpenPiece | None) -> lms.Piece:
             shown.in_parts = piece.to_save().adjustment_in_parts(piece.start)
         shown.rubric.extend(rubric_scores(points.scores))
     return shown
+
+
+def _open_request(piece: OpenPiece) -> str:
+    """A teammate's request is shown only beside the points that it contests."""
+    if piece.grade is None:
+        return ""
+    contested = (each.submission for each in piece.teammates if each.earned == piece.grade.earned)
+    return open_request([*piece.members, *contested])
 
 
 def _parts(queue: Queue, piece: OpenPiece, number: int, earned: Mapping[str, int]) -> Iterator[lms.PiecePart]:

@@ -10,9 +10,11 @@ from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.grades import find_grades, grade_with_marks
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_changes import check_size, checked_comment, put_mark
+from lms_cluster.classroom.grading.team_changes import changes_of_teammates, is_alone_by_default
 from lms_cluster.classroom.points import hundredths_of, points_text
-from lms_cluster.classroom.rules_versions import KEPT_PARTS_VERSION
-from lms_cluster.classroom.standing.sheets import GradingSheet
+from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION, KEPT_PARTS_VERSION
+from lms_cluster.classroom.standing.mark_points import amounts
+from lms_cluster.classroom.standing.sheets import WHOLE, GradingSheet, rebased
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -23,24 +25,60 @@ from storage.state.sets import delete_rows, insert_rows
 
 def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext) -> list[lms.Item]:
     """Returns the members' grades, if the piece has any now. An unchanged grade gets no new version."""
+    by_default_alone = is_alone_by_default(piece)
     if data.HasField("grade"):
         _enter_typed(data.grade, piece, context)
     else:
         require_shown_points(data, piece.earned())
-    sheet, items = piece.to_save(), []
+    sheet, typed = piece.to_save(), data.grade if data.HasField("grade") and not piece.part else None
+    teammates = changes_of_teammates(data, piece, sheet, by_default_alone=by_default_alone)
+    has_criteria = _has_criteria(piece, sheet, context, is_typed=typed is not None)
+    items = _save(piece, sheet, typed, context, has_criteria=has_criteria)
+    for teammate, own in teammates:
+        teammate.current = rebased(teammate.saved, teammate.current, own)
+        own_typed = typed if own == sheet or data.grade.excused else None
+        items += _save(teammate, own, own_typed, context, has_criteria=has_criteria)
+    return items
+
+
+def _has_criteria(piece: OpenPiece, sheet: GradingSheet, context: ApplyContext, *, is_typed: bool) -> bool:
+    """Whether the criteria are graded. A total that is typed alone does not say where points were lost, so
+    the full points with which the criteria begin would be untrue."""
+    if context.version < KEPT_CRITERIA_VERSION or piece.start.automatic is not None:
+        return False
+    is_by_parts = piece.grade is None and bool(piece.part or piece.graded_parts)
+    priced = {criterion for mark in sheet.all_marks() for criterion, _ in amounts(mark.comment)}
+    has_own_points = not piece.start.parts.keys().isdisjoint({*priced, *sheet.adjustments})
+    if piece.criteria_confirmed or is_by_parts or has_own_points:
+        return True
+    is_total_from_tests = bool(piece.start.missed.amount) and not piece.start.missed.criterion
+    has_typed_total = is_typed or sheet.adjustments.get(WHOLE, 0) < 0
+    return piece.grade is None and not (has_typed_total or is_total_from_tests)
+
+
+def _save(
+    piece: OpenPiece,
+    sheet: GradingSheet,
+    typed: lms.NewGrade | None,
+    context: ApplyContext,
+    *,
+    has_criteria: bool,
+) -> list[lms.Item]:
+    """Writes the sheet as the grade of the piece's members. `typed` has points that replace the sheet's."""
+    items = []
     graders = _graders(piece, sheet, context.author.username)
     is_whole = piece.start.parts.keys() <= {*graders, *piece.tested}
-    is_typed = data.HasField("grade") and not piece.part
-    if piece.grade and sheet == piece.saved and not is_typed:
+    if piece.grade and sheet == piece.saved and typed is None:
         found = find_grades(
             Search(context.author, False, context.now_ms, (*piece.members,), limit=len(piece.members))
         )
         items = sorted(found, key=lambda each: each.id != piece.id)
     elif is_whole:
-        new = only_points(data.grade) if is_typed else _points_of(sheet, piece)
+        new = _points_of(sheet, piece) if typed is None else only_points(typed)
         new.feedback = piece.feedback(sheet)
         had_scores = piece.has_scores if context.version >= KEPT_PARTS_VERSION else piece.has_typed_total
-        keeps_scores = had_scores and not (new.excused or new.rubric)
+        is_excused = new.excused or (piece.is_excused and new.feedback_only)
+        keeps_scores = (had_scores or (has_criteria and not is_excused)) and not (new.excused or new.rubric)
         scores = list(enumerate(sheet.points(piece.start).parts.values())) if keeps_scores else []
         for number in piece.members:
             new.submission_id = ids.SUBMISSION.id(number)
@@ -65,6 +103,7 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
     ]
     insert_rows(GradedPart._meta.sorted_fields, rows)
     piece.saved = sheet
+    piece.criteria_confirmed &= not is_whole
     piece.store(is_graded=is_whole)
     return items
 

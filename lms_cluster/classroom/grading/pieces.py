@@ -6,7 +6,7 @@ from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.division import ungraded_pieces
 from lms_cluster.classroom.grading.grades import existing_submission, grade_changed, require_newest_attempt
-from lms_cluster.classroom.grading.open_piece import OpenPiece, equal_grades
+from lms_cluster.classroom.grading.open_piece import OpenPiece, grades_of_team
 from lms_cluster.classroom.grading.parts import named_part, parts_of
 from lms_cluster.classroom.grading.piece_changes import change_piece
 from lms_cluster.classroom.grading.piece_messages import describe
@@ -21,6 +21,7 @@ from lms_cluster.classroom.grading.positions import (
     store_position,
 )
 from lms_cluster.classroom.grading.regrades import open_request
+from lms_cluster.classroom.grading.team_changes import graded_piece
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF
 from lms_cluster.classroom.submissions.claims import piece_of
@@ -55,6 +56,7 @@ from storage.state.models.submissions import Submission
         "Deduction.remainder": 13,
         "Deduction.divisor": 13,
         "NewClaim.hides_names": 14,
+        "NewClaim.beside_criteria": 16,
     },
     optional="hides_names",
 )
@@ -93,20 +95,23 @@ def _ungraded(queue: Queue, number: int | None) -> lms.Piece:
 
 def _open(submission: Submission, queue: Queue, *, reopen: bool) -> OpenPiece:
     """Claims the piece. An earlier attempt opens only so that a request about it can be answered."""
-    grades = equal_grades(submission) if reopen else {}
-    if grades and not open_request([submission.number]):
+    is_graded = reopen and bool(grades_of_team(submission))
+    if is_graded and not open_request([submission.number]):
         require_newest_attempt(submission)
-    number = queue.take(submission, graded=bool(grades))
-    return OpenPiece(queue.assignment, list(grades) or queue.ungraded[number], grades, queue.part)
+    number = queue.take(submission, graded=is_graded)
+    graded = graded_piece(submission, queue.part, queue.context) if is_graded else None
+    return graded or OpenPiece(queue.assignment, queue.ungraded[number], {}, queue.part)
 
 
-def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
+def piece_to_save(data: lms.NewPieceGrade, context: ApplyContext) -> OpenPiece | None:
     """Returns the piece of the request without claiming it."""
     submission = existing_submission(data.submission_id)
-    assignment, grades = submission.assignment, equal_grades(submission) if data.version else {}
-    members = list(grades) or ungraded_pieces(assignment).get(piece_of(submission))
+    assignment = submission.assignment
     part = data.part and named_part(data.part, parts_of(assignment)).name
-    return OpenPiece(assignment, members, grades, part) if members else None
+    if data.version and (graded := graded_piece(submission, part, context)):
+        return graded
+    members = ungraded_pieces(assignment).get(piece_of(submission))
+    return OpenPiece(assignment, members, {}, part) if members else None
 
 
 @command(
@@ -124,6 +129,7 @@ def piece_to_save(data: lms.NewPieceGrade) -> OpenPiece | None:
         "NewPieceGrade.stop": 13,
         "NewGrade.keep_scores": 13,
         "NewPieceGrade.check_parts": 14,
+        "NewPieceGrade.alone": 16,
     },
     optional="check_parts",
 )

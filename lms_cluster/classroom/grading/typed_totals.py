@@ -1,7 +1,7 @@
 """What a total that is typed without its criteria does to their scores.
 
-It corrects a score if only that one can explain the difference, as when 4 was typed for 40. Otherwise the
-scores stay, and the difference is an adjustment of the whole.
+The scores stay, and the difference is an adjustment of the whole. Only the score of a rubric with one
+criterion follows the total. Rules 15 also corrected one of several, if only that one could explain it.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections.abc import Collection, Mapping, Sequence
 from lms_cluster.classroom.autograding.points import criterion_points
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.points import Scores
-from lms_cluster.classroom.rules_versions import TYPED_CRITERIA_VERSION
+from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION, TYPED_CRITERIA_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.mark_points import amounts
 from lms_cluster.classroom.standing.markings import maximums
@@ -45,6 +45,8 @@ class TypedTotals:
     ) -> None:
         is_known = newest and context.version >= TYPED_CRITERIA_VERSION
         self._maximums = maximums(assignment) if is_known else {}
+        if context.version >= KEPT_CRITERIA_VERSION and len(self._maximums) > 1:
+            self._maximums = {}
         newest = newest if self._maximums else ()
         self._scores = parts_by_version([number for number, _ in newest], RubricScore.place, LINE_SCORE)
         self._marks = stored_marks(newest if self._scores else ())

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
@@ -21,7 +21,7 @@ from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.limits import FILTER_PEOPLE_MAX
 from storage.state.models.assignments import Assignment
-from storage.state.models.grading import RubricScore
+from storage.state.models.grading import FormerRelease, RubricScore
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, grouped, tuples, values
@@ -128,12 +128,27 @@ def _add_cells(row: lms.GridRow, cells: Cells, only: int | None, teams: Mapping[
                 cell.teammates.extend(member for member in team if member != student)
 
 
+def _hidden_releases(submissions: Collection[int]) -> Mapping[tuple[int, int], list[lms.HiddenRelease]]:
+    """Returns them by submission and version. A hiding that was undone has left its release in force."""
+    rows = FormerRelease.select().where(
+        among(FormerRelease.submission, submissions), FormerRelease.restored_ms.is_null()
+    )
+    return grouped(
+        (
+            (row.submission_id, row.version),
+            lms.HiddenRelease(released_at=timestamp(row.released_ms), hidden_at=timestamp(row.hidden_ms)),
+        )
+        for row in rows.order_by(FormerRelease.number)
+    )
+
+
 def _history(assignment: int, student: str) -> list[lms.CellVersion]:
     attempts = {
         each.number: each.attempt for each in load_cells([assignment], [student])[assignment, student]
     }
     grades = grades_of(attempts)[-VERSIONS_MAX:]
     names, scores = shown_names(each.grader for each in grades), parts_by_version(attempts, RubricScore.place)
+    hidden = _hidden_releases(attempts)
     versions, given = list[lms.CellVersion](), set[object]()
     for each in grades:
         is_from_tests = each.by_tests and not scores[each.submission, each.version]
@@ -147,6 +162,7 @@ def _history(assignment: int, student: str) -> list[lms.CellVersion]:
                 graded_at=timestamp(each.graded_ms),
                 released_at=None if each.released_ms is None else timestamp(each.released_ms),
                 restored=decision in given and versions[-1].value != value_of(each),
+                hidden=hidden[each.submission, each.version],
             )
         )
         given.add(decision)

@@ -37,6 +37,7 @@ export interface Actions {
   remove_stack: { data: OfStack; result: Record<string, never> };
   rename_item: { data: ItemTitle; result: Record<string, never> };
   reply_in_thread: { data: ReplyInThread; result: ChangedThread };
+  reply_to_regrade: { data: ReplyToRegrade; result: DeskResult };
   reword_comment: { data: RewordComment; result: DeskResult };
   rotate_file: { data: RotateFile; result: SheetFiles };
   save_answer: { data: SaveAnswer; result: SavedAnswer };
@@ -124,6 +125,7 @@ export interface AnswerRegrade {
   shown: string | null;
   expected?: SeenMarks | null;
   stops?: boolean;
+  alone?: boolean | null;
   answer: string;
   messagesRead: number;
 }
@@ -218,6 +220,7 @@ export interface CellVersion {
   gradedAt: Milliseconds;
   releasedAt: Milliseconds | null;
   restored: boolean;
+  hidden: HiddenRelease[];
 }
 
 export interface ChangeThread {
@@ -375,6 +378,7 @@ export interface DeskRegrade {
   messages: DeskMessage[];
   mayRelease: boolean;
   outcome: string;
+  outcomeAlone: string;
 }
 
 export interface DeskResult {
@@ -382,6 +386,12 @@ export interface DeskResult {
   note: string;
   question: string;
   choices: DeskChoice[];
+}
+
+export interface DeskTeam {
+  forOne: string;
+  forTeam: string;
+  isAlone: boolean;
 }
 
 export interface DeskWork {
@@ -404,6 +414,7 @@ export interface DeskWork {
   parts: DeskPart[];
   undecidedParts: string[];
   regrade: DeskRegrade | null;
+  team: DeskTeam | null;
   nextSubmission: string;
   earlier: Span[];
   canTakeOver: boolean;
@@ -695,6 +706,11 @@ export interface HandedIn {
   card: WorkCard | null;
   lacksFiles: boolean;
   isHeld: boolean;
+}
+
+export interface HiddenRelease {
+  releasedAt: Milliseconds;
+  hiddenAt: Milliseconds;
 }
 
 export interface ItemTitle {
@@ -1174,6 +1190,11 @@ export interface ReplyInThread {
   uploads?: string[];
 }
 
+export interface ReplyToRegrade {
+  piece: PieceKeyData;
+  answer: string;
+}
+
 export interface RescoringChoice {
   label: string;
   method: "keep_deductions" | "scale" | "keep_points";
@@ -1256,6 +1277,7 @@ export interface SavePiece {
   shown: string | null;
   expected?: SeenMarks | null;
   stops?: boolean;
+  alone?: boolean | null;
 }
 
 export interface SavedAnswer {

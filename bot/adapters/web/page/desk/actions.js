@@ -32,6 +32,9 @@ import { dropTyped, isSameEntry, keepTyped, typed, typedAt } from "./typed.js";
 /** `key` names what the open editor has in `typed`. `comment` is the one that it changes, if it is not new. */
 export const editing = new Store({ key: "", comment: /** @type {DeskComment | null} */ (null) });
 
+/** The grader's choice between one member and the team, for one version of a piece. */
+export const recipients = new Store({ key: "", alone: false });
+
 /** The digits that were pressed before the piece was visible, and not again. */
 export const missedDigits = new Set();
 
@@ -43,6 +46,18 @@ export const formerPlaces = new Map();
 
 /** @param {string} name */
 export const keyOf = (name) => pieceOf(shownDesk()) + name;
+
+/** @param {DeskWork} work */
+const choiceKey = (work) => keyOf(`v${work.piece.version}`);
+
+/** @type {(work: DeskWork, alone: boolean) => void} */
+export const chooseAlone = (work, alone) => recipients.set({ key: choiceKey(work), alone });
+
+/** @param {DeskWork} work */
+const chosenAlone = (work) => (recipients.state.key === choiceKey(work) ? recipients.state.alone : null);
+
+/** @param {DeskWork} work */
+export const isAlone = (work) => Boolean(work.team && (chosenAlone(work) ?? work.team.isAlone));
 
 /**
  * Whether the grader could see the present piece at that time.
@@ -312,12 +327,23 @@ export function save() {
   }
   closeEditor();
   const { piece, earned, shown, regrade } = desk.work;
-  const data = { piece, earned, shown, expected: steps().length > 0 ? marksOf(desk.work) : null };
+  const expected = steps().length > 0 ? marksOf(desk.work) : null;
+  const data = { piece, earned, shown, expected, alone: chosenAlone(desk.work) };
   if (!regrade)
     return take("save_piece", { ...data, stops: !followsPile() }, { leaves: true }, { label: desk.title });
   const entry = typedAt(keyOf("answer"));
   const reply = { answer: entry?.words.trim() ?? "", messagesRead: regrade.messages.length };
   take("answer_regrade", { ...data, ...reply }, { leaves: true, typed: entry }, { label: desk.title });
+}
+
+/** Sends the typed answer. The request stays open, and the grade as it is. */
+export function replyOnly() {
+  const [piece, entry] = [expectedWork()?.piece, typedAt(keyOf("answer"))];
+  if (!piece || !isReady() || (entry && isUnderWay(entry))) return;
+  const answer = entry?.words.trim();
+  if (answer) return take("reply_to_regrade", { piece, answer }, { typed: entry });
+  sitting.set({ problem: _("Type your answer first.") });
+  document.getElementById("desk-answer")?.focus();
 }
 
 /**

@@ -4,20 +4,25 @@ import { StateLabel } from "../components/labels.js";
 import { Menu } from "../components/menu.js";
 import { IconButton, icon } from "../icons.js";
 import { Spans } from "../spans.js";
+import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, useLayoutEffect, useRef } from "../ui.js";
 import {
   arePointsKnown,
   beginComment,
   choose,
+  chooseAlone,
   editComment,
   editing,
   fieldOfPart,
   giveBack,
   goBack,
   goToPile,
+  isAlone,
   isReady,
   keyOf,
+  recipients,
+  replyOnly,
   resumeComment,
   save,
   sendField,
@@ -34,7 +39,7 @@ import { followsPile, isLeaving, isSaving, steps } from "./steps.js";
 import { dropTyped, typedAt } from "./typed.js";
 
 /** @import { FieldName } from "./actions.js" */
-/** @import { Desk, DeskPart, DeskRegrade, DeskWork } from "../action_types.js" */
+/** @import { Desk, DeskPart, DeskRegrade, DeskTeam, DeskWork } from "../action_types.js" */
 /** @import { Numbered } from "./digits.js" */
 /** @typedef {(mark: {id: string, at: number}) => void} OnShow */
 
@@ -316,12 +321,28 @@ function saveLabel(work) {
  */
 const once = (action) => (/** @type {MouseEvent} */ event) => event.detail > 1 || action();
 
+/** @param {{work: DeskWork, team: DeskTeam}} props */
+function Recipients({ work, team }) {
+  return html`<div class="desk-recipients" role="radiogroup" aria-label=${_("Who gets the change")}>
+    ${[false, true].map(
+      (alone) => html`<label class="choice">
+        <input type="radio" name="desk-recipients" checked=${alone === isAlone(work)} onClick=${() => chooseAlone(work, alone)} />
+        <bdi>${alone ? team.forOne : team.forTeam}</bdi>
+      </label>`,
+    )}
+  </div>`;
+}
+
 /** @param {{desk: Desk, work: DeskWork}} props */
 export function Footer({ desk, work }) {
+  useStore(recipients);
   const { check, origin } = entrance.state.bookmark;
+  const outcome = isAlone(work) ? work.regrade?.outcomeAlone : work.regrade?.outcome;
   return html`
     ${work.regrade && html`<${Field} name="answer" label=${_("Your answer")} stored="" />`}
-    ${work.regrade?.outcome && html`<p class="desk-outcome ${arePointsKnown() ? "" : "outdated"}" key=${work.regrade.outcome}>${work.regrade.outcome}</p>`}
+    ${work.regrade && html`<div class="desk-links"><button type="button" class="action" onClick=${once(replyOnly)}>${_("Answer and keep it open")}</button></div>`}
+    ${work.team && html`<${Recipients} work=${work} team=${work.team} />`}
+    ${outcome && html`<p class="desk-outcome ${arePointsKnown() ? "" : "outdated"}" key=${outcome}>${outcome}</p>`}
     <div class="desk-buttons">
       ${
         (check || !(work.regrade || origin)) &&

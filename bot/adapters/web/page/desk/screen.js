@@ -328,9 +328,6 @@ function Piece({ desk, work, isFolded, onFold }) {
         </div>
         <div class="desk-footer">
           <${Outcome} />
-          <div class="desk-links">
-            ${desk.buttons.map((each) => chatButton(each, "action"))}
-          </div>
           ${work.isGraded && work.isChanged && html`<button type="button" class="action" onClick=${() => take("discard_changes", { piece: work.piece }, { leaves: true })}>${_("Return to the saved grade")}</button>`}
           <${Footer} desk=${desk} work=${work} />
         </div>

@@ -95,17 +95,20 @@ export function Question({ question }) {
 export function History({ onClose }) {
   const [{ student, column, key }] = useState(position);
   const when = (/** @type {number} */ ms) => `${dayName(ms)}, ${clockText(ms)}`;
+  /** @param {{releasedAt: number, hiddenAt: number}} release */
+  const hiddenRelease = ({ releasedAt, hiddenAt }) =>
+    _("{released}, hidden {hidden}", { released: when(releasedAt), hidden: when(hiddenAt) });
   const content = useRead(
     () => query("cell_history", { assignment: key, student: student?.username ?? "" }),
     ({ versions }) => {
-      const rows = versions.map(({ value, deducted, attempt, grader, gradedAt, releasedAt, restored }) => [
+      const rows = versions.map(({ value, deducted, attempt, grader, gradedAt, releasedAt, restored, hidden }) => [
         [shownValue(value), deducted && `${_("late")} −${shownValue(deducted)}`, restored && _("restored")]
           .filter(Boolean)
           .join(", "),
         String(attempt || "–"),
         grader || _("the tests"),
         when(gradedAt),
-        releasedAt ? when(releasedAt) : _("draft"),
+        [...hidden.map(hiddenRelease), releasedAt && when(releasedAt)].filter(Boolean).join("; ") || _("draft"),
       ]);
       const head = [_("Points"), _("Attempt"), _("Graded by"), _("Graded on"), _("Released")];
       return rows.length > 0 ? table(head, rows) : html`<p>${_("There is no grade yet.")}</p>`;

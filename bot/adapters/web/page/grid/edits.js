@@ -15,7 +15,7 @@ import { NO_GRADE, noScore, readPaste, readValue, shownValue } from "./values.js
  * @typedef {{student: GridStudent, column: GridColumn, value: number}} Wish
  * @typedef {Wish & {seen: GridCell}} Change
  * @typedef {{title: string, lines?: string[], spans?: Span[], changes?: Change[], confirm?: () => void}} Question
- * @typedef {Promise<GridEditData | undefined>} Step resolves to the edit that reverses it
+ * @typedef {{count: number, student: string, reversal: Promise<GridEditData | undefined>}} Step a saved edit, with its number of cells and its first student's name
  */
 
 export const NAME = "";
@@ -190,8 +190,8 @@ function send(edit, stack, { team, effects } = {}) {
   for (const item of actions.state.items) if (item.failure && item.note === note) dismiss(item);
   const notice = { text: "", team };
   const options = { label, effects, note, hasOwnUndo: true };
-  /** @type {Step} */
-  const step = act("enter_scores", edit, options).then(({ result, question }) => {
+  /** @type {Step["reversal"]} */
+  const reversal = act("enter_scores", edit, options).then(({ result, question }) => {
     if (question) {
       for (const item of actions.state.items) if (item.data === edit) dismiss(item);
       ask({
@@ -206,18 +206,28 @@ function send(edit, stack, { team, effects } = {}) {
     if (result?.columns.length) return result;
     editing.set({ [stack]: editing.state[stack].filter((each) => each !== step) });
   });
+  const step = { count: cells.length, student: studentOf(cells[0].student).name, reversal };
   editing.set({ notice, [stack]: [...editing.state[stack], step].slice(-STEPS_MAX) });
 }
 
 /** Steps are reversed in the order of the keys, although the newest one gets its outcome last. */
 let reversing = Promise.resolve();
 
+/** Names what Undo takes back, since its button stands beside the one that releases grades. */
+export function undoLabel() {
+  const step = editing.state.undo.at(-1);
+  if (!step) return _("Undo a score");
+  return step.count > 1
+    ? _("Undo {count} scores", { count: step.count })
+    : _("Undo the score of {student}", { student: step.student });
+}
+
 /** @param {"undo" | "redo"} stack */
 export function reverse(stack) {
   const step = editing.state[stack].at(-1);
   editing.set({ editor: null, [stack]: editing.state[stack].slice(0, -1) });
   reversing = reversing.then(async () => {
-    const edit = await step;
+    const edit = await step?.reversal;
     if (!edit) return;
     const [{ assignment, cells }] = edit.columns;
     if (!editing.state.editor) editing.set({ cursor: { student: cells[0].student, column: assignment } });

@@ -13,7 +13,7 @@ import { html, useLayoutEffect, useRef, useState } from "../ui.js";
 import { loadStyles } from "../viewer/styles.js";
 import { book, follow, setFilter } from "./book.js";
 import { Choice, History, Keys, Question } from "./dialogs.js";
-import { commit, editing, reverse, unsaved } from "./edits.js";
+import { commit, editing, reverse, undoLabel, unsaved } from "./edits.js";
 import { activate, giveToTeam, openAtDesk, position } from "./keys.js";
 import { describedTotal, focusCursor, Table } from "./table.js";
 import { described } from "./values.js";
@@ -66,7 +66,7 @@ export function Place({ address, isShown }) {
   ];
   const secondary = [
     button(
-      _("Undo"),
+      undoLabel(),
       inGrid(() => reverse("undo")),
       "",
       undo.length === 0,

@@ -1,0 +1,47 @@
+"""The rows of an import that would replace a grade which is newer than the file.
+
+A row with a version is checked by the nodes. An exported table says what each cell had (`exported_scores`).
+Any other file cannot show its age, so there a value that a colleague's grade has replaced counts as outdated.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.client import CellVersion, LmsClient
+from bot.content.tables.grade_changes import Change, history_of
+from bot.content.tables.grade_files import FoundGrade, SinceExport
+
+_EXCUSED = -2
+"""The CellVersion.value of an excuse."""
+
+
+async def replaces_later_grade(lms: LmsClient, change: Change, own_name: str) -> bool:
+    """The importer may correct their own grade, unless the file only repeats an edit that was imported."""
+    found, before = change.found, change.before
+    if before is None or found.version is not None or found.since_export is SinceExport.SAME_GRADE:
+        return False
+    is_own = before.grader == own_name
+    if found.since_export is SinceExport.BOTH_CHANGED:
+        return not is_own or await _is_earlier_value(lms, change)
+    return not is_own and await _is_earlier_value(lms, change)
+
+
+async def _is_earlier_value(lms: LmsClient, change: Change) -> bool:
+    before = change.before
+    if before and not before.excused and not change.found.excused and change.found.earned == before.earned:
+        return False  # The row changes only feedback or criteria.
+    return any(_has_value(change.found, each) for each in await history_of(lms, change))
+
+
+def _has_value(found: FoundGrade, version: CellVersion) -> bool:
+    if found.excused:
+        return version.value == _EXCUSED
+    return found.earned == version.value or found.score_hundredths == version.value - version.deducted
+
+
+def overwriting(change: Change) -> Change:
+    """Lets a row with an older version replace the present grade."""
+    if change.before is None or change.found.version is None:
+        return change
+    return replace(change, chosen=replace(change.chosen, overwrites=change.before.version))
