@@ -20,6 +20,7 @@ CONFIRM_NOTHING = {
     *("start_thread", "reply_in_thread", "edit_post", "change_thread", "mark_threads_read", "set_forum_mode"),
     *("name_week", "delete_week", "order_weeks", "put_in_week", "rename_item"),
     "send_review",
+    "reply_to_regrade",
     "subscribe_calendar",
     *("start_quiz", "save_answer", "hand_in_quiz"),
     *("vote", "open_poll", "poll_step"),

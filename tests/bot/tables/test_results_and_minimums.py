@@ -33,7 +33,7 @@ async def test_no_column_moves_and_an_unchanged_result_keeps_its_points(chat: Ch
         (file,) = (await grace.run("gradebook", form=form, **values)).files
         return list(csv.DictReader(io.StringIO(file.content.decode("utf-8-sig"))))
 
-    assert list((await exported("csv"))[0])[-1] == "Current Score"
+    assert list((await exported("csv"))[0])[-2:] == ["Current Score", "Current Points at export"]
     assert list((await exported("long"))[0]) == [*LONG_COLUMNS, "course_total", "result"]
     assert [row["Clocks"] for row in await exported("canvas", drafts=True)] == ["10", "6", "5"]
     assert [

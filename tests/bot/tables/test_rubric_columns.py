@@ -60,6 +60,8 @@ async def send(grace: Chat, command: str, **values: object) -> None:
     [
         (1, {FIRST: "7,5", SECOND: "12"}, ("7.5", "12", "19.5")),
         (2, {FIRST: "1", SECOND: "2", "points": "3"}, ("1", "2", "3")),
+        (1, {FIRST: "7", SECOND: "9", "points": "17"}, ("7", "9", "17")),
+        (0, {FIRST: "3", SECOND: "4", "points": "8"}, ("3", "4", "8")),
         (0, {SECOND: "13"}, ("6", "13", "19")),
         (0, {FIRST: "7", SECOND: "8"}, ("7", "8", "15")),
         (0, {"points": "17"}, ("6", "9", "17")),
@@ -75,7 +77,7 @@ async def test_what_was_edited_counts_once(
     await send(grace, "importgrades", file=file)
     after = (await exported(grace))[row]
     assert (after[FIRST], after[SECOND], after["points"]) == expected
-    with pytest.raises(BadValue, match=r"Nothing to import|has changed since"):
+    with pytest.raises(BadValue, match="Nothing to import"):
         await send(grace, "importgrades", file=file)
 
 
@@ -84,7 +86,6 @@ async def test_what_was_edited_counts_once(
     [
         ({FIRST: "7"}, "points: the score is missing"),
         ({FIRST: "7", SECOND: "ok"}, "“ok” is not a number"),
-        ({FIRST: "7", SECOND: "9", "points": "20"}, "must be 16, the sum"),
     ],
 )
 async def test_scores_that_do_not_fit_name_their_line(

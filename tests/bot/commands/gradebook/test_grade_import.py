@@ -352,10 +352,10 @@ async def test_grades_that_others_have_given_come_first_on_the_card_with_their_n
     grace: Chat, chat: Chats, clock: Clock
 ) -> None:
     await take(grace, BOTH, (await card_of(grace, BOTH)).prepared)
-    made_before = await exported(grace, "csv")
     clock.pass_by(timedelta(hours=1))
     await (await chat("alan")).run("grade", submission="S2", points=Marks(1000), replaces=1)
-    shown = (await card_of(grace, made_before.replace(b"ada,,8", b"ada,,9"))).reply.text.plain.splitlines()
+    edited = (await exported(grace, "csv")).replace(b"ada,,8", b"ada,,9").replace(b"linus,,10", b"linus,,7")
+    shown = (await card_of(grace, edited)).reply.text.plain.splitlines()
     assert shown[2:5] == [
         "1 of them replaces another grader's grade; it is listed first.",
         "• Linus, Clocks · Changed · 10 / 10 (Alan, Tue 3 Nov 2026 14:00 CET) → 7 / 10",
@@ -374,10 +374,6 @@ async def test_what_a_grader_did_since_stays_unless_the_same_row_was_changed(
     assert "0 new, 1 changed, 1 unchanged" in card.reply.text.plain
     await take(grace, changed, card.prepared)
     assert await points(client, grace) == {"S1": (9, 2), "S2": (10, 2)}
-    with pytest.raises(
-        BadSheet, match=r"line 3: the grade has changed since \(now 10 / 10\); to overwrite it"
-    ):
-        await card_of(grace, made_before.replace(b"S2,7,", b"S2,6,"))
 
 
 async def test_feedback_changed_in_a_file_becomes_a_draft_with_the_points_of_before(

@@ -7,10 +7,11 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import expect
 
-from bot.client import NewDisabling, NewRegrade, NewStaffMessage
+from bot.client import NewDisabling, NewRegrade, NewStaffMessage, Regrade, team_change
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.test_desk import RUBRIC, keys, pile
 from tests.bot.web.browser.test_desk_decisions import saved_parts
+from tests.bot.web.documents import SORT, Course
 from tests.bot.work_to_grade import points
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -89,3 +90,57 @@ async def test_a_first_grade_has_a_field_for_each_criterion_too(site: Site) -> N
     await tab.page.locator(".desk-save").click()
     await tab.desk_shows("S2")
     assert (await saved_parts(course), await points(site.client)) == ([[7, 9]], {"ada": 16})
+
+
+@pytest.mark.parametrize(
+    ("width", "alone", "expected"), [(1366, False, (17, 17, 12)), (390, True, (17, 15, 10))]
+)
+async def test_a_members_request_is_answered_and_then_decided_for_her_or_the_team(
+    site: Site, width: int, alone: bool, expected: tuple[int, ...]
+) -> None:
+    course, members = Course(site.client), ["ada", "linus", "edsger"]
+    task, grace = await course.assign(rubric=RUBRIC), await course.of("grace")
+    await grace.set_teams(uuid4().hex, team_change(task, [members], None))
+    await course.hand_in("ada", task, {"sort.py": SORT})
+    for student, given in zip(members, (15, 15, 10), strict=True):
+        await grace.put_grade(uuid4().hex, f"{task} {student}", given, "", 0)
+    await grace.release(uuid4().hex, task)
+    await (await course.of("ada")).post(uuid4().hex, NewRegrade(assignment_id=task, reason="See line 2."))
+    tab = await site.open("grace", viewport={"width": width, "height": 768})
+    await tab.send("/gradenext request=R1")
+    await tab.desk_shows("S1")
+
+    await tab.page.locator("#desk-answer").fill("Which file?")
+    await tab.button("Answer and keep it open").click()
+    await expect(tab.page.locator(".desk-request")).to_contain_text("Which file?")
+    await expect(tab.page.locator("#desk-answer")).to_have_value("")
+    assert not (await grace.get(Regrade, "R1")).resolved
+
+    await tab.page.locator("#desk-total").fill("17")
+    await tab.page.locator("#desk-total").press("Enter")
+    await expect(tab.page.locator(".desk-outcome")).to_contain_text("gets 12 / 20")
+    await expect(tab.page.get_by_label("For the whole team")).to_be_checked()
+    await tab.check_screen(f"desk-team-regrade-{width}")
+    if alone:
+        await tab.page.get_by_label("Only for Ada").check()
+        await expect(tab.page.locator(".desk-outcome")).not_to_contain_text("gets 12 / 20")
+    await tab.page.locator(".desk-save").click()
+    await expect(tab.page.locator(".desk-request")).to_have_count(0)
+    assert await points(site.client) == dict(zip(members, expected, strict=True))
+
+
+async def test_the_student_reads_the_criteria_beside_an_adjustment(site: Site) -> None:
+    course = await pile(site, rubric=RUBRIC)
+    tab = await site.open("grace")
+    await tab.send("/gradenext A1")
+    await tab.desk_shows("S1")
+    for label, typed in (("clarity (0–8)", "3"), ("proof (0–12)", "4"), ("Adjustment", "+1")):
+        await tab.page.get_by_label(label).fill(typed)
+        await tab.page.get_by_label(label).press("Enter")
+    await tab.button("Save 8 / 20").click()
+    await tab.desk_shows("S2")
+    await (await course.of("grace")).release(uuid4().hex, "A1")
+    student = await site.open("ada", fragment="#assignments/A1")
+    for words in ("clarity", "3 / 8", "proof", "4 / 12", "Added by the grader"):
+        await expect(student.view).to_contain_text(words)
+    await student.screenshot("criteria-with-adjustment")

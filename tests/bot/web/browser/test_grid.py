@@ -8,7 +8,7 @@ from uuid import uuid4
 import pytest
 from playwright.async_api import Locator, expect
 
-from bot.client import Grade, ImportedGrade, RosterRow
+from bot.client import Grade, ImportedGrade, NewGradeHiding, RosterRow
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course, in_days
 
@@ -272,3 +272,23 @@ async def test_an_empty_gradebook_has_no_prominent_button(site) -> None:
     grace = await site.open("grace", fragment="#gradebook")
     await expect(grace.view_button("Release draft grades")).to_be_visible()
     await expect(grace.view.locator(".primary")).to_have_count(0)
+
+
+async def test_undo_names_its_score_and_the_history_has_a_hidden_release(site) -> None:
+    course = Course(site.client)
+    task, grace = await course.assign(), await course.of("grace")
+    await grace.put_grade(uuid4().hex, f"{task} ada", 7, "", 0)
+    await grace.release(uuid4().hex, task)
+    await grace.post(uuid4().hex, NewGradeHiding(assignment_id=task))
+    tab = await open_grid(site)
+    await tab.page.keyboard.type("9\n")
+    await shows(tab, "9*", "", "")
+    await grace.release(uuid4().hex, task)
+    await expect(tab.view_button("Undo the score of Ada")).to_be_visible()
+    await press(tab, "ArrowUp Space")
+    rows = tab.page.get_by_role("dialog").locator("tbody tr")
+    await expect(rows).to_have_text([re.compile(r"^9(?!.*(hidden|draft))"), re.compile(r"^7.*, hidden ")])
+    await tab.check_screen("grid-history")
+    await press(tab, "Escape")
+    await tab.page.set_viewport_size({"width": 390, "height": 768})
+    await tab.check_screen("grid-undo-390")

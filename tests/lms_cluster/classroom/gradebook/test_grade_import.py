@@ -156,7 +156,7 @@ def test_feedback_imported_alone_leaves_the_scores_of_a_rubric(course: Course) -
     brought(course, row("ann", 17, version=1, feedback="Fine."))
     assert list(course.one("grace", KIND_GRADE, submission).grade.rubric) == scores
     brought(course, row("ann", 18, version=2))
-    assert not course.one("grace", KIND_GRADE, submission).grade.rubric
+    assert list(course.one("grace", KIND_GRADE, submission).grade.rubric) == scores
 
 
 def test_a_row_as_its_file_was_made_changes_nothing_though_a_grader_was_at_work_since(
@@ -168,7 +168,11 @@ def test_a_row_as_its_file_was_made_changes_nothing_though_a_grader_was_at_work_
     assert state(class_of_two) == {"S1": (18, 2, False), "S2": (12, 1, False)}
     assert refused(class_of_two, row("ann", 16, version=1)).reason == "IMPORTED_GRADE_CHANGED"
     rewritten = row("ann", 15, version=1, feedback="Finer.")
-    assert refused(class_of_two, rewritten).reason == "IMPORTED_GRADE_CHANGED"
+    brought(class_of_two, rewritten)
+    merged = class_of_two.one("grace", KIND_GRADE, "S1").grade
+    assert (merged.points, merged.feedback) == (18, "Finer.")
+    both = row("ann", 15, version=1, feedback="Finest.")
+    assert refused(class_of_two, both).reason == "IMPORTED_GRADE_CHANGED"
 
 
 def test_a_row_about_an_earlier_attempt_is_passed_over_untouched_and_refused_changed(

@@ -108,11 +108,9 @@ def test_the_points_by_question_and_the_adjustment_outlast_later_grading(course:
     elif way.startswith("import"):
         for value in [{"excused": True}] * ("excuse" in way) + [{"points": 15}]:
             row = {"assignment_id": "A1", "student": "ann", "version": grade(course).version, **value}
-            course.accepted("grace", import_grades={"grades": [row], "keep_scores": True})
+            course.accepted("grace", import_grades={"grades": [row]})
     else:
-        course.accepted(
-            "grace", grade={"submission_id": "S1", "points": 15, "version": 1, "keep_scores": True}
-        )
+        course.accepted("grace", grade={"submission_id": "S1", "points": 15, "version": 1})
     assert summary(grade(course)) == (15, [9, 8], "Gap. (proof −3)\nAdjustment (−2)")
     change(course, replacement=comment("Gap.", -400, "proof"))
     assert summary(grade(course))[:2] == (14, [8, 8])
@@ -123,9 +121,8 @@ def test_the_points_by_question_and_the_adjustment_outlast_later_grading(course:
     row = {"assignment_id": "A1", "student": "ann", "points": 13, "version": moved.version}
     course.accepted("grace", import_grades={"grades": [{**row, "rubric": moved.rubric}]})
     assert summary(grade(course))[:2] == (12, [9, 5])
-    # A program for an earlier release expects scores that add up, or none.
     course.grade("S1", 10, version=moved.version + 1)
-    assert summary(grade(course))[:2] == (10, [])
+    assert summary(grade(course))[:2] == (10, [9, 5])
 
 
 @pytest.mark.parametrize("is_handed_in", [True, False])
@@ -239,13 +236,13 @@ def test_a_cell_shows_what_was_typed_and_undo_restores_each_state(
     [
         ([2], 20, [20]),
         ([12], 2, [2]),
-        ([1, 6], 17, [11, 6]),
-        ([10, 6], 20, [12, 8]),
+        ([1, 6], 17, [1, 6]),
+        ([10, 6], 20, [10, 6]),
         ([10, 6], 17, [10, 6]),
         ([12, 8], 17, [12, 8]),
     ],
 )
-def test_a_total_corrects_the_only_criterion_that_can_explain_it(course, way, typed, total, scores) -> None:
+def test_a_total_corrects_a_criterion_only_if_there_is_no_other(course, way, typed, total, scores) -> None:
     rubric = RUBRIC if typed[1:] else [{"criterion": "proof", "points": 20}]
     course.submission("ann", assign(course, rubric=rubric))
     given = [line | {"points": points} for line, points in zip(rubric, typed, strict=True)]
@@ -256,9 +253,9 @@ def test_a_total_corrects_the_only_criterion_that_can_explain_it(course, way, ty
         if way == "grid":
             return enter(course, edit(course, 100 * points))
         if way == "grade":
-            course.accepted("grace", grade=row | {"keep_scores": True})
+            course.accepted("grace", grade=row)
         else:
-            course.accepted("grace", import_grades={"grades": [row], "keep_scores": True})
+            course.accepted("grace", import_grades={"grades": [row]})
         return []
 
     undo = correct(total)

@@ -94,7 +94,7 @@ def test_merged_comments_count_once_and_keep_their_places(course: Course) -> Non
     ("typed", "after"),
     [
         ({"points": 20}, (20, [8, 12])),
-        ({"points": 21, "bonus": True}, (21, [])),
+        ({"points": 21, "bonus": True}, (21, [8, 12])),
         (
             {
                 "points": 15,
@@ -121,7 +121,10 @@ def test_typed_points_move_with_a_deleted_deduction_without_new_extra_credit(
 
 
 def test_a_comment_for_a_criterion_that_is_gone_still_counts_and_can_change(course: Course) -> None:
-    mark(course, "S1", WHY, {"adjustment": 100})
+    # Earlier rules stored no scores for this grade, so its criteria can still be renamed.
+    for step in ({"new_comment": WHY}, {"adjustment": 100}):
+        course.accepted("alan", version=15, claim={"submission_id": "S1", **step})
+    course.accepted("alan", version=15, grade_piece={"submission_id": "S1", "earned": 1900})
     renamed = task({"clarity": 8, "logic": 12})
     course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": renamed})
     change(course, replacement=comment("Why?", -200, "proof"))

@@ -147,7 +147,7 @@ def test_released_marks_are_exported_and_go_with_an_erasure(essay: Course) -> No
     }
     assert (second["comment"], second["places"]) == ({"text": "Get well."}, [place])
     erase(essay, "ann")
-    assert (summary(seen(essay)), list(seen(essay).marks)) == ((17, [], ""), [])
+    assert (summary(seen(essay)), list(seen(essay).marks)) == ((17, [8, 12], ""), [])
     assert essay.ids("grace", lms.KIND_COMMENT) == []
 
 

@@ -174,11 +174,11 @@ def test_the_criterion_of_the_tests_needs_no_grader(course: Course) -> None:
     assert (grade.points, grade.by_tests) == (6, True)
 
 
-def test_a_later_total_ends_the_adjustments_of_the_parts(begun: Course) -> None:
+def test_a_later_total_keeps_the_points_of_the_parts(begun: Course) -> None:
     save(begun, "uma", edit(begun, "uma", part="clarity", adjustment=-500))
     begun.grade("S1", 16, 1)
     piece = edit(begun)
-    assert ([part.earned for part in piece.parts], piece.adjustment) == ([800, 900], -100)
+    assert ([part.earned for part in piece.parts], piece.adjustment) == ([300, 900], -100)
 
 
 def test_a_member_who_was_away_does_not_undo_a_saved_part(course: Course) -> None:

@@ -15,7 +15,6 @@ from tests.lms_cluster.classroom.grading.graders import (
     comment,
     edit,
     five_pieces,
-    form_team,
     note,
     offered,
     refusal,
@@ -166,19 +165,6 @@ def test_unsaved_marks_follow_their_comments(course: Course) -> None:
     assert (piece.earned, [len(mark.places) for mark in piece.marks]) == (1600, [1])
     course.accepted("uma", change_comment={"comment_id": "C1", "delete": True})
     assert (edit(course).earned, edit(course).unsaved) == (2000, False)
-
-
-def test_reopening_a_team_leaves_a_member_with_another_grade_alone(course: Course) -> None:
-    form_team(course, "ann", "bob", "cat")
-    save(course, "tom", edit(course, "tom", course.submission("ann", "A1"), mark=note("Gap.", proof=300)))
-    course.grade("S7", 5, 1)
-    piece = edit(course, "tom", "S8", remove="N1")
-    assert [(item.id, item.grade.points) for item in save(course, "tom", piece).items] == [
-        ("S8", 20),
-        ("S6", 20),
-    ]
-    single = edit(course, "tom", "S7")
-    assert (list(single.submission_ids), single.earned, words(single)) == (["S7"], 500, ["Gap."])
 
 
 def test_typed_words_do_not_repeat_a_chosen_comment(course: Course) -> None:

@@ -76,6 +76,19 @@ class Model:
     def version(self, sheet: UnsavedGrading) -> Version:
         return Version(max(0, self.points(sheet.notes) + sheet.adjustment), sheet.notes, sheet.feedback)
 
+    def with_change(self, own: Version, old: Version, sheet: UnsavedGrading) -> Version:
+        """Returns a member's grade after a grader has changed `old` into the sheet."""
+        new = self.version(sheet)
+        notes = own.notes - (old.notes - new.notes) | (new.notes - old.notes)
+        feedback = new.feedback if own.feedback == old.feedback else own.feedback
+        if own.points is None or old.points is None or new.points is None:
+            return Version(None, notes, feedback)
+        if own == old:
+            return new
+        difference = (own.points - self.points(own.notes)) - (old.points - self.points(old.notes))
+        most = max(self.maximum, own.points, new.points) if own.points or not old.points else 0
+        return Version(min(most, max(0, self.points(notes) + sheet.adjustment + difference)), notes, feedback)
+
     def replace(self, old: Note, new: Note | None) -> None:
         """A grade keeps its adjustment, unless that gives it new extra credit."""
         for sheet in self.sheets.values():

@@ -155,9 +155,15 @@ class Run:
         new = new._replace(points=None) if old.points is None else new
         for id_ in piece.submission_ids:
             self.model.works[id_].has_own_total |= piece.earned != sum(part.earned for part in piece.parts)
-        for id_ in piece.submission_ids if new != old else ():
-            assert self.model.works[id_].newest == old, "a teammate's own grade is replaced"
-            self.model.works[id_].draft = new
+        teammates = [self.model.works[id_] for id_ in piece.submission_ids[1:]]
+        of_others = {each.newest.points for each in teammates if each.newest}
+        is_alone = len(of_others) == 1 and old.points not in of_others and new.notes == old.notes
+        assert piece.alone == is_alone
+        for each in [work] if is_alone else [work, *teammates]:
+            assert each.newest
+            changed = self.model.with_change(each.newest, old, sheet)
+            if changed != each.newest:
+                each.draft = changed
 
     def _choose_some(self, sheet: UnsavedGrading, claim: dict[str, Any]) -> lms.Piece:
         piece = self.course.accepted("alan", claim=claim).piece
