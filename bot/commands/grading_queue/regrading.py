@@ -120,7 +120,7 @@ async def answer_regrade(chat: Chat, work: Work, request: AnswerRegrade) -> Show
 
 async def reply_to_regrade(chat: Chat, work: Work, request: ReplyToRegrade) -> ShownPiece:
     piece = await _piece_with_request(chat, work)
-    reply = NewRegradeReply(regrade_id=piece.regrade_id, text=request.answer)
+    reply = NewRegradeReply(regrade_id=piece.regrade_id, text=request.answer, resolve=False)
     sent = await chat.lms.post(chat.request_id, reply)
     return replace(same_work(piece, work), receipt=saved_card(sent, _("Sent. The request stays open.")))
 

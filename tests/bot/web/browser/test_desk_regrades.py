@@ -141,6 +141,7 @@ async def test_the_student_reads_the_criteria_beside_an_adjustment(site: Site) -
     await tab.desk_shows("S2")
     await (await course.of("grace")).release(uuid4().hex, "A1")
     student = await site.open("ada", fragment="#assignments/A1")
+    await student.view_button("Attempt 1").click()
     for words in ("clarity", "3 / 8", "proof", "4 / 12", "Added by the grader"):
         await expect(student.view).to_contain_text(words)
     await student.screenshot("criteria-with-adjustment")

@@ -31,6 +31,8 @@ class Work:
     draft: Version | None = None
     has_own_total: bool = False
     """A grader has changed the total of its grade, which leaves the scores of the rubric as they are."""
+    has_criteria: bool = False
+    """It was first saved with a comment on a criterion, so its grade must have the rubric's scores."""
 
     @property
     def newest(self) -> Version | None:

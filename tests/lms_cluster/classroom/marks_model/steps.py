@@ -142,6 +142,7 @@ class Run:
         if not part or sheet.saved_parts == model.rubric.keys():
             for id_ in members:
                 model.works[id_].draft = model.version(sheet)
+                model.works[id_].has_criteria = any(note.criterion for note in sheet.notes)
 
     def _reopen(self, work: Work, old: Version) -> None:
         """An excuse stays one, and a grade that is saved as it was stays released."""

@@ -57,6 +57,7 @@ def _check_grade(run: Run, grade: lms.Grade, expected: Version, work: Work, due:
     assert grade.excused == (expected.points is None)
     if expected.points is None:
         assert written == 0
+        work.has_criteria = False
         return
     points, maximum = 100 * grade.points + grade.hundredths, run.model.maximum
     assert (points, notes_in(grade.marks)) == (expected.points, sorted(expected.notes))
@@ -66,6 +67,9 @@ def _check_grade(run: Run, grade: lms.Grade, expected: Version, work: Work, due:
             points == maximum + sum(note.amount for note in expected.notes) + grade.waived + grade.adjustment
         )
         assert points == maximum + written
+    in_criteria = frozenset(note for note in expected.notes if note.criterion)
+    work.has_own_total |= points != run.model.points(in_criteria)
+    assert grade.rubric or not work.has_criteria
     if grade.rubric and not work.has_own_total:
         assert points == sum(100 * each.points + each.hundredths for each in grade.rubric)
     days = max(0, -((due - work.time) // DAY_MS))
