@@ -56,9 +56,10 @@ async def desk_list(chat: Chat, request: Pile) -> DeskList:
     graders = {each.id: each.claimed_by for each in waiting if not each.own_claim}
     entries = []
     for label, members in _numbered(students) if chat.hides_names else _named(students):
-        cell = members[0].cell
+        cells = sorted((each.cell for each in members), key=_urgency)
+        cell = cells[0]
         is_waiting = bool(cell.states & lms.CELL_STATE_UNGRADED)
-        state, points = _state(cell), "" if is_waiting else _points(cell, column)
+        state, points = _state(cell), "" if is_waiting else _points_of_team(cells, column)
         if request.part:
             part = parts.get(cell.submission_id)
             points = "" if not part or part.earned is None else out_of(part.earned, part.maximum)
@@ -66,7 +67,7 @@ async def desk_list(chat: Chat, request: Pile) -> DeskList:
                 state, is_waiting = _("Graded"), False
         if is_waiting and (grader := graders.get(cell.submission_id)):
             state = _("{grader} is grading it", grader=grader)
-        ids = [each.cell.submission_id for each in members if each.cell.submission_id]
+        ids = [each.submission_id for each in cells if each.submission_id]
         is_late = bool(cell.states & lms.CELL_STATE_LATE)
         entries.append(ListedWork(label, ids, state, points, is_waiting, is_late))
     return DeskList(chat.hides_names, entries)
@@ -91,12 +92,25 @@ async def _graded_parts(chat: Chat, pile: Pile) -> dict[str, GradedWorkPart]:
 
 
 def _teams(students: Mapping[str, _Student]) -> list[list[_Student]]:
-    """The members of a team share an entry, unless their grades differ."""
-    teams = defaultdict[object, list[_Student]](list)
+    """The members of a team share an entry, whatever their grades."""
+    teams = defaultdict[frozenset[str], list[_Student]](list)
     for username, student in students.items():
-        cell = student.cell
-        teams[frozenset((username, *cell.teammates)), cell.value, cell.deducted, cell.states].append(student)
+        teams[frozenset((username, *student.cell.teammates))].append(student)
     return list(teams.values())
+
+
+def _urgency(cell: GridCell) -> tuple[bool, ...]:
+    """A team's entry has the state of the member who most needs a grader, and opens their grade."""
+    states = cell.states
+    is_waiting, is_draft = states & lms.CELL_STATE_UNGRADED, states & lms.CELL_STATE_DRAFT
+    return not is_waiting, bool(states & lms.CELL_STATE_EXCUSED), not is_draft
+
+
+def _points_of_team(cells: Sequence[GridCell], column: GridColumn) -> str:
+    """If the members' scores differ, it returns the lowest and the highest."""
+    scored = sorted((each for each in cells if each.value >= 0), key=lambda each: each.value - each.deducted)
+    ends = [scored[0], scored[-1]] if scored else cells[:1]
+    return " – ".join(dict.fromkeys(_points(each, column) for each in ends))
 
 
 def _named(students: Mapping[str, _Student]) -> list[tuple[str, list[_Student]]]:

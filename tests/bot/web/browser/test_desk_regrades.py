@@ -120,6 +120,11 @@ async def test_a_members_request_is_answered_and_then_decided_for_her_or_the_tea
     await tab.page.locator("#desk-total").press("Enter")
     await expect(tab.page.locator(".desk-outcome")).to_contain_text("gets 12 / 20")
     await expect(tab.page.get_by_label("For the whole team")).to_be_checked()
+    await expect(tab.page.locator(".desk-save")).to_be_in_viewport(ratio=1)
+    if width > 390:
+        await expect(tab.page.get_by_role("button", name="Ada, Edsger and Linus")).to_contain_text(
+            "10 / 20 – 15 / 20"
+        )
     await tab.check_screen(f"desk-team-regrade-{width}")
     if alone:
         await tab.page.get_by_label("Only for Ada").check()
@@ -140,8 +145,7 @@ async def test_the_student_reads_the_criteria_beside_an_adjustment(site: Site) -
     await tab.button("Save 8 / 20").click()
     await tab.desk_shows("S2")
     await (await course.of("grace")).release(uuid4().hex, "A1")
-    student = await site.open("ada", fragment="#assignments/A1")
-    await student.view_button("Attempt 1").click()
+    student = await site.open("ada", fragment="#grades/A1")
     for words in ("clarity", "3 / 8", "proof", "4 / 12", "Added by the grader"):
         await expect(student.view).to_contain_text(words)
     await student.screenshot("criteria-with-adjustment")

@@ -22,7 +22,6 @@ import {
   isReady,
   keyOf,
   recipients,
-  replyOnly,
   resumeComment,
   save,
   sendField,
@@ -325,7 +324,7 @@ const once = (action) => (/** @type {MouseEvent} */ event) => event.detail > 1 |
 function Recipients({ work, team }) {
   return html`<div class="desk-recipients" role="radiogroup" aria-label=${_("Who gets the change")}>
     ${[false, true].map(
-      (alone) => html`<label class="choice">
+      (alone) => html`<label>
         <input type="radio" name="desk-recipients" checked=${alone === isAlone(work)} onClick=${() => chooseAlone(work, alone)} />
         <bdi>${alone ? team.forOne : team.forTeam}</bdi>
       </label>`,
@@ -340,7 +339,6 @@ export function Footer({ desk, work }) {
   const outcome = isAlone(work) ? work.regrade?.outcomeAlone : work.regrade?.outcome;
   return html`
     ${work.regrade && html`<${Field} name="answer" label=${_("Your answer")} stored="" />`}
-    ${work.regrade && html`<div class="desk-links"><button type="button" class="action" onClick=${once(replyOnly)}>${_("Answer and keep it open")}</button></div>`}
     ${work.team && html`<${Recipients} work=${work} team=${work.team} />`}
     ${outcome && html`<p class="desk-outcome ${arePointsKnown() ? "" : "outdated"}" key=${outcome}>${outcome}</p>`}
     <div class="desk-buttons">

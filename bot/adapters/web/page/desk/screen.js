@@ -28,6 +28,7 @@ import {
   goToPile,
   isReady,
   missedDigits,
+  replyOnly,
   resumeChoices,
   resumeComment,
   sendFields,
@@ -328,7 +329,10 @@ function Piece({ desk, work, isFolded, onFold }) {
         </div>
         <div class="desk-footer">
           <${Outcome} />
-          ${work.isGraded && work.isChanged && html`<button type="button" class="action" onClick=${() => take("discard_changes", { piece: work.piece }, { leaves: true })}>${_("Return to the saved grade")}</button>`}
+          <div class="desk-links">
+            ${work.regrade && html`<button type="button" class="action" onClick=${replyOnly}>${_("Answer and keep it open")}</button>`}
+            ${work.isGraded && work.isChanged && html`<button type="button" class="action" onClick=${() => take("discard_changes", { piece: work.piece }, { leaves: true })}>${_("Return to the saved grade")}</button>`}
+          </div>
           <${Footer} desk=${desk} work=${work} />
         </div>
         <p class="visually-hidden" role="status">${[shownScore(work), ...chosen.map(textOf)].join(". ")}</p>

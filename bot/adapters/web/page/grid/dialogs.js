@@ -101,15 +101,18 @@ export function History({ onClose }) {
   const content = useRead(
     () => query("cell_history", { assignment: key, student: student?.username ?? "" }),
     ({ versions }) => {
-      const rows = versions.map(({ value, deducted, attempt, grader, gradedAt, releasedAt, restored, hidden }) => [
-        [shownValue(value), deducted && `${_("late")} −${shownValue(deducted)}`, restored && _("restored")]
-          .filter(Boolean)
-          .join(", "),
-        String(attempt || "–"),
-        grader || _("the tests"),
-        when(gradedAt),
-        [...hidden.map(hiddenRelease), releasedAt && when(releasedAt)].filter(Boolean).join("; ") || _("draft"),
-      ]);
+      const rows = versions.map(
+        ({ value, deducted, attempt, grader, gradedAt, releasedAt, restored, hidden }) => [
+          [shownValue(value), deducted && `${_("late")} −${shownValue(deducted)}`, restored && _("restored")]
+            .filter(Boolean)
+            .join(", "),
+          String(attempt || "–"),
+          grader || _("the tests"),
+          when(gradedAt),
+          [...hidden.map(hiddenRelease), releasedAt && when(releasedAt)].filter(Boolean).join("; ") ||
+            _("draft"),
+        ],
+      );
       const head = [_("Points"), _("Attempt"), _("Graded by"), _("Graded on"), _("Released")];
       return rows.length > 0 ? table(head, rows) : html`<p>${_("There is no grade yet.")}</p>`;
     },

@@ -68,7 +68,7 @@ export function Place({ address, isShown }) {
     button(
       undoLabel(),
       inGrid(() => reverse("undo")),
-      "",
+      "grid-undo",
       undo.length === 0,
     ),
     ...(isWide ? exchange : []),
