@@ -24,6 +24,8 @@ from protos.shared.pytest_files import PYTEST_SETTINGS
 EVENTS: Final = f"{RESULTS}/events"
 
 _MAIN: Final = "/autograder/pytest_main.py"
+_SCRIPTS: Final = ("pytest_main.py", "pytest_guard.py", "pytest_controls.py")
+_IMPORT: Final = re.compile(rb"^[ \t]*(?:from|import) .*", re.MULTILINE)
 _SUBMITTED: Final = "/autograder/submitted.json"
 _SETTINGS: Final = PYTEST_SETTINGS | {"conftest.py"}
 _OPTIONS: Final = ("-q", "--tb=short", "--capture=tee-sys", "-p", "no:cacheprovider", f"--rootdir={WORK}")
@@ -56,14 +58,26 @@ def task(suite: Suite, submission: Files, has_full_score: bool) -> Task:
 
 def task_for(files: Files, tests: Sequence[str], work: Mapping[str, list[str]], *, goes_on: bool) -> Task:
     """`work` is for pytest_main. With `goes_on`, the other files of tests run if one does not load."""
-    files = dict(files)
-    files[_SUBMITTED] = json.dumps(work).encode()
-    files[_MAIN] = Path(__file__).with_name("pytest_main.py").read_bytes()
+    work = {**work, "own_libraries": _own_libraries(files, work["files"])}
+    files = {**files, _SUBMITTED: json.dumps(work).encode()}
+    files |= {f"/autograder/{name}": Path(__file__).with_name(name).read_bytes() for name in _SCRIPTS}
     command = ["python3", "-I", "-B", _MAIN, EVENTS, _SUBMITTED, *_OPTIONS]
     command.append("--maxfail=0")  # with -x in the configuration, one failure would cost all later tests
     if goes_on:
         command.append("--continue-on-collection-errors")
     return Task([*command, *(f"./{path}" for path in tests)], WORK, files, [RESULTS], [EVENTS])
+
+
+def _own_libraries(files: Files, submitted: Sequence[str]) -> list[str]:
+    """Returns the names that the instructor's files import, and the submitted ones do not."""
+    provided, work = set[bytes](), set[bytes]()
+    for path, content in files.items():
+        if path.startswith(WORK) and path.endswith(".py"):
+            names = work if path in submitted else provided
+            names.update(re.findall(rb"\w+", b" ".join(_IMPORT.findall(content))))
+            if b"mocker" in content:  # the fixture of pytest-mock needs no import
+                names.add(b"mock")
+    return sorted(name.decode() for name in provided - work)
 
 
 def _source_folder(modules: Sequence[Path], suite: Suite) -> list[str]:
@@ -84,6 +98,10 @@ class Progress:
     fault: str = ""
     marks: dict[tuple[str, str], str] = field(default_factory=dict)
     """The values of decorators such as @weight, by the names of the test and the decorator."""
+    is_switched_off: bool = False
+    """A control has passed, or the code of a test was replaced."""
+    wildcards: dict[str, str] = field(default_factory=dict)
+    """The names of the classes whose values have equalled everything, by their ids."""
 
     @classmethod
     def read(cls, content: bytes) -> Self:
@@ -98,6 +116,12 @@ class Progress:
                 progress.running = name
             elif event == "broken":
                 progress.fault = progress.fault or f"{name}: {message}"
+            elif event == "switched off":
+                progress.is_switched_off = True
+            elif event == "equals all":
+                progress.wildcards[name] = message
+            elif event == "cleared":
+                progress.wildcards.pop(name, None)
             elif event in _STATUSES:
                 progress.running = ""
                 test = case(name, _STATUSES[event], message.replace(f"{WORK}/", ""), output)
@@ -115,7 +139,7 @@ class Progress:
         tests, findings = self._results(exit_status)
         report = lms.TestReport(tests=tests.values(), findings=findings)
         shorten_names(report)
-        return report
+        return self._unless_forged(report)
 
     def weighted_report(self, exit_status: int, default_weight: int) -> lms.TestReport:
         """The tests have their whole names. Raises BrokenTests."""
@@ -126,7 +150,23 @@ class Progress:
                 test.max_score = self._number(name, "weight", default_weight)
                 test.score = self._number(name, "score", test.score and test.max_score)
                 test.status = lms.TEST_STATUS_FAILED if test.score < test.max_score else test.status
-        return lms.TestReport(tests=tests.values(), findings=findings, is_whole=is_whole)
+        return self._unless_forged(lms.TestReport(tests=tests.values(), findings=findings, is_whole=is_whole))
+
+    def _unless_forged(self, report: lms.TestReport) -> lms.TestReport:
+        """Raises BrokenTests if the program may have passed tests that it should fail."""
+        if not any(test.score for test in report.tests):
+            return report
+        if self.is_switched_off:
+            raise BrokenTests(
+                "The work seems to switch tests off: one that must fail has passed, or one was replaced. "
+                "Read the work, and grade it yourself."
+            )
+        if self.wildcards:
+            raise BrokenTests(
+                f"The tests got a value of class {min(self.wildcards.values())}, which equals everything. "
+                "Read the work, and grade it yourself."
+            )
+        return report
 
     def _results(self, exit_status: int) -> tuple[dict[str, lms.TestCase], list[lms.RunFinding]]:
         if self.fault:

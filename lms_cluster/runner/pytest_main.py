@@ -6,6 +6,7 @@ It appends a line of JSON for each event. Unlike JUnit XML, these survive a cras
 from __future__ import annotations
 
 import gc
+import importlib.util
 import json
 import os
 import pdb  # noqa: F401 (pytest imports it later, and would get a submitted code.py or cmd.py)
@@ -34,7 +35,7 @@ class Recorder:
         self._file = ""
         self._test_modules: set[str] = set()
 
-    def _record(self, event: str, name: str, message: str = "", output: str = "") -> None:
+    def record(self, event: str, name: str, message: str = "", output: str = "") -> None:
         if os.getpid() != self._pid:  # the program has forked, and its child has returned into pytest
             os._exit(0)
         line = [event, name, message[:TEXT_CHARACTERS_MAX], output[-TEXT_CHARACTERS_MAX:]]
@@ -43,7 +44,7 @@ class Recorder:
     def pytest_collectstart(self, collector: pytest.Collector) -> None:
         if isinstance(collector, pytest.Module):
             self._file = collector.nodeid
-            self._record("started", self._file)
+            self.record("started", self._file)
             if collector.path.stem in self._test_modules:  # pytest refuses a namesake in another folder
                 sys.modules.pop(collector.path.stem, None)
             self._test_modules.add(collector.path.stem)
@@ -59,7 +60,7 @@ class Recorder:
     def pytest_collectreport(self, report: pytest.CollectReport) -> None:
         """A file can skip itself, as with importorskip. The nodes must learn that its tests are missing."""
         if report.skipped:
-            self._record("skipped", report.nodeid)
+            self.record("skipped", report.nodeid)
 
     def pytest_internalerror(self, excinfo: pytest.ExceptionInfo[BaseException]) -> None:
         """As after sys.exit() in an imported module."""
@@ -67,9 +68,9 @@ class Recorder:
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         for item in session.items:
-            self._record("collected", item.nodeid)
+            self.record("collected", item.nodeid)
             self._record_marks(item, "weight", "visibility", "hide_errors")
-        self._record("started", "")
+        self.record("started", "")
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_teardown(self, item: pytest.Item) -> None:
@@ -83,26 +84,26 @@ class Recorder:
             for owner in ("cls", "function"):
                 value = getattr(getattr(item, owner, None), f"__{name}__", value)
             if value is not None:
-                self._record("marked", item.nodeid, name, str(value))
+                self.record("marked", item.nodeid, name, str(value))
 
     def pytest_runtest_logstart(self, nodeid: str) -> None:
-        self._record("started", nodeid)
+        self.record("started", nodeid)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         if report.failed or (report.skipped and hasattr(report, "wasxfail")):
             crash = getattr(report.longrepr, "reprcrash", None)
             output = report.capstdout + report.capstderr + report.longreprtext
             message = f"{_assertion(report)}{crash.message}" if crash else report.longreprtext
-            self._record(report.outcome, report.nodeid, message, output)
+            self.record(report.outcome, report.nodeid, message, output)
         elif report.skipped and not hasattr(report, "context"):  # which a subtest has
-            self._record("skipped", report.nodeid)
+            self.record("skipped", report.nodeid)
         elif report.when == "teardown":
-            self._record("passed", report.nodeid, "", report.capstdout + report.capstderr)
+            self.record("passed", report.nodeid, "", report.capstdout + report.capstderr)
 
     def pytest_exception_interact(self, call: pytest.CallInfo[Any], report: Any) -> None:
         error = call.excinfo.value if call.excinfo else None
         if isinstance(error, pytest.FixtureLookupError):
-            self._record("broken", report.nodeid, f"There is no fixture {error.argname}.")
+            self.record("broken", report.nodeid, f"There is no fixture {error.argname}.")
         elif error and report.when == "collect":
             is_wrapped = isinstance(error, pytest.Collector.CollectError)
             self._record_import(report.nodeid, (error.__cause__ if is_wrapped else None) or error)
@@ -124,7 +125,7 @@ class Recorder:
             traceback.format_list(own[-1:]) + traceback.format_exception_only(type(error), error)
         )
         # The runner decides whose a missing module is.
-        self._record(
+        self.record(
             "failed" if is_caused or isinstance(error, ModuleNotFoundError) else "broken", name, message
         )
 
@@ -160,17 +161,28 @@ def _has_null(path: str) -> bool:
     return b"\0" in Path(path).read_bytes()
 
 
+def _guards(recorder: Recorder, work: dict[str, list[str]]) -> list[object]:
+    """Returns the plugins of `pytest_guard`, which is not on the path of an isolated Python."""
+    spec: Any = importlib.util.spec_from_file_location("guard", Path(__file__).with_name("pytest_guard.py"))
+    guard = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(guard)
+    comparisons = guard.Comparisons(recorder.record, work["files"], work["own_libraries"])
+    comparisons.watch_test_files()
+    return [comparisons, guard.Controls(recorder.record)]
+
+
 if __name__ == "__main__":
     events, submitted, *arguments = sys.argv[1:]
     del sys.argv[1:]  # the program may read them
     work = json.loads(Path(submitted).read_bytes())
     recorder = Recorder(events, work["files"], work.get("answerable", []))
+    plugins = [recorder, Timeouts(), *_guards(recorder, work)]
     sys.path.insert(0, str(Path.cwd()))  # only now, so that no submitted file replaces pytest
     sys.path[1:1] = work["folders"]
     for name in work["modules"]:  # pytest may have imported Python's module of that name, such as calendar
         sys.modules.pop(name, None)
     gc.freeze()  # pytest ends with several collections, which need not visit its own modules
-    status = pytest.main(arguments, plugins=[recorder, Timeouts()])
+    status = pytest.main(arguments, plugins=plugins)
     with suppress(ValueError):  # the program has closed it
         sys.stdout.flush()
     os._exit(status)  # without waiting for threads that the program has left

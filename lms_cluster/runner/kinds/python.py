@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from typing import Final
 
 from documents.exercises.hidden_tests import parsed
@@ -130,6 +131,21 @@ def _import_root(path: str, files: Files) -> str:
 def _run(space: Workspace, files: Files, tests: Sequence[str], *, blames_work: bool = True) -> lms.TestReport:
     if not tests:
         raise BrokenTests("All files of tests are among those that students hand in.")
+    progress, exit_status = _progress(space, files, tests, blames_work=blames_work)
+    if progress.wildcards and space.solution:
+        # An exercise can ask for a value that equals everything. Then its solution has one too.
+        control = space.with_work(space.solution)
+        others = {path: content for path, content in files.items() if path not in space.work}
+        with suppress(Stopped):
+            if _progress(control, others | control.files, tests, blames_work=False)[0].wildcards:
+                progress.wildcards.clear()
+    return progress.weighted_report(exit_status, 0 if space.settings.exercise.has_weights else SCORE_UNIT)
+
+
+def _progress(
+    space: Workspace, files: Files, tests: Sequence[str], *, blames_work: bool
+) -> tuple[plain_pytest.Progress, int]:
+    """Runs pytest, and also returns its exit status. Raises BrokenTests, Stopped."""
     modules = [path for path in space.work if path.endswith(".py")]
     imported = {name for path in tests for name in python_imports(files[path])}
     roots = {_import_root(path, files) for path in modules}
@@ -144,7 +160,4 @@ def _run(space: Workspace, files: Files, tests: Sequence[str], *, blames_work: b
     if any(b"gradescope_utils" in files[path] for path in tests):  # it looks for submitted files there
         placed |= {f"/autograder/submission/{path}": content for path, content in space.work.items()}
     outcome = space.run(plain_pytest.task_for(placed, tests, work, goes_on=True))
-    progress = plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b""))
-    return progress.weighted_report(
-        outcome.exit_status, 0 if space.settings.exercise.has_weights else SCORE_UNIT
-    )
+    return plain_pytest.Progress.read(outcome.results.get(plain_pytest.EVENTS, b"")), outcome.exit_status
