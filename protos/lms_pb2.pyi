@@ -3292,11 +3292,13 @@ class QuizQuestion(_message.Message):
     GROUP_FIELD_NUMBER: _builtins.int
     PICTURES_FIELD_NUMBER: _builtins.int
     FIXED_CHOICES_FIELD_NUMBER: _builtins.int
+    PARTIAL_CREDIT_FIELD_NUMBER: _builtins.int
     text: _builtins.str
     points: _builtins.int
     number: _builtins.str
     """The right number, such as "9.81", "6.02e23" or "1/3", and by how much an answer may differ from it: a number, or a
-    share of the right one, such as "2%".
+    share of the right one, such as "2%". Without a tolerance, a fraction whose decimals never end also accepts its
+    rounding to three or more significant digits.
     """
     tolerance: _builtins.str
     choose_all: _builtins.bool
@@ -3340,6 +3342,10 @@ class QuizQuestion(_message.Message):
     def pictures(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
         """Whoever can read the question can download them."""
 
+    @_builtins.property
+    def partial_credit(self) -> _containers.RepeatedCompositeFieldContainer[Global___PartialCredit]:
+        """What answers earn that are not right. Empty: nothing. Students get it with the right answers."""
+
     def __init__(
         self,
         *,
@@ -3362,14 +3368,47 @@ class QuizQuestion(_message.Message):
         group: _builtins.str = ...,
         pictures: _abc.Iterable[Global___File] | None = ...,
         fixed_choices: _builtins.bool = ...,
+        partial_credit: _abc.Iterable[Global___PartialCredit] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "essay", b"essay", "explanation", b"explanation", "fixed_choices", b"fixed_choices", "group", b"group", "hundredths", b"hundredths", "items", b"items", "match_case", b"match_case", "number", b"number", "opinion", b"opinion", "pictures", b"pictures", "points", b"points", "right", b"right", "short_text", b"short_text", "text", b"text", "texts", b"texts", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["choices", b"choices", "choose_all", b"choose_all", "essay", b"essay", "explanation", b"explanation", "fixed_choices", b"fixed_choices", "group", b"group", "hundredths", b"hundredths", "items", b"items", "match_case", b"match_case", "number", b"number", "opinion", b"opinion", "partial_credit", b"partial_credit", "pictures", b"pictures", "points", b"points", "right", b"right", "short_text", b"short_text", "text", b"text", "texts", b"texts", "tolerance", b"tolerance", "unit", b"unit"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___QuizQuestion: _TypeAlias = QuizQuestion  # noqa: Y015
+
+@_typing.final
+class PartialCredit(_message.Message):
+    """The share of a question's points for one choice, short text or number. If several texts or numbers fit, the highest share counts.
+    With `choose_all`, the shares of the chosen choices are added, to between 0 and 100, and exactly the right choices have one above 0.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ANSWER_FIELD_NUMBER: _builtins.int
+    TOLERANCE_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    answer: _builtins.str
+    """The text of the choice, the short text, or the number."""
+    tolerance: _builtins.str
+    """For a number: see QuizQuestion.tolerance."""
+    percent: _builtins.str
+    """A number such as "50" or "100/3": above 0 and below 100, or with `choose_all` from -100 to 100."""
+    def __init__(
+        self,
+        *,
+        answer: _builtins.str = ...,
+        tolerance: _builtins.str = ...,
+        percent: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "percent", b"percent", "tolerance", b"tolerance"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___PartialCredit: _TypeAlias = PartialCredit  # noqa: Y015
 
 @_typing.final
 class PracticeSet(_message.Message):
@@ -4452,6 +4491,7 @@ class QuizAnswer(_message.Message):
     LATE_FIELD_NUMBER: _builtins.int
     REVISION_FIELD_NUMBER: _builtins.int
     OPEN_ITEMS_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
     question: _builtins.int
     """The index of the question, from 0."""
     number: _builtins.str
@@ -4466,6 +4506,8 @@ class QuizAnswer(_message.Message):
     """In an unfinished attempt: PostResponse.index of the request that stored it; 0 if that was before version 0.6.0.
     The revision of a question is the highest one of its answer and drafts, or 0.
     """
+    percent: _builtins.int
+    """If `right` is false: the share of the points that QuizQuestion.partial_credit gives it, rounded."""
     @_builtins.property
     def choices(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
         """The indexes of the choices. In a matching question, one for each item."""
@@ -4486,10 +4528,11 @@ class QuizAnswer(_message.Message):
         late: _builtins.bool = ...,
         revision: _builtins.int = ...,
         open_items: _abc.Iterable[_builtins.int] | None = ...,
+        percent: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "right", b"right"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "late", b"late", "number", b"number", "open_items", b"open_items", "question", b"question", "revision", b"revision", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_right", b"_right", "choices", b"choices", "late", b"late", "number", b"number", "open_items", b"open_items", "percent", b"percent", "question", b"question", "revision", b"revision", "right", b"right", "right_pairs", b"right_pairs", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__right: _TypeAlias = _typing.Literal["right"]  # noqa: Y015
     _WhichOneofArgType__right: _TypeAlias = _typing.Literal["_right", b"_right"]  # noqa: Y015
@@ -9378,7 +9421,7 @@ class NewQuiz(_message.Message):
 
     The cluster grades each attempt when it is finished, and unfinished ones when the quiz closes, unless the student has as good a grade.
     An attempt with an essay that has points waits for a grade like any other submission.
-    In a change, existing answers move with their questions and choices.
+    In a change, existing answers move with their questions and choices. A question that was answered can be corrected, but not replaced.
     """
 
     DESCRIPTOR: _descriptor.Descriptor

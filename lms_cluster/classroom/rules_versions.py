@@ -225,3 +225,5 @@ TEAM_CORRECTIONS_VERSION: Final = 16
 """A change of a graded piece is for all members of its team, who keep their differences."""
 MERGED_IMPORTS_VERSION: Final = 16
 """An imported row changes only what differs from the version that it was exported from."""
+SCORED_AS_ANSWERED_VERSION: Final = 16
+"""An answered question cannot be replaced. An answer can earn partial credit, and be a rounded fraction."""

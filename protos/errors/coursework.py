@@ -238,6 +238,14 @@ FIELD_ERRORS = {
     "QUIZ_QUESTION_ANSWERED": (
         "must keep the kind of question {number} and its number of choices, because students have answered"
     ),
+    "QUIZ_QUESTION_REPLACED": (
+        "must not replace question {number} or its choices, because students have answered what it asked. "
+        "You can correct its spelling or its right answer. To drop it, give it 0 points"
+    ),
+    "QUIZ_CREDIT": (
+        "must give different answers that are not right more than 0 and less than 100 percent. If students "
+        "choose several, it must give -100 to 100 percent, and more than 0 to exactly the right choices"
+    ),
     "QUIZ_MOVED_AND_REWORDED": (
         "must change the order and the wording in separate steps, so that every answer stays with its choice"
     ),

@@ -9,6 +9,8 @@ from fractions import Fraction
 from typing import Protocol
 from unicodedata import ucd_3_2_0
 
+SIGNIFICANT_DIGITS_MIN = 3
+
 _AS_ON_A_KEYBOARD = str.maketrans("‘’‚“”„–−", "'''\"\"\"--")
 """Phones replace these characters while one types."""
 _AS_SEVERAL_KEYS = str.maketrans({"—": "--", "…": "...", "«": "<<", "»": ">>"})
@@ -28,11 +30,62 @@ class Key(Protocol):
     def match_case(self) -> bool: ...
 
 
-def is_right_number(question: Key, answer: str) -> bool:
+class Credit(Protocol):
+    @property
+    def answer(self) -> str: ...
+    @property
+    def percent(self) -> str: ...
+
+
+class KeyWithCredit(Protocol):
+    @property
+    def choices(self) -> Sequence[str]: ...
+    @property
+    def right(self) -> Sequence[int]: ...
+    @property
+    def choose_all(self) -> bool: ...
+    @property
+    def partial_credit(self) -> Sequence[Credit]: ...
+
+
+def has_fitting_credit(question: KeyWithCredit) -> bool:
+    """Whether the partial credit is in its range, and agrees with the choices that are marked as right."""
+    percents = [Fraction(each.percent) for each in question.partial_credit]
+    answers = [each.answer for each in question.partial_credit]
+    right = {choice for at, choice in enumerate(question.choices) if at in question.right}
+    if question.choices and len(set(answers) & set(question.choices)) < len(answers):
+        return False
+    if question.choose_all and percents:
+        rewarded = {answer for answer, percent in zip(answers, percents, strict=True) if percent > 0}
+        return rewarded == right and all(abs(each) <= 100 for each in percents)
+    return right.isdisjoint(answers) and all(0 < each < 100 for each in percents)
+
+
+def is_right_number(question: Key, answer: str, *, may_be_rounded: bool = True) -> bool:
+    """`may_be_rounded` is false for quizzes of earlier rules."""
     right, tolerance = Fraction(question.number), Fraction(question.tolerance.removesuffix("%") or 0)
     if question.tolerance.endswith("%"):
         tolerance *= right / 100
-    return abs(Fraction(answer) - right) <= abs(tolerance)
+    if abs(Fraction(answer) - right) <= abs(tolerance):
+        return True
+    has_to_round = not (question.tolerance or is_finite_decimal(right))
+    return may_be_rounded and has_to_round and _is_rounded(right, Fraction(answer))
+
+
+def is_finite_decimal(number: Fraction) -> bool:
+    return pow(10, number.denominator.bit_length(), number.denominator) == 0
+
+
+def _is_rounded(exact: Fraction, given: Fraction) -> bool:
+    """Whether `given` is the rounding of `exact` to SIGNIFICANT_DIGITS_MIN or more digits. The two differ."""
+    unit = Fraction(10 ** len(str(exact.numerator)))
+    while abs(exact) // unit < 10 ** (SIGNIFICANT_DIGITS_MIN - 1):
+        unit /= 10
+    while 2 * abs(given - exact) < unit:
+        if given % unit == 0:
+            return True
+        unit /= 10
+    return False
 
 
 def is_right_text(question: Key, answer: str, *, is_exact: bool = True) -> bool:

@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="2db07451eddd7cb032864d4827c710cd022954e160741e686ebdd92107ca29ac",
+    digest="9cfb60da5c7ccc3a49aaf81b2f185eeec052e32740ab3cced253c2962d410127",
 )

@@ -218,6 +218,7 @@ __all__ = [
     "Paper",
     "PaperPage",
     "PartStatistics",
+    "PartialCredit",
     "PeerReview",
     "Piece",
     "PiecePart",

@@ -102,6 +102,13 @@ class OpenQuestion:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class PartialCredit:
+    answer: str = ""
+    tolerance: str = ""
+    percent: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class PracticeSet:
     id: str = ""
     title: str = ""
@@ -166,6 +173,7 @@ class QuizAnswer:
     late: bool = False
     revision: int = 0
     open_items: tuple[int, ...] = ()
+    percent: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -189,6 +197,7 @@ class QuizQuestionFields:
     group: str = ""
     pictures: tuple[File, ...] = ()
     fixed_choices: bool = False
+    partial_credit: tuple[PartialCredit, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

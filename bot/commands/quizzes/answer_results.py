@@ -21,7 +21,7 @@ from bot.content.quiz_formats.display import (
 )
 from bot.content.quiz_formats.pictures import numbered_pictures
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.i18n import AnyText, _
+from bot.core.i18n import AnyText, _, percentage
 from bot.core.messages import Reply
 from bot.core.richtext import Text, lines
 from bot.replies import button, card
@@ -39,7 +39,7 @@ def answer_remark(quiz: Quiz, answer: QuizAnswer) -> Text:
     else:
         sentence = (
             _("Partly right: {answer}. Right: {right}", answer="{answer}", right="{right}")
-            if answer.right_pairs
+            if answer.right_pairs or answer.percent
             else _("Wrong: {answer}. Right: {right}", answer="{answer}", right="{right}")
         )
         remark = fill_in(sentence, answer=given, right=right_answer(question))
@@ -110,4 +110,6 @@ def result_badge(question: QuizQuestion, answer: QuizAnswer | None) -> Badge | N
     if answer.right_pairs:
         share = _("{right} of {count} pairs", right=answer.right_pairs, count=len(question.items))
         return Badge(share, Tone.WARNING)
+    if answer.percent:
+        return Badge(_("{percent} of the points", percent=percentage(answer.percent)), Tone.WARNING)
     return Badge(_("Wrong"), Tone.BAD)

@@ -1,4 +1,4 @@
-"""The lines of our own format that are no text: settings, groups, pictures and a fixed order.
+"""The lines of our own format that are no text: settings, groups, pictures, a fixed order and partial credit.
 
 [minutes: 30]
 [group Graphs: draw 1]
@@ -6,7 +6,9 @@
 Which graph is this?
 ![Five nodes in a circle](ring.png)
 [fixed order]
+[credit: 100%, 50%, 0%]
 * a ring
+- a path
 - none of the above
 
 [end group]
@@ -24,6 +26,15 @@ from bot.client import File, QuestionGroup, QuizQuestion
 from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.groups import group_name
 from bot.content.quiz_formats.markdown import Block, Kind, blocks
+from bot.content.quiz_formats.partial_credit import (
+    answer_of,
+    choice_percents,
+    parse_number_credit,
+    parse_percent,
+    text_credit,
+    with_choice_credit,
+    with_credit,
+)
 from bot.content.quiz_formats.pictures import Pictures, address_of, description_of
 from bot.content.tables.csv_files import Problem
 from bot.core.bad_values import BadValue
@@ -34,6 +45,8 @@ from protos.limits import QUIZ_PICTURES_MAX
 END_GROUP, FIXED_ORDER, AS_WRITTEN = "[end group]", "[fixed order]", "[as written]"
 _GROUP = re.compile(r"\[group (?P<name>\S.*): ?draw (?P<draw>[0-9]{1,4})\]", re.IGNORECASE)
 _SETTING = re.compile(rf"\[(?P<name>{'|'.join(ATTEMPT_SETTINGS.names)}): ?(?P<value>\w+)\]")
+_CREDIT = re.compile(r"\[credit(?: (?P<percent>\S+)%)?: ?(?P<value>\S.*)\]", re.IGNORECASE)
+"""It has the percentage of each choice, or one percentage and a typed answer."""
 _PICTURE = re.compile(r"!\[(?P<description>[^][]*)\]\((?P<address>[^\"]+?)(?: \"[^\"]*\")?\)")
 
 
@@ -49,7 +62,7 @@ class Directives:
         self._groups = [(0, QuestionGroup())]
         """Each with its first line."""
         self._of_questions: list[tuple[int, File | str]] = []
-        """Pictures, FIXED_ORDER and AS_WRITTEN. Each with the line to whose question it belongs."""
+        """Pictures, credit, FIXED_ORDER and AS_WRITTEN. Each with the line to whose question it belongs."""
         gap, waiting = 0, list[File | str]()
         for block in blocks(words):
             gap = max(gap, block.gap)
@@ -78,6 +91,8 @@ class Directives:
         elif found := _GROUP.fullmatch(block.first):
             group = QuestionGroup(name=group_name(found["name"]), draw=int(found["draw"]))
             self._groups.append((block.number, group))
+        elif _CREDIT.fullmatch(block.first):
+            of_question.append(block.first)
         elif block.first.lower() == END_GROUP:
             self._groups.append((block.number, QuestionGroup()))
         elif block.first.lower() in {FIXED_ORDER, AS_WRITTEN}:
@@ -94,9 +109,39 @@ class Directives:
         if len(pictures) > QUIZ_PICTURES_MAX:
             raise BadValue(_("A question can have up to {count} pictures.", count=QUIZ_PICTURES_MAX))
         question = replace(question, group=group.name, pictures=pictures, fixed_choices=FIXED_ORDER in own)
+        for each in own:
+            if isinstance(each, str) and (credit := _CREDIT.fullmatch(each)):
+                question = _with_credit_line(question, credit["percent"], credit["value"].strip())
         return replace(
             read, question=question, draw=group.draw, options=self._options, is_as_meant=AS_WRITTEN in own
         )
+
+
+def _with_credit_line(question: QuizQuestion, percent: str | None, value: str) -> QuizQuestion:
+    """Raises BadValue."""
+    if percent and not question.choices:
+        text = value[1:-1] if re.fullmatch(r'".*"', value) else value
+        parse = text_credit if question.short_text else parse_number_credit
+        return with_credit(question, [*question.partial_credit, parse(text, parse_percent(percent))])
+    words = [each.lstrip(", ") for each in value.removesuffix("%").split("%")]
+    if percent or len(words) != len(question.choices):
+        raise BadValue(
+            _(
+                "Give a percentage for each choice, as in [credit: 100%, 50%, 0%]. For a typed answer, "
+                "write [credit 50%: answer]."
+            )
+        )
+    percents = list(map(parse_percent, words))
+    if not question.choose_all and any(percents[at] != 100 for at in question.right):
+        raise BadValue(_("Give each right choice 100%."))
+    return with_choice_credit(question, percents)
+
+
+def _credit_lines(question: QuizQuestion) -> list[str]:
+    if question.partial_credit and question.choices:
+        return ["[credit: {}%]".format("%, ".join(choice_percents(question)))]
+    quote = '"' if question.short_text else ""
+    return [f"[credit {each.percent}%: {quote}{answer_of(each)}{quote}]" for each in question.partial_credit]
 
 
 def without_stored_pictures(words: str) -> str:
@@ -106,7 +151,7 @@ def without_stored_pictures(words: str) -> str:
 
 def question_lines(question: QuizQuestion) -> list[str]:
     pictures = [f"![{description_of(each)}]({address_of(each)})" for each in question.pictures]
-    return pictures + ([FIXED_ORDER] if question.fixed_choices else [])
+    return pictures + ([FIXED_ORDER] if question.fixed_choices else []) + _credit_lines(question)
 
 
 def in_groups(

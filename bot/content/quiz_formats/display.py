@@ -9,6 +9,7 @@ from string import ascii_lowercase
 from bot.client import QuizAnswer, QuizQuestion
 from bot.content.quiz_formats.markdown import formatted
 from bot.content.quiz_formats.matching import how_to_match, pairs_of
+from bot.content.quiz_formats.partial_credit import answer_of, choice_percents, shown_percent
 from bot.content.quiz_formats.quiz_text import points_note, right_number, with_unit
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
@@ -138,9 +139,22 @@ def marked_choices(question: QuizQuestion) -> list[Text]:
             in_a_row("✓", _pair(item, each)) if item else in_a_row("○", formatted(each))
             for item, each in pairs
         ]
+    percents = [f"({shown_percent(each)})" for each in choice_percents(question)]
     return [
-        in_a_row("✓" if place in question.right else "○", formatted(choice))
+        in_a_row(
+            "✓" if place in question.right else "○",
+            formatted(choice),
+            *([percents[place]] if question.partial_credit else []),
+        )
         for place, choice in enumerate(question.choices)
+    ]
+
+
+def _typed_credit(question: QuizQuestion) -> list[Text]:
+    """ "○ Lutetia (50%)" for each partly right text or number."""
+    return [
+        in_a_row("○", text_answer(question, answer_of(each)), f"({shown_percent(each.percent)})")
+        for each in question.partial_credit
     ]
 
 
@@ -236,9 +250,13 @@ def _key_lines(question: QuizQuestion) -> list[Text | str]:
             if question.match_case
             else _("Students type one of these texts:")
         )
-        return [how, *(in_a_row("✓", text_answer(question, text)) for text in question.texts)]
+        return [
+            how,
+            *(in_a_row("✓", text_answer(question, text)) for text in question.texts),
+            *_typed_credit(question),
+        ]
     if not question.choices:
-        return [f"= {right_number(question)}"]
+        return [f"= {right_number(question)}", *_typed_credit(question)]
     if question.items:
         how = _("Students match these pairs, and each right one earns its share:")
     elif question.opinion and question.choose_all:

@@ -3,16 +3,24 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
+from fractions import Fraction
 from typing import Literal
 
 from bot import arguments
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.giveaways import checked
-from bot.content.quiz_formats.imported import choice_key, essay_key, opinion_key
+from bot.content.quiz_formats.imported import choice_key, essay_key, opinion_key, weighted_text_key
 from bot.content.quiz_formats.matching import matching_key, pairs_of
+from bot.content.quiz_formats.partial_credit import (
+    answer_of,
+    parse_number_credit,
+    parse_percent,
+    with_choice_credit,
+    with_credit,
+)
 from bot.content.quiz_formats.pictures import description_of
-from bot.content.quiz_formats.typed_answers import is_unit, parse_number, text_key
+from bot.content.quiz_formats.typed_answers import is_unit, parse_number
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
@@ -23,11 +31,13 @@ QuestionKind = Literal["one", "several", "number", "text", "matching", "essay", 
 
 @dataclass(frozen=True, slots=True)
 class EditedAnswer:
-    """A choice, a right text, or a pair."""
+    """A choice, a text, a pair, or a partly right number."""
 
     text: str
     right: bool
     item: str
+    percent: str = ""
+    """Its share of the points. Empty: all for a right answer, and none for another."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,14 +66,25 @@ class EditedQuestion:
     group: str
     """The key of its group, which stays when that is renamed."""
     pictures: tuple[EditedPicture, ...]
+    has_credit: bool = False
+    """It has come with partial credit, so its answers have a field for that."""
 
 
 def edited_from(question: QuizQuestion) -> EditedQuestion:
     if question.items:
         answers = [EditedAnswer(text, right=False, item=item) for item, text in pairs_of(question)]
+    elif question.choices:
+        percents = {each.answer: each.percent for each in question.partial_credit}
+        answers = [
+            EditedAnswer(text, at in question.right, "", percents.get(text, ""))
+            for at, text in enumerate(question.choices)
+        ]
     else:
-        texts = enumerate(question.choices or question.texts)
-        answers = [EditedAnswer(text, at in question.right, "") for at, text in texts]
+        answers = [EditedAnswer(text, right=False, item="") for text in question.texts]
+        answers += [
+            EditedAnswer(answer_of(each), right=False, item="", percent=each.percent)
+            for each in question.partial_credit
+        ]
     return EditedQuestion(
         kind=_kind(question),
         text=question.text,
@@ -77,6 +98,7 @@ def edited_from(question: QuizQuestion) -> EditedQuestion:
         explanation=question.explanation,
         group=question.group,
         pictures=tuple(EditedPicture(each.sha256, "", description_of(each)) for each in question.pictures),
+        has_credit=bool(question.partial_credit),
     )
 
 
@@ -114,9 +136,12 @@ def _key(edited: EditedQuestion) -> QuizQuestion:
         case "essay":
             return essay_key()
         case "number":
-            return _number_key(edited)
+            rows = answers if edited.has_credit else []
+            credit = [parse_number_credit(each.text.strip(), _percent(each, 100)) for each in rows]
+            return with_credit(_number_key(edited), credit)
         case "text":
-            return text_key(texts, match_case=edited.match_case)
+            weighted = [(_percent(each, 100), each.text) for each in answers]
+            return weighted_text_key(weighted, match_case=edited.match_case)
         case "matching":
             return matching_key([(each.item, each.text) for each in edited.answers])
     if len(answers) < 2:
@@ -125,7 +150,12 @@ def _key(edited: EditedQuestion) -> QuizQuestion:
         key = opinion_key(texts, choose_all=edited.kind == "opinions")
     else:
         key = choice_key([(each.text, each.right) for each in answers], choose_all=edited.kind == "several")
+        key = with_choice_credit(key, [_percent(each, 0) for each in answers])
     return replace(key, fixed_choices=edited.fixed_choices)
+
+
+def _percent(answer: EditedAnswer, default: int) -> Fraction:
+    return parse_percent(answer.percent) if answer.percent.strip() else Fraction(default)
 
 
 def _number_key(edited: EditedQuestion) -> QuizQuestion:

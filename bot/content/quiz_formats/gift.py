@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
-from decimal import Decimal
+from fractions import Fraction
 from functools import partial
 from itertools import chain, takewhile
 
@@ -12,21 +12,23 @@ from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported, Line, Reading, lines_of
 from bot.content.quiz_formats.imported import (
     GAP,
+    Range,
     between,
-    choice_key,
-    decimal_of,
     essay_key,
     import_question,
+    is_negative,
     lost_feedback,
-    lost_share,
-    number_key,
+    number_of,
     other_kind,
     true_or_false,
+    weighted_choice_key,
+    weighted_number_key,
+    weighted_text_key,
+    with_lost_penalties,
     without_wildcards,
 )
 from bot.content.quiz_formats.markup import moodle_text
 from bot.content.quiz_formats.matching import matching_key, split_pair
-from bot.content.quiz_formats.typed_answers import text_key
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 
@@ -114,7 +116,7 @@ def _imported(block: Sequence[Line]) -> Imported:
     answers, _marks, explanation = (rest[0] if rest else "").partition("####")
     after = GAP.join(rest[1::2])
     first = question.count("\n") - body.count("\n") + before.count("\n")
-    return import_question(
+    read = import_question(
         _text(f"{before}{GAP}{after}" if after.strip() else before, notation),
         partial(_key, answers.strip(), len(rest) // 2, notation) if rest or "{" not in body else _unclosed,
         block,
@@ -122,6 +124,17 @@ def _imported(block: Sequence[Line]) -> Imported:
         explanation=_text(explanation, notation),
         losses=list(_losses(answers, block[first:])),
     )
+    return with_lost_penalties(read, _penalties(answers, block[first:]))
+
+
+def _penalties(answers: str, lines: Sequence[Line]) -> list[Line]:
+    """Returns the lines with a negative percentage. `lines` begin with that of the opening brace."""
+    return [
+        line
+        for words, line in zip(answers.split("\n"), lines, strict=False)
+        for percent in re.findall(rf"(?:^|[=~:\]])\s*{_PERCENT}", words)
+        if is_negative(percent.translate(_AS_NUMBER))
+    ]
 
 
 def _losses(answers: str, lines: Sequence[Line]) -> Iterator[Aside]:
@@ -133,8 +146,6 @@ def _losses(answers: str, lines: Sequence[Line]) -> Iterator[Aside]:
         if not is_pairs and ((is_feedback and words.strip()) or re.search(r"#\s*[^\s=~#]", words)):
             yield lost_feedback([line])
         is_feedback = is_feedback or "#" in words
-        for percent in re.findall(rf"(?:^|[=~:\]])\s*{_PERCENT}", words):
-            yield from lost_share(percent.translate(_AS_NUMBER), [line])
 
 
 def _is_matching(answers: str) -> bool:
@@ -172,20 +183,17 @@ def _key_of_options(answers: str, notation: str) -> QuizQuestion:
     embedded = _EMBEDDED.match(answers)
     kind = embedded["kind"] if embedded else "NM" if answers[0] == "#" else "MC" if "~" in answers else "SA"
     options = list(_options(answers[embedded.end() :] if embedded else answers.removeprefix("#").strip()))
-    right = [words for share, words in options if share >= 100]
+    rewarded = [(share, words) for share, words in options if share > 0]
     if kind in {"NM", "NUMERICAL"}:
-        return number_key(list(map(_range, right)))
+        return weighted_number_key([(share, _range(words)) for share, words in rewarded])
     if kind in {"MC", "MULTICHOICE"}:
-        several = not right
-        choices = [
-            (_text(words, notation), share > 0 if several else share >= 100) for share, words in options
-        ]
-        return choice_key(choices, choose_all=several)
-    match_case = embedded is not None and "C" in embedded["variant"]
-    return text_key(without_wildcards([_text(words, "plain") for words in right]), match_case=match_case)
+        choices = [(share, _text(words, notation)) for share, words in options]
+        return weighted_choice_key(choices, choose_all=all(share < 100 for share, _words in options))
+    texts = [(share, without_wildcards(_text(words, "plain"))) for share, words in rewarded]
+    return weighted_text_key(texts, match_case=embedded is not None and "C" in embedded["variant"])
 
 
-def _options(answers: str) -> Iterator[tuple[Decimal, str]]:
+def _options(answers: str) -> Iterator[tuple[Fraction, str]]:
     """The percentage of the points, and the text without its feedback."""
     # With one answer in each line, a mark within a line is text that somebody forgot to escape.
     marks = re.findall(r"^[ \t]*([=~])", answers, re.MULTILINE)
@@ -196,15 +204,15 @@ def _options(answers: str) -> Iterator[tuple[Decimal, str]]:
         answers = re.sub(r"~[ \t]*=", "=", answers)
     for option in filter(str.strip, re.split(r"(?m)^[ \t]*(?=[=~])" if is_listed else r"(?=[=~])", answers)):
         mark, words = (option[0], option[1:]) if option[0] in "=~" else (first_mark, option)
-        share = Decimal(100 if mark == "=" else 0)
+        share = Fraction(100 if mark == "=" else 0)
         if given := _SHARE.match(words):
-            share, words = decimal_of(given[2].translate(_AS_NUMBER)), given[1] + words[given.end() :]
+            share, words = number_of(given[2].translate(_AS_NUMBER)), given[1] + words[given.end() :]
         yield share, words.partition("#")[0].strip()
 
 
-def _range(words: str) -> tuple[Decimal, Decimal]:
+def _range(words: str) -> Range:
     low, dots, high = words.partition("..")
     if dots:
-        return between(decimal_of(low), decimal_of(high))
+        return between(number_of(low), number_of(high))
     number, _colon, tolerance = words.translate(_RESTORED).partition(":")
-    return decimal_of(number), decimal_of(tolerance or "0")
+    return number_of(number), number_of(tolerance or "0")

@@ -119,5 +119,6 @@ def with_mixed_choices(read: Imported) -> Imported:
     choices = (*free, *fixed)
     right = sorted(choices.index(question.choices[place]) for place in question.right)
     remark = _("The right choice was always the first one, so I have mixed the choices.")
-    mixed = replace(question, choices=choices, right=tuple(right))
+    credit = sorted(question.partial_credit, key=lambda each: choices.index(each.answer))
+    mixed = replace(question, choices=choices, right=tuple(right), partial_credit=tuple(credit))
     return replace(read, question=mixed, remarks=(*read.remarks, remark))

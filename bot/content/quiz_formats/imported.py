@@ -5,12 +5,18 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from decimal import Decimal
+from fractions import Fraction
 
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported, Line
+from bot.content.quiz_formats.partial_credit import (
+    number_credit,
+    text_credit,
+    with_choice_credit,
+    with_credit,
+)
 from bot.content.quiz_formats.quiz_text import check_choices, usual_points
-from bot.content.quiz_formats.typed_answers import is_unit, parse_number
+from bot.content.quiz_formats.typed_answers import is_unit, parse_number, text_key, written_number
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
@@ -20,6 +26,9 @@ from protos.limits import POINTS_MAX, QUIZ_EXPLANATION_CHARACTERS_MAX, QUIZ_QUES
 PICTURE = "\ufffc"
 """Stands for a picture, or anything else in a text that the chat cannot show."""
 GAP = "_____"
+
+type Range = tuple[Fraction, Fraction]
+"""A number and its tolerance."""
 
 
 def import_question(
@@ -64,27 +73,30 @@ def lost_solution(lines: Sequence[Line]) -> Aside:
     return Aside(lines, _("Solutions for graders are left out, so that students do not see them."))
 
 
-def lost_share(percent: str, lines: Sequence[Line]) -> list[Aside]:
-    """What is lost of an answer that earns this share of the points."""
+def with_lost_penalties(read: Imported, lines: Sequence[Line]) -> Imported:
+    """`lines` have negative points. These count only against the other choices of the same answer."""
+    if not lines or read.question is None or (read.question.choose_all and read.question.partial_credit):
+        return read
+    lost = Aside(lines, _("Negative points are left out: a wrong answer gets 0 points here."))
+    return replace(read, losses=[*read.losses, lost])
+
+
+def is_negative(percent: str) -> bool:
     with suppress(ValueError):
-        if float(percent) < 0:
-            return [Aside(lines, _("Negative points are left out: a wrong answer gets 0 points here."))]
-        if 0 < float(percent) < 100:
-            return [Aside(lines, _("An answer that is partly right gets no points here."))]
-    return []
+        return float(percent) < 0
+    return False
 
 
 def _hundredths(points: str) -> int:
-    hundredths = round(100 * decimal_of(points.strip()))
+    hundredths = round(100 * number_of(points.strip()))
     if not 0 <= hundredths <= 100 * POINTS_MAX:
         raise BadValue(phrases.out_of_range(points, 0, POINTS_MAX))
     return hundredths
 
 
-def decimal_of(words: str) -> Decimal:
+def number_of(words: str) -> Fraction:
     """Parses a number or a fraction. Raises BadValue."""
-    above, _slash, below = parse_number(words).partition("/")
-    return Decimal(above) / Decimal(below) if below else Decimal(above)
+    return Fraction(parse_number(words))
 
 
 def other_kind(kind: str) -> BadValue:
@@ -116,7 +128,7 @@ def true_or_false(*, is_true: bool) -> QuizQuestion:
     return choice_key([(_("True"), is_true), (_("False"), not is_true)])
 
 
-def number_key(ranges: Sequence[tuple[Decimal, Decimal]], unit: str = "") -> QuizQuestion:
+def number_key(ranges: Sequence[Range], unit: str = "") -> QuizQuestion:
     """Returns the answer key for pairs of a right number and its tolerance. Raises BadValue unless one range
     contains the others."""
     if not ranges:
@@ -129,24 +141,41 @@ def number_key(ranges: Sequence[tuple[Decimal, Decimal]], unit: str = "") -> Qui
     return QuizQuestion(
         text="",
         points=0,
-        number=_written(number),
-        tolerance=_written(abs(tolerance)) if tolerance else "",
+        number=written_number(number),
+        tolerance=written_number(abs(tolerance)) if tolerance else "",
         unit=unit,
     )
 
 
-def between(low: Decimal, high: Decimal) -> tuple[Decimal, Decimal]:
+def between(low: Fraction, high: Fraction) -> Range:
     """Converts a range to its middle and a tolerance."""
     return (low + high) / 2, (high - low) / 2
 
 
-def _written(number: Decimal) -> str:
-    number = Decimal(f"{number:.18g}").normalize()
-    return parse_number(f"{number:f}" if -7 < number.adjusted() < 12 else f"{number:e}")
+def weighted_choice_key(choices: Sequence[tuple[Fraction, str]], *, choose_all: bool) -> QuizQuestion:
+    """Returns the answer key for choices with their percentages. Raises BadValue."""
+    marked = [(text, percent > 0 if choose_all else percent >= 100) for percent, text in choices]
+    key = choice_key(marked, choose_all=choose_all)
+    if PICTURE in "".join(key.choices):
+        return key  # Choices with pictures may look alike, and the question is left out anyway.
+    return with_choice_credit(key, [percent for percent, _text in choices])
 
 
-def without_wildcards(texts: Sequence[str]) -> list[str]:
+def weighted_text_key(texts: Sequence[tuple[Fraction, str]], *, match_case: bool) -> QuizQuestion:
+    """Returns the answer key for texts with their percentages. Raises BadValue."""
+    key = text_key([text for percent, text in texts if percent >= 100], match_case=match_case)
+    return with_credit(key, [text_credit(text, percent) for percent, text in texts if 0 < percent < 100])
+
+
+def weighted_number_key(ranges: Sequence[tuple[Fraction, Range]], unit: str = "") -> QuizQuestion:
+    """Returns the answer key for ranges with their percentages. Raises BadValue."""
+    key = number_key([each for percent, each in ranges if percent >= 100], unit)
+    credit = [number_credit(number_key([each]), percent) for percent, each in ranges if 0 < percent < 100]
+    return with_credit(key, credit)
+
+
+def without_wildcards(text: str) -> str:
     """In Moodle's short answers, * stands for any text and \\* for a star. Raises BadValue."""
-    if any("*" in text.replace("\\*", "") for text in texts):
+    if "*" in text.replace("\\*", ""):
         raise BadValue(_("Its answer has the wildcard *."))
-    return [without_control_characters(text).replace("\\*", "*") for text in texts]
+    return without_control_characters(text).replace("\\*", "*")

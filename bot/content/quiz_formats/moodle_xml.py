@@ -13,22 +13,24 @@ from bot.content.quiz_formats.accounting import Aside, Imported
 from bot.content.quiz_formats.groups import unused_name
 from bot.content.quiz_formats.html_pictures import QuestionPictures
 from bot.content.quiz_formats.imported import (
-    choice_key,
-    decimal_of,
+    Range,
     essay_key,
     import_question,
+    is_negative,
     lost_feedback,
-    lost_share,
     lost_solution,
-    number_key,
+    number_of,
     other_kind,
     true_or_false,
+    weighted_choice_key,
+    weighted_number_key,
+    weighted_text_key,
+    with_lost_penalties,
     without_wildcards,
 )
 from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml, moodle_text
 from bot.content.quiz_formats.matching import matching_key
 from bot.content.quiz_formats.pictures import Pictures
-from bot.content.quiz_formats.typed_answers import text_key
 from bot.core.i18n import _
 
 _ANSWER_TEXTS = "answer/text"
@@ -91,8 +93,8 @@ def _read_question(question: Element, lines: XmlLines, pictures: Pictures) -> Im
             _("Students are told the first unit, and type a number in it. No unit is graded."),
         ),
     ]
-    for answer in question.findall("answer"):
-        losses += lost_share(answer.get("fraction", ""), lines.within(answer.findall("text")))
+    negative = [each for each in question.findall("answer") if is_negative(each.get("fraction", ""))]
+    penalties = lines.within([text for answer in negative for text in answer.findall("text")])
     read += question.xpath("questiontext/file | answer/file | generalfeedback/file | image | image_base64")
     own, marked = QuestionPictures(pictures), deepcopy(question)
     for part in marked.xpath("questiontext | self::*[@type = 'multichoice']/answer"):
@@ -114,7 +116,7 @@ def _read_question(question: Element, lines: XmlLines, pictures: Pictures) -> Im
         explanation=_text(question.find("generalfeedback")),
         losses=losses,
     )
-    return own.attach(imported)
+    return own.attach(with_lost_penalties(imported, penalties))
 
 
 def _text(element: Element | None) -> str:
@@ -131,27 +133,28 @@ def _plain(element: Element) -> str:
     return str(element.findtext("text", "")).strip()
 
 
+def _range(answer: Element) -> Range:
+    return number_of(_plain(answer)), number_of(answer.findtext("tolerance", "").strip() or "0")
+
+
 def _key(question: Element) -> QuizQuestion:
-    """An answer with a part of the points counts as wrong, unless students choose several."""
     kind, answers = question.get("type", ""), question.findall("answer")
-    shares = {answer: decimal_of(answer.get("fraction") or "0") for answer in answers}
+    shares = {answer: number_of(answer.get("fraction") or "0") for answer in answers}
     right = [answer for answer in answers if shares[answer] >= 100]
+    rewarded = {answer: share for answer, share in shares.items() if share > 0}
     if kind == "multichoice":
         several = question.findtext("single", "").strip() in {"false", "0"}
-        choices = [(_text(each), share > 0 if several else share >= 100) for each, share in shares.items()]
-        return choice_key(choices, choose_all=several)
+        return weighted_choice_key([(shares[each], _text(each)) for each in answers], choose_all=several)
     if kind == "truefalse" and right:
         word = _plain(right[0]).lower()
         return true_or_false(is_true=word == "true" or (word != "false" and right[0] is answers[0]))
     if kind == "shortanswer":
         match_case = question.findtext("usecase", "").strip() in {"1", "true"}
-        return text_key(without_wildcards(list(map(_plain, right))), match_case=match_case)
+        texts = [(share, without_wildcards(_plain(answer))) for answer, share in rewarded.items()]
+        return weighted_text_key(texts, match_case=match_case)
     if kind == "numerical":
-        ranges = [
-            (decimal_of(_plain(answer)), decimal_of(answer.findtext("tolerance", "").strip() or "0"))
-            for answer in right
-        ]
-        return number_key(ranges, question.findtext("units/unit/unit_name", "").strip())
+        ranges = [(share, _range(answer)) for answer, share in rewarded.items()]
+        return weighted_number_key(ranges, question.findtext("units/unit/unit_name", "").strip())
     if kind == "matching":
         pairs = question.findall("subquestion")
         return matching_key([(_text(each), each.findtext("answer/text", "")) for each in pairs])

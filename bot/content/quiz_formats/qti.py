@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
-from decimal import Decimal
+from fractions import Fraction
 from functools import partial
 
 from bot.client import QuizQuestion
@@ -17,16 +17,19 @@ from bot.content.quiz_formats.html_pictures import QuestionPictures
 from bot.content.quiz_formats.imported import (
     GAP,
     PICTURE,
+    Range,
     between,
     choice_key,
-    decimal_of,
     essay_key,
     import_question,
     lost_feedback,
-    lost_share,
-    number_key,
+    number_of,
     opinion_key,
     other_kind,
+    weighted_choice_key,
+    weighted_number_key,
+    weighted_text_key,
+    with_lost_penalties,
 )
 from bot.content.quiz_formats.markup import Element, XmlLines, html_text, inner_xml
 from bot.content.quiz_formats.matching import matching_key
@@ -41,6 +44,12 @@ _WITH_GAPS = ("fill_in_multiple_blanks", "multiple_dropdowns")
 """These kinds of questions are read only if they have a single gap."""
 _SCORES = ".//respcondition/setvar[1][. > 0][not(@action = 'Subtract' or @varname = 'Respondus_Incorrect')]"
 """Selects the score of each condition that gives points. Respondus also counts wrong pairs."""
+_ADDED = (
+    ".//respcondition/setvar[1][@action = 'Add' or @action = 'Subtract']"
+    "[not(@varname = 'Respondus_Incorrect')]"
+)
+_NEGATIVE = ".//respcondition/setvar[. < 0 or (@action = 'Subtract' and . > 0)]"
+_ASKED_FOR = ".//varequal[not(ancestor::not)]"
 _POINTS = ("points_possible", "cc_weighting", "respondusapi_qpoints")
 _READ = "presentation//material | resprocessing | itemfeedback[@ident='general_fb']//material"
 _SETTINGS = ".//qtimetadata | .//selection_ordering | .//qticomment | assessment/duration"
@@ -137,20 +146,9 @@ def _read_item(
         title=re.sub(r"^(Question|Frage) ?\d*$", "", item.get("title", "")),
         points=points,
         explanation=_text(item.xpath("itemfeedback[@ident='general_fb']//material")),
-        losses=_losses(item, "opinion" if is_opinion else kind, lines),
+        losses=[lost_feedback(lines.within(item.xpath("itemfeedback[not(@ident = 'general_fb')]")))],
     )
-    return own.attach(imported)
-
-
-def _losses(item: Element, kind: str, lines: XmlLines) -> list[Aside]:
-    scores = item.xpath(_SCORES)
-    is_partial = kind == "multiple_answers" or len({score.text for score in scores}) > 1
-    negative = item.xpath(".//respcondition/setvar[. < 0 or (@action = 'Subtract' and . > 0)]")
-    return [
-        *lost_share("50", lines.within(scores if is_partial and kind not in {"matching", "opinion"} else ())),
-        *lost_share("-50", lines.within(negative)),
-        lost_feedback(lines.within(item.xpath("itemfeedback[not(@ident = 'general_fb')]"))),
-    ]
+    return own.attach(with_lost_penalties(imported, lines.within(item.xpath(_NEGATIVE))))
 
 
 def _question_text(item: Element, kind: str) -> str:
@@ -192,27 +190,50 @@ def _key_of_response(item: Element, kind: str, *, is_opinion: bool) -> QuizQuest
     if responses[0].get("rcardinality") == "Ordered":
         raise other_kind("ordering")
     choose_all = kind == "multiple_answers" or responses[0].get("rcardinality") == "Multiple"
-    conditions = _rewarded(item, choose_all=choose_all)
+    conditions = _rewarded(item)
     values = [
-        (equal.text or "").strip()
-        for condition in conditions
-        for equal in condition.xpath(".//varequal[not(ancestor::not)]")
+        (percent, (equal.text or "").strip())
+        for percent, condition in conditions
+        for equal in condition.xpath(_ASKED_FOR)
     ]
     if kind == "numerical" or item.xpath(".//render_fib[@fibtype='Decimal' or @fibtype='Integer']"):
-        return number_key([each for condition in conditions for each in _ranges(condition)])
+        return weighted_number_key(
+            [(percent, each) for percent, rule in conditions for each in _ranges(rule)]
+        )
     if responses[0].tag != "response_lid":
-        return text_key(values, match_case=bool(item.xpath(".//respcondition//varequal[@case='Yes']")))
-    right = set(values)
-    choices = [
-        (_text(label.findall(".//material")), label.get("ident") in right)
-        for label in responses[0].iter("response_label")
-    ]
-    texts = [text for text, _is_right in choices]
+        return weighted_text_key(
+            values, match_case=bool(item.xpath(".//respcondition//varequal[@case='Yes']"))
+        )
+    labels = list(responses[0].iter("response_label"))
+    idents = [label.get("ident", "") for label in labels]
+    texts = [_text(label.findall(".//material")) for label in labels]
     if kind == "fill_in_multiple_blanks":
         return text_key(texts)
     if is_opinion:
         return opinion_key(texts, choose_all=choose_all)
-    return choice_key(choices, choose_all=choose_all)
+    best = {value: percent for percent, value in sorted(values)}
+    percents = [best.get(ident, Fraction()) for ident in idents]
+    if choose_all and (added := _added_percents(item, idents)):
+        percents = added
+    elif choose_all:
+        right = [percent == 100 for percent in percents]
+        if kind != "multiple_answers" or not any(right):
+            return choice_key(list(zip(texts, right, strict=True)), choose_all=True)
+        # Canvas gives each right choice its share, and takes as much for each wrong one.
+        percents = [Fraction(100 if each else -100, sum(right)) for each in right]
+    return weighted_choice_key(list(zip(percents, texts, strict=True)), choose_all=choose_all)
+
+
+def _added_percents(item: Element, idents: Sequence[str]) -> list[Fraction]:
+    """Returns what each choice adds to the score. Empty if only whole answers get points."""
+    points = dict.fromkeys(idents, Fraction())
+    for score in item.xpath(_ADDED):
+        asked = [(each.text or "").strip() for each in score.getparent().xpath(_ASKED_FOR)]
+        sign = -1 if score.get("action") == "Subtract" else 1
+        if len(asked) == 1 and asked[0] in points:
+            points[asked[0]] += sign * number_of(score.text or "0")
+    most = sum(each for each in points.values() if each > 0)
+    return [max(Fraction(-100), 100 * points[ident] / most) for ident in idents] if most else []
 
 
 def _pairs(item: Element) -> list[tuple[str, str]]:
@@ -232,22 +253,18 @@ def _pairs(item: Element) -> list[tuple[str, str]]:
     return pairs
 
 
-def _rewarded(item: Element, *, choose_all: bool) -> list[Element]:
-    """The conditions that give the most points and, if students choose several, all that add points."""
-    scores = {score: decimal_of(score.text or "0") for score in item.xpath(_SCORES)}
+def _rewarded(item: Element) -> list[tuple[Fraction, Element]]:
+    """Returns the conditions that give points, each with its percentage of the highest score."""
+    scores = {score: number_of(score.text or "0") for score in item.xpath(_SCORES)}
     most = max(scores.values(), default=0)
-    return [
-        score.getparent()
-        for score, points in scores.items()
-        if points == most or (choose_all and score.get("action") == "Add")
-    ]
+    return [(100 * points / most, score.getparent()) for score, points in scores.items() if points]
 
 
-def _ranges(condition: Element) -> list[tuple[Decimal, Decimal]]:
+def _ranges(condition: Element) -> list[Range]:
     low, high, exact = (
-        [decimal_of(limit.text or "") for limit in condition.iter(*tags)]
+        [number_of(limit.text or "") for limit in condition.iter(*tags)]
         for tags in (("vargte", "vargt"), ("varlte", "varlt"), ("varequal",))
     )
     if len(low) != len(high):
         raise BadValue(_("It has several right numbers."))
-    return [*map(between, low, high, strict=False), *((number, Decimal(0)) for number in exact)]
+    return [*map(between, low, high, strict=False), *((number, Fraction()) for number in exact)]

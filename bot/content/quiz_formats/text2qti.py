@@ -16,11 +16,11 @@ from bot.content.quiz_formats.accounting import Aside, Imported, Line, Reading, 
 from bot.content.quiz_formats.imported import (
     between,
     choice_key,
-    decimal_of,
     essay_key,
     import_question,
     lost_solution,
     number_key,
+    number_of,
     other_kind,
 )
 from bot.content.quiz_formats.markdown import looks_like_code
@@ -172,7 +172,7 @@ def _number_key(words: str) -> QuizQuestion:
     """Raises BadValue."""
     words = re.sub(r"(?<=\d)_(?=\d)", "", words)
     if limits := _RANGE.fullmatch(words):
-        return number_key([between(decimal_of(limits[1].strip()), decimal_of(limits[2].strip()))])
+        return number_key([between(number_of(limits[1].strip()), number_of(limits[2].strip()))])
     if words.startswith("["):
         raise BadValue(_("Write a range as [1.5, 2.5]."))
     return parse_key([words])

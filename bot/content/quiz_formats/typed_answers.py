@@ -7,12 +7,15 @@ import unicodedata
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from decimal import Decimal
+from fractions import Fraction
 
 from bot.client import QuizQuestion
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _, decimal
 from protos.limits import QUIZ_NUMBER, QUIZ_TEXT_CHARACTERS_MAX, QUIZ_TEXTS_MAX, QUIZ_UNIT_CHARACTERS_MAX
+from protos.shared.answer_keys import is_finite_decimal
 from protos.shared.numbers import AmbiguousNumber, split_number
 
 _UNIT = re.compile(r"(?:[^\W\d_]|[%‰°€$£¥]|1?/[^\W\d])(?!.* \d)[^±=+`\"]*")
@@ -41,6 +44,14 @@ def parse_number(words: str, unit: str = "", thousands_marks: str = ",") -> str:
     if unit and _UNIT.fullmatch(rest):
         raise BadValue(_("Type a number in {unit}.", unit=unit))
     raise _no_number(words)
+
+
+def written_number(number: Fraction) -> str:
+    """Writes a number as the nodes accept it. Raises BadValue."""
+    if not is_finite_decimal(number):
+        return parse_number(str(number))
+    digits = Decimal(f"{number:.18g}").normalize()
+    return parse_number(f"{digits:f}" if -7 < digits.adjusted() < 12 else f"{digits:e}")
 
 
 def _no_number(words: str) -> BadValue:

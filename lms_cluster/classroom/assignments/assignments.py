@@ -108,6 +108,7 @@ NEW_CONTENT_FIELDS = {
     "QuizQuestion.group": 13,
     "QuizQuestion.pictures": 13,
     "QuizQuestion.fixed_choices": 13,
+    "QuizQuestion.partial_credit": 16,
     "NewQuiz.groups": 13,
     "NewQuiz.settings": 13,
     "NewAssignment.awaited_week_id": 14,

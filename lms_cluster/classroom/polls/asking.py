@@ -23,6 +23,7 @@ from lms_cluster.classroom.polls.registers import (
 )
 from lms_cluster.classroom.quiz_content.quiz_questions import check_question, has_right_answer, quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
+from lms_cluster.classroom.rules_versions import SCORED_AS_ANSWERED_VERSION
 from lms_cluster.classroom.section_members import SectionNames
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.classroom.validation import Fields
@@ -72,6 +73,8 @@ def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
         poll = Poll(content=question.SerializeToString(deterministic=True))
     fields.done()
     poll.revision = context.index
+    if context.version >= SCORED_AS_ANSWERED_VERSION:
+        poll.marking_rules = context.version
     if data.in_group:
         poll.closes_ms, poll.shows_answer = context.now_ms + OPEN_IN_GROUP_MS, True
         poll.save()

@@ -11,7 +11,6 @@ from peewee import fn
 from lms_cluster.classroom.polls.lectures import ANSWERED, POLLS, PRESENCE
 from lms_cluster.classroom.polls.section_moves import SectionMoves
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer, is_right
-from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from protos import lms_pb2 as lms
 from storage.state.models.attempts import Attempt, Entry
 from storage.state.models.polls import Attendance, Lecture, Poll
@@ -79,6 +78,6 @@ def _right_answers(polls: dict[int, Poll]) -> Counter[tuple[str, int | None]]:
     voters = grouped(((number, answer), student) for number, answer, student in rows)
     right = Counter[tuple[str, int | None]]()
     for (number, answer), students in voters.items():
-        if is_right(polls[number].question, answer, ATTEMPTS_VERSION):
+        if is_right(polls[number].question, answer, polls[number].marking_rules):
             right.update((student, polls[number].lecture_id) for student in students)
     return right

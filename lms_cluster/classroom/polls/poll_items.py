@@ -20,7 +20,6 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     is_right,
     without_right_answers,
 )
-from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -131,7 +130,9 @@ def poll_item(row: Poll, reader: Principal | None, now_ms: int) -> lms.Item:
 def _own_vote(row: Poll, lecture: Lecture | None, student: str) -> lms.OwnVote:
     own = lms.OwnVote()
     if given := vote_of(row, student):
-        own.answer.CopyFrom(answer_message(0, row.question, given, ATTEMPTS_VERSION, graded=row.shows_answer))
+        own.answer.CopyFrom(
+            answer_message(0, row.question, given, row.marking_rules, graded=row.shows_answer)
+        )
     if lecture:
         seat = seat_of(lecture, student) or Seat()
         own.present = seat.presence == lms.PRESENCE_PRESENT
@@ -147,7 +148,7 @@ def _bars(row: Poll) -> list[lms.PollBar]:
     else:
         both = votes + earlier
         frequent = sorted(both, key=lambda each: (-both[each], each))[:TYPED_BARS_MAX]
-        shown = [(each, each, is_right(question, each, ATTEMPTS_VERSION)) for each in frequent]
+        shown = [(each, each, is_right(question, each, row.marking_rules)) for each in frequent]
     return [
         lms.PollBar(
             answer=answer, votes=votes[key], earlier_votes=earlier[key], right=right and row.shows_answer

@@ -10,6 +10,7 @@ from functools import cache
 
 from peewee import Case
 
+from lms_cluster.classroom.quiz_content.corrections import is_correction
 from lms_cluster.classroom.quiz_content.pictures import asked_in
 from lms_cluster.classroom.quiz_content.quiz_questions import (
     NO_CHOICE,
@@ -18,7 +19,11 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     is_graded_by_staff,
     stored_choices,
 )
-from lms_cluster.classroom.rules_versions import LINE_BREAKS_VERSION, NAMED_QUESTION_VERSION
+from lms_cluster.classroom.rules_versions import (
+    LINE_BREAKS_VERSION,
+    NAMED_QUESTION_VERSION,
+    SCORED_AS_ANSWERED_VERSION,
+)
 from lms_cluster.errors import LmsError, invalid_field
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment
@@ -59,6 +64,8 @@ def move_answers(
     if not QuizAnswer.select().where(of_quiz).exists():
         return before
     moves = moves_between(before, after, version)
+    if version >= SCORED_AS_ANSWERED_VERSION:
+        _require_corrections(assignment, before, after, moves)
     shuffled = [old for old, move in enumerate(moves) if move.is_shuffled]
     if shuffled:
         new_answer = cache(lambda old, answer: stored_choices(moves[old].of_answer(chosen(answer))))
@@ -73,6 +80,22 @@ def move_answers(
         moved.where(of_quiz & QuizAnswer.question.in_(list(places))).execute()
     ordered = sorted(zip(moves, before.questions, strict=True), key=lambda each: each[0].question)
     return lms.NewQuiz(questions=[_moved(question, move) for move, question in ordered], groups=before.groups)
+
+
+def _require_corrections(
+    assignment: Assignment, before: lms.NewQuiz, after: lms.NewQuiz, moves: Sequence[Move]
+) -> None:
+    """Raises LmsError INVALID_FIELD if a question is replaced that has an answer, or that a finished attempt
+    may have left open."""
+    replaced = {
+        old: move.question
+        for old, move in enumerate(moves)
+        if not is_correction(_moved(before.questions[old], move), after.questions[move.question])
+    }
+    answers = QuizAnswer.select().where(QuizAnswer.assignment == assignment.number)
+    for old, new in replaced.items():
+        if answers.where((QuizAnswer.question == old) | QuizAnswer.submission.is_null(False)).exists():
+            raise invalid_field("quiz", "QUIZ_QUESTION_REPLACED", number=new + 1)
 
 
 def moves_between(before: lms.NewQuiz, after: lms.NewQuiz, version: int) -> list[Move]:

@@ -3,16 +3,23 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from fractions import Fraction
 
 from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.points import hundredths_of, points_text
+from lms_cluster.classroom.quiz_content.partial_credit import (
+    check_credit,
+    percent_for_choices,
+    percent_for_typed,
+)
 from lms_cluster.classroom.quiz_content.pictures import keep_pictures
 from lms_cluster.classroom.quiz_content.question_groups import check_groups, one_attempt, quiz_maximum
 from lms_cluster.classroom.quiz_content.typed_answers import (
     is_number,
+    is_right_number,
     is_right_text,
     is_tolerance,
     stored_number,
@@ -41,7 +48,6 @@ from protos.limits import (
     QUIZ_UNIT_CHARACTERS_MAX,
     essay_characters_max,
 )
-from protos.shared.answer_keys import is_right_number
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import Quiz, QuizAnswer
@@ -91,6 +97,8 @@ def check_question(field: str, question: lms.QuizQuestion, fields: Fields, versi
         if question.tolerance and not is_tolerance(question.tolerance, version):
             fields.wrong(f"{field}.tolerance", "QUIZ_NUMBER")
         fields.line(f"{field}.unit", question.unit, QUIZ_UNIT_CHARACTERS_MAX, optional=True)
+    if question.partial_credit:
+        check_credit(field, question, fields, version)
 
 
 def _check_choices(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:
@@ -248,16 +256,25 @@ def is_right(question: lms.QuizQuestion, answer: str, rules: int) -> bool:
         return answer == stored_choices(question.right)
     if question.choices:
         return int(answer) in question.right
-    return (
-        is_right_text(question, answer, rules) if question.short_text else is_right_number(question, answer)
-    )
+    return (is_right_text if question.short_text else is_right_number)(question, answer, rules)
 
 
 def points_for(question: lms.QuizQuestion, answer: str, rules: int) -> int:
-    """Returns the automatic points in hundredths: all or 0, except for a matching question."""
+    """Returns the automatic points in hundredths."""
     if question.items:
         return hundredths_of(question) * sum(right_pairs(question, answer)) // len(question.items)
-    return hundredths_of(question) if question.opinion or is_right(question, answer, rules) else 0
+    if question.opinion or is_right(question, answer, rules):
+        return hundredths_of(question)
+    return (hundredths_of(question) * partial_percent(question, answer, rules) + 50) // 100
+
+
+def partial_percent(question: lms.QuizQuestion, answer: str, rules: int) -> Fraction:
+    """Returns the credit for an answer that is not right."""
+    if not question.partial_credit:
+        return Fraction()
+    if question.choices:
+        return percent_for_choices(question, chosen(answer))
+    return percent_for_typed(question, answer, rules)
 
 
 def right_pairs(question: lms.QuizQuestion, answer: str) -> list[bool]:
@@ -277,19 +294,25 @@ def answer_key(quiz: lms.NewQuiz) -> list[tuple[object, ...]]:
             list(each.texts),
             each.match_case,
             each.opinion,
+            _credit_key(each),
         )
         for each in quiz.questions
     ]
+
+
+def _credit_key(question: lms.QuizQuestion) -> list[object]:
+    return [list(question.choices), list(question.partial_credit)] if question.partial_credit else []
 
 
 def answer_message(
     place: int, question: lms.QuizQuestion, answer: str, rules: int, *, graded: bool
 ) -> lms.QuizAnswer:
     right = is_right(question, answer, rules) if graded and has_right_answer(question) else None
+    percent = round(partial_percent(question, answer, rules)) if right is False else 0
     if question.short_text or question.essay:
-        return lms.QuizAnswer(question=place, text=answer, right=right)
+        return lms.QuizAnswer(question=place, text=answer, right=right, percent=percent)
     if not question.choices:
-        return lms.QuizAnswer(question=place, number=answer, right=right)
+        return lms.QuizAnswer(question=place, number=answer, right=right, percent=percent)
     pairs = sum(right_pairs(question, answer)) if graded and question.items else 0
     return lms.QuizAnswer(
         question=place,
@@ -297,6 +320,7 @@ def answer_message(
         open_items=[item for item, choice in enumerate(chosen(answer)) if choice == NO_CHOICE],
         right=right,
         right_pairs=pairs,
+        percent=percent,
     )
 
 

@@ -5,7 +5,11 @@ from __future__ import annotations
 import re
 from decimal import Decimal
 
-from lms_cluster.classroom.rules_versions import EXACT_LETTERS_VERSION, TYPED_ANSWERS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    EXACT_LETTERS_VERSION,
+    SCORED_AS_ANSWERED_VERSION,
+    TYPED_ANSWERS_VERSION,
+)
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_NUMBER
 from protos.shared import answer_keys
@@ -25,6 +29,10 @@ def is_tolerance(tolerance: str, version: int) -> bool:
 def stored_number(number: str) -> str:
     # Adding 0 removes the sign of a negative zero.
     return f"{(Decimal(number) + 0).normalize():f}" if _DECIMAL.fullmatch(number) else number
+
+
+def is_right_number(question: lms.QuizQuestion, answer: str, version: int) -> bool:
+    return answer_keys.is_right_number(question, answer, may_be_rounded=version >= SCORED_AS_ANSWERED_VERSION)
 
 
 def is_right_text(question: lms.QuizQuestion, answer: str, version: int) -> bool:

@@ -100,6 +100,8 @@ class Poll(BaseModel):
     """The number of the prepared poll that it was opened from, or 0."""
     is_graded = since(13, BooleanField(default=False))
     """Students were told that a right answer counts."""
+    marking_rules = since(15, IntegerField(default=13))
+    """The version of the rules by which its votes are marked. 13 before rules 16."""
 
     class Meta:
         since = 12

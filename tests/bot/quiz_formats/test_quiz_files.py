@@ -159,7 +159,8 @@ def zipped(files: dict[str, str]) -> bytes:
 )
 def test_each_format_is_read_and_names_what_is_left_out(name: str, content: bytes, count: int) -> None:
     read = read_quiz_file(name, content)
-    assert read.questions == (ONE, ALL, TEXT, NUMBER)[:count]
+    without_credit = tuple(replace(each, partial_credit=()) for each in read.questions)
+    assert without_credit == (ONE, ALL, TEXT, NUMBER)[:count]
     (remark,) = read.left_out
     assert "(“Discuss.”)" in remark
     assert parse_questions(source(read.questions)) == read.questions
@@ -251,14 +252,18 @@ def qti(items: str) -> ReadQuiz:
     return read_quiz_file("bank.xml", f"<questestinterop>{items}</questestinterop>".encode())
 
 
-@pytest.mark.parametrize(("cardinality", "right"), [("Multiple", (0, 2)), ("Single", (2,))])
-def test_choices_with_unequal_scores_in_qti(cardinality: str, right: tuple[int, ...]) -> None:
+@pytest.mark.parametrize(
+    ("cardinality", "right", "percents"), [("Multiple", (0, 2), ["40", "60"]), ("Single", (2,), ["200/3"])]
+)
+def test_choices_with_unequal_scores_in_qti(
+    cardinality: str, right: tuple[int, ...], percents: list[str]
+) -> None:
     scored = item(ALL, "<varequal>c2</varequal>", cardinality).replace(
         "<setvar>100", "<setvar action='Add'>60"
     )
     read = qti(scored.replace("</conditionvar>", "</conditionvar><setvar action='Add'>40</setvar>", 1))
     assert read.questions[0].right == right
-    assert "partly right" in read.remarks[0]
+    assert [each.percent for each in read.questions[0].partial_credit] == percents
 
 
 @pytest.mark.parametrize(("text", "shown"), [("Who is it?", "Who is it?\nleader"), ("A [leader]", "A _____")])
@@ -385,8 +390,6 @@ def test_what_a_question_loses_is_named() -> None:
     bank = f"{GIFT}\nA tree? {{T####<img src='tree.png'>}}"
     assert read_quiz_file("bank.gift", bank.encode()).remarks == (
         "Line 3: The feedback on single answers is left out.",
-        "Lines 6, 8, 13: An answer that is partly right gets no points here.",
-        "Line 7: Negative points are left out: a wrong answer gets 0 points here.",
         "Line 17: The explanation is shortened, or lacks a picture.",
     )
 

@@ -16,8 +16,9 @@ CLASSROOM = "lms_cluster.classroom"
 REVIEWED = {
     # The least common multiple of integers is exact.
     f"{CLASSROOM}.polls.attendance_credit.records_at": {"math.lcm"},
-    # This divides Fractions.
+    # These divide Fractions.
     "protos.shared.answer_keys.is_right_number": {"float"},
+    "protos.shared.answer_keys._is_rounded": {"float"},
     # Single operations on floats, which IEEE 754 defines exactly. None of them passes floats to `sum`, which
     # rounds differently since Python 3.12.
     f"{CLASSROOM}.materials.reextraction.Letters": {"float"},

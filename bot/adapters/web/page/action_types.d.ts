@@ -448,12 +448,14 @@ export interface EditedAnswer {
   text: string;
   right: boolean;
   item: string;
+  percent: string;
 }
 
 export interface EditedAnswerData {
   text: string;
   right: boolean;
   item: string;
+  percent?: string;
 }
 
 export interface EditedGroup {
@@ -493,6 +495,7 @@ export interface EditedQuestion {
   explanation: string;
   group: string;
   pictures: EditedPicture[];
+  hasCredit: boolean;
 }
 
 export interface EditedQuestionData {
@@ -508,6 +511,7 @@ export interface EditedQuestionData {
   explanation: string;
   group: string;
   pictures: EditedPictureData[];
+  hasCredit?: boolean;
 }
 
 export interface EditedQuiz {
@@ -1118,6 +1122,7 @@ export interface QuizAnswer {
   late: boolean;
   revision: number;
   openItems: number[];
+  percent: number;
 }
 
 export interface QuizEdits {

@@ -107,7 +107,7 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     await expect(editor.place).to_contain_text("One plus one?")
     await grace.check_screen("editor-colleague")
     await editor.press("Keep my edits")
-    await other.say("/changequiz Sums\nTwo plus two?\n* five\n- four\n\nOne plus one?\n= 2")
+    await other.say("/changequiz Sums\nTwo adn two?\n* five\n- four\n\nOne plus one?\n= 2")
     await other.press("Confirm")
     await editor.press("Continue", "your edits would replace theirs")
     await editor.press("Keep my edits")
@@ -116,6 +116,28 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     stored = (await other.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]["questions"]
     assert [each["text"] for each in stored] == ["Two and two?", "One plus one?"]
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
+
+
+async def test_partial_credit_is_edited_and_shown_to_the_student(site) -> None:
+    other, ada = await site.other("grace"), await site.other("ada")
+    birds = "Which birds wade?\n[credit: 50%, 50%, -50%]\n[x] heron\n[x] stork\n[ ] swift"
+    await other.say(f"/newquiz Birds +7d practice=yes\n{birds}")
+    await other.press("Confirm")
+    for line in ("/quiz Birds", "a"):
+        await ada.say(line)
+    grace = await site.open("grace", fragment="#changequiz/A1", **PHONE)
+    editor = Editor(grace)
+    await editor.press("Question 1")
+    await editor.field("Percent of the points for answer 1").fill("-75")
+    await editor.press("Continue", "Give each right choice up to 100%")
+    await editor.field("Percent of the points for answer 1").fill("75")
+    await editor.field("Percent of the points for answer 2").fill("25")
+    await grace.check_screen("editor-credit")
+    await editor.press("Continue", "0.5 / 1 → 0.75 / 1")
+    await expect(editor.place).to_contain_text("✓ heron (75%)")
+    await editor.press("Save the changes", "Statistics")
+    student = await site.open("ada")
+    await student.say("/quiz Birds", "75% of the points")
 
 
 async def test_a_closed_question_shows_its_formula_and_keeps_its_prices(site) -> None:

@@ -174,18 +174,20 @@ def test_the_place_of_a_sorted_choice_does_not_say_which_one_it_was(course):
     take(course, [0, 1])
     both = like(before, choices=["Hund", "Katze"], right=[1, 0])
     assert "one at a time" in str(course.refused("grace", change_assignment=changed(both)))
-    course.accepted("grace", change_assignment=changed(like(before, choices=["Hund", "cat"], right=[1, 0])))
-    course.accepted("grace", change_assignment=changed(both, version=1))
+    one = like(before, choices=["Hund", "cat"], right=[1, 0])
+    assert "must not replace" in str(course.refused("grace", change_assignment=changed(one)))
+    course.accepted("grace", change_assignment=changed(one), version=15)
+    course.accepted("grace", change_assignment=changed(both, version=1), version=15)
     assert (list(seen(course).answers[0].choices), points(course)) == ([1, 0], [3])
 
 
 def test_pairs_stay_together_when_items_move_and_a_choice_is_reworded(course):
     course.accepted("grace", create_assignment=quiz(PAIRS))
     take(course, [1, 3, 2])
-    items, choices = ["client", "leader", "follower"], ["asks", "elects", "leads", "sleeps"]
-    after = like(PAIRS, items=items, choices=choices, right=[0, 2, 1])
+    items, choices = ["client", "leader", "follower"], ["Votes", "asks", "leads", "sleeps"]
+    after = like(PAIRS, items=items, choices=choices, right=[1, 2, 0])
     course.accepted("grace", change_assignment=changed(after))
-    assert (list(seen(course).answers[0].choices), points(course)) == ([3, 2, 1], [2])
+    assert (list(seen(course).answers[0].choices), points(course)) == ([3, 2, 0], [2])
 
 
 @pytest.mark.parametrize(

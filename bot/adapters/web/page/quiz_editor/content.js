@@ -5,7 +5,7 @@ import { randomId } from "../api.js";
 /** @import { EditedQuiz } from "../action_types.js" */
 /** @import { Content, Draft, Question } from "./drafts.js" */
 
-export const NO_ANSWER = { text: "", right: false, item: "" };
+export const NO_ANSWER = { text: "", right: false, item: "", percent: "" };
 
 /** @type {(one: unknown, other: unknown) => boolean} */
 export const isSame = (one, other) => JSON.stringify(one) === JSON.stringify(other);
@@ -32,6 +32,7 @@ export function newQuestion(previous) {
     explanation: "",
     group: "",
     pictures: [],
+    hasCredit: false,
   };
 }
 

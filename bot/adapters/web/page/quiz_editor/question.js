@@ -65,7 +65,7 @@ export function QuestionFields(props) {
             <${Field} ...${bound("unit")} label=${_("Unit")} hint=${_("Students are told the unit.")} />
           </div>`
       }
-      ${kind !== "number" && kind !== "essay" && html`<${Answers} ...${props} />`}
+      ${(kind !== "number" || question.hasCredit) && kind !== "essay" && html`<${Answers} ...${props} />`}
       ${kind === "text" && html`<${Tick} ...${bound("matchCase")} label=${_("Capitals matter")} />`}
       ${hasChoices && settings.shuffleChoices && html`<${Tick} ...${bound("fixedChoices")} label=${_("Keep these choices in their order")} />`}
       <${Field} ...${bound("explanation")} kind="text" label=${_("Explanation")} hint=${_("Students see it with the right answer.")} />
@@ -77,15 +77,17 @@ export function QuestionFields(props) {
  * The choices, the right texts, or the pairs.
  * @param {Props} props
  */
-function Answers({ editing, question: { key, kind, answers } }) {
+function Answers({ editing, question: { key, kind, answers, hasCredit } }) {
   const isMarked = kind === "one" || kind === "several";
+  const hasPercents = hasCredit && (isMarked || kind === "text" || kind === "number");
   const { textsMax, choicesMax } = editing.stored;
   const most = kind === "text" ? textsMax : kind === "matching" ? 2 * choicesMax : choicesMax;
   /** @type {Record<string, string>} */
   const hints = {
     one: _("Tick the right one. If you tick several, each of them counts."),
     several: _("Tick all right ones."),
-    text: _("Each of these texts is right."),
+    text: hasPercents ? _("A text without a percentage is right.") : _("Each of these texts is right."),
+    number: _("These numbers earn a part of the points. For example 9.8 ± 0.1."),
     matching: _(
       "Write each item on the left, and its answer on the right. An answer without an item fits none.",
     ),
@@ -126,6 +128,14 @@ function Answers({ editing, question: { key, kind, answers } }) {
         }
         ${kind === "matching" && input("item", _("Item {number}", { number }))}
         ${input("text", _("Answer {number}", { number }))}
+        ${
+          hasPercents &&
+          html`<label class="answer-percent">
+            <input class="input" value=${answer.percent} aria-label=${_("Percent of the points for answer {number}", { number })}
+              placeholder=${kind === "text" || (kind === "one" && answer.right) ? "100" : "0"}
+              onInput=${(/** @type {Typed} */ { target }) => change({ percent: target.value })} />%
+          </label>`
+        }
         <${IconButton} name="close" label=${_("Remove answer {number}", { number })}
           onClick=${() =>
             setRows(

@@ -1,0 +1,95 @@
+"""Tells the correction of a question from its replacement. Only a correction may keep the answers.
+
+An editor lets people overwrite a question in its place, and files have no ids, so the content decides.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from fractions import Fraction
+
+from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer
+from protos import lms_pb2 as lms
+from protos.shared import fixed_unicode
+from protos.shared.answer_keys import is_right_number, is_right_text
+
+_MARKUP = fixed_unicode.Pattern(r"[`$]|\*\*(?!\d)|[.,;:?!]+(?=[ \t\n]|$)")
+_WORD = fixed_unicode.Pattern(r"\w+|[^ \t\n]")
+_TYPO_LETTERS_MIN = 3
+"""A shorter word with another letter is another word."""
+
+
+def is_correction(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
+    """`seen` has its choices and items in the order of `new`. One other letter can ask for another answer, as
+    in "alkane" and "alkene". So a question that gets another key can only lose slips of the keyboard."""
+    options = [*zip(seen.choices, new.choices, strict=True), *zip(seen.items, new.items, strict=True)]
+    if _shares_right_answer(seen, new):
+        has_same_options = all(_differs_by_typos(*pair, only_slips=False) for pair in options)
+        return has_same_options and _is_reworded(seen, new)
+    has_same_pictures = [each.sha256 for each in seen.pictures] == [each.sha256 for each in new.pictures]
+    texts = [(seen.text, new.text), *options]
+    return has_same_pictures and all(_differs_by_typos(*pair, only_slips=True) for pair in texts)
+
+
+def _shares_right_answer(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
+    if not (has_right_answer(seen) and has_right_answer(new)):
+        return True
+    if seen.items or seen.choose_all:
+        return list(seen.right) == list(new.right)
+    if seen.choices:
+        return not set(seen.right).isdisjoint(new.right)
+    if seen.short_text:
+        return any(is_right_text(new, text) for text in seen.texts)
+    return is_right_number(new, seen.number) or is_right_number(seen, new.number)
+
+
+def _is_reworded(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
+    """Whether one text has enough of the other's words. The less the key says about a question, the more."""
+    if _differs_by_typos(seen.text, new.text, only_slips=False):
+        return True
+    if not has_right_answer(seen):
+        needed = Fraction(1)
+    elif len(seen.choices) == 2 and all(len(_words(each)) == 1 for each in seen.choices):
+        needed = Fraction(2, 3)  # as with true and false
+    else:
+        needed = Fraction(1, 2)
+    before, after = _words(seen.text), _words(new.text)
+    return max(_share_found(before, after), _share_found(after, before)) >= needed
+
+
+def _share_found(words: Sequence[str], others: Sequence[str]) -> Fraction:
+    """Returns the share of `words`, by their letters, that `others` has too, apart from typos."""
+    known = {spelling for word in others for spelling in _spellings(word)}
+    found = sum(len(word) for word in words if not known.isdisjoint(_spellings(word)))
+    return Fraction(found, sum(map(len, words)) or 1)
+
+
+def _differs_by_typos(before: str, after: str, *, only_slips: bool) -> bool:
+    """Capitals, spaces, markup and the punctuation of sentences do not count."""
+    if before == after:
+        return True
+    old, new = _words(before), _words(after)
+    if "".join(old) == "".join(new):
+        return True
+    return len(old) == len(new) and all(
+        _is_typo(*pair, only_slips=only_slips) for pair in zip(old, new, strict=True)
+    )
+
+
+def _is_typo(old: str, new: str, *, only_slips: bool) -> bool:
+    """A slip is a missing, surplus or misplaced letter. Other typos have a wrong letter."""
+    is_slip = len(old) != len(new) or sorted(old) == sorted(new)
+    return (is_slip or not only_slips) and not _spellings(old).isdisjoint(_spellings(new))
+
+
+def _spellings(word: str) -> set[str]:
+    """Returns the word, also without each letter after the first. Words that differ by a typo share one."""
+    if len(word) < _TYPO_LETTERS_MIN or not fixed_unicode.isalpha(word):
+        return {word}
+    return {word, *(word[:at] + word[at + 1 :] for at in range(1, len(word)))}
+
+
+def _words(text: str) -> list[str]:
+    """Returns the words and numbers in lower case, and each other sign."""
+    folded = fixed_unicode.casefold(fixed_unicode.normalize("NFC", text))
+    return _WORD.findall(_MARKUP.sub(lambda _markup: "", folded))
