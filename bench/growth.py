@@ -91,7 +91,7 @@ WRITES = {
         '/copyassignment A1 "Elections, part 2" in 3 days',
         "/changeassignment A6 due in 3 days",
         "/withdrawassignment A7",
-        "/weights Homework 40: A1-A4; Exam 60: A5",
+        "/weights Homework 40: A1-A4; Exam 60: A5 others=none",
         "/answer Q3 A term has at most one leader.",
         "/rephrase Q4 part -> section",
         "/announce The lecture starts at 10:15.",

@@ -912,21 +912,25 @@ class _WhyNoTotalEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_WhyNoTotal
     DESCRIPTOR: _descriptor.EnumDescriptor
     WHY_NO_TOTAL_UNSPECIFIED: _WhyNoTotal.ValueType  # 0
     WHY_NO_TOTAL_UNGROUPED: _WhyNoTotal.ValueType  # 1
-    """There is a score that would count if its assignment were in a group."""
+    """The scores are for work that does not count."""
     WHY_NO_TOTAL_NO_WEIGHT: _WhyNoTotal.ValueType  # 2
     """The scores are extra credit, in groups with the weight 0, or for work without points."""
     WHY_NO_TOTAL_EXCUSED: _WhyNoTotal.ValueType  # 3
     """The student is excused from all graded work."""
+    WHY_NO_TOTAL_NEEDS_GROUP: _WhyNoTotal.ValueType  # 3050
+    """There is a score for work in GradeWeights.need_group."""
 
 class WhyNoTotal(_WhyNoTotal, metaclass=_WhyNoTotalEnumTypeWrapper): ...
 
 WHY_NO_TOTAL_UNSPECIFIED: WhyNoTotal.ValueType  # 0
 WHY_NO_TOTAL_UNGROUPED: WhyNoTotal.ValueType  # 1
-"""There is a score that would count if its assignment were in a group."""
+"""The scores are for work that does not count."""
 WHY_NO_TOTAL_NO_WEIGHT: WhyNoTotal.ValueType  # 2
 """The scores are extra credit, in groups with the weight 0, or for work without points."""
 WHY_NO_TOTAL_EXCUSED: WhyNoTotal.ValueType  # 3
 """The student is excused from all graded work."""
+WHY_NO_TOTAL_NEEDS_GROUP: WhyNoTotal.ValueType  # 3050
+"""There is a score for work in GradeWeights.need_group."""
 Global___WhyNoTotal: _TypeAlias = WhyNoTotal  # noqa: Y015
 
 class _MinimumState:
@@ -2962,6 +2966,8 @@ class Assignment(_message.Message):
     UNPUBLISHED_FIELD_NUMBER: _builtins.int
     PUBLISH_AT_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    UNCOUNTED_FIELD_NUMBER: _builtins.int
+    NEEDS_GROUP_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
     points: _builtins.int
@@ -3051,6 +3057,10 @@ class Assignment(_message.Message):
     """It is unpublished, and in no week. In both cases, a student who has work for it finds its title and dates by its id."""
     group: _builtins.str
     """The name of the GradeGroup in which it counts. Empty: none."""
+    uncounted: _builtins.bool
+    """Staff have chosen that it does not count in the course total."""
+    needs_group: _builtins.bool
+    """For staff: it is in GradeWeights.need_group. Not in responses to posts."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -3215,10 +3225,12 @@ class Assignment(_message.Message):
         unpublished: _builtins.bool = ...,
         publish_at: _timestamp_pb2.Timestamp | None = ...,
         group: _builtins.str = ...,
+        uncounted: _builtins.bool = ...,
+        needs_group: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "attempts_left", b"attempts_left", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "due", b"due", "extended_due", b"extended_due", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "opens", b"opens", "opens_later", b"opens_later", "placement", b"placement", "publish_at", b"publish_at", "ratings_due", b"ratings_due", "resit_needed", b"resit_needed", "reviews_end", b"reviews_end", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "due_zeros", b"due_zeros", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "overdue_students", b"overdue_students", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "released_grades", b"released_grades", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left", "_late_days_max", b"_late_days_max", "_late_days_usable", b"_late_days_usable", "_resit_needed", b"_resit_needed", "access", b"access", "attempts_left", b"attempts_left", "attempts_max", b"attempts_max", "autograded", b"autograded", "awaited_week_id", b"awaited_week_id", "begun", b"begun", "best_attempt", b"best_attempt", "changes", b"changes", "closed_by_grade", b"closed_by_grade", "closed_by_review", b"closed_by_review", "closed_since", b"closed_since", "closes", b"closes", "created_at", b"created_at", "cutoff", b"cutoff", "drafts", b"drafts", "due", b"due", "due_section", b"due_section", "due_zeros", b"due_zeros", "duty", b"duty", "earlier_files", b"earlier_files", "extended_due", b"extended_due", "extra_attempts", b"extra_attempts", "extra_credit", b"extra_credit", "files", b"files", "final_grade", b"final_grade", "graded", b"graded", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "joined_later", b"joined_later", "late", b"late", "late_days_max", b"late_days_max", "late_days_usable", b"late_days_usable", "late_from", b"late_from", "lateness", b"lateness", "lateness_since", b"lateness_since", "limit_minutes", b"limit_minutes", "needs_group", b"needs_group", "on_paper", b"on_paper", "opens", b"opens", "opens_later", b"opens_later", "overdue_students", b"overdue_students", "partly_graded", b"partly_graded", "pass_percent", b"pass_percent", "past_due", b"past_due", "past_due_for_class", b"past_due_for_class", "past_term", b"past_term", "placement", b"placement", "points", b"points", "publish_at", b"publish_at", "questions", b"questions", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "released_grades", b"released_grades", "resit_needed", b"resit_needed", "review_names", b"review_names", "reviews", b"reviews", "reviews_end", b"reviews_end", "reviews_left", b"reviews_left", "reviews_until", b"reviews_until", "rubric", b"rubric", "runs_per_day", b"runs_per_day", "scores_held", b"scores_held", "section_dues", b"section_dues", "student_files", b"student_files", "submissions", b"submissions", "team_max", b"team_max", "test_criterion", b"test_criterion", "title", b"title", "uncounted", b"uncounted", "unpublished", b"unpublished", "version", b"version", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__attempts_left: _TypeAlias = _typing.Literal["attempts_left"]  # noqa: Y015
     _WhichOneofArgType__attempts_left: _TypeAlias = _typing.Literal["_attempts_left", b"_attempts_left"]  # noqa: Y015
@@ -8086,6 +8098,7 @@ class GradeWeights(_message.Message):
 
     GROUPS_FIELD_NUMBER: _builtins.int
     UNGROUPED_FIELD_NUMBER: _builtins.int
+    NEED_GROUP_FIELD_NUMBER: _builtins.int
     AUTHOR_FIELD_NUMBER: _builtins.int
     SET_AT_FIELD_NUMBER: _builtins.int
     RULES_FIELD_NUMBER: _builtins.int
@@ -8100,6 +8113,12 @@ class GradeWeights(_message.Message):
         """Assignments in no group and no rule, which do not count."""
 
     @_builtins.property
+    def need_group(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Those of them that have points, are no practice quizzes, and wait for a group or for the choice that they do not count.
+        Their grades cannot be released, and a student with a score for one has no total.
+        """
+
+    @_builtins.property
     def set_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
     def rules(self) -> _containers.RepeatedCompositeFieldContainer[Global___TotalRule]: ...
@@ -8108,13 +8127,14 @@ class GradeWeights(_message.Message):
         *,
         groups: _abc.Iterable[Global___GradeGroup] | None = ...,
         ungrouped: _abc.Iterable[_builtins.str] | None = ...,
+        need_group: _abc.Iterable[_builtins.str] | None = ...,
         author: _builtins.str = ...,
         set_at: _timestamp_pb2.Timestamp | None = ...,
         rules: _abc.Iterable[Global___TotalRule] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["set_at", b"set_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "groups", b"groups", "rules", b"rules", "set_at", b"set_at", "ungrouped", b"ungrouped"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "groups", b"groups", "need_group", b"need_group", "rules", b"rules", "set_at", b"set_at", "ungrouped", b"ungrouped"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -8163,7 +8183,7 @@ class CourseTotal(_message.Message):
     def final_grade(self) -> Global___FinalGrade: ...
     @_builtins.property
     def ungrouped(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The assignments for which the student has a score, but which are in no group and no rule."""
+        """The assignments for which the student has a score, but which do not count."""
 
     @_builtins.property
     def undecided(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
@@ -9290,6 +9310,7 @@ class NewAssignment(_message.Message):
     LATE_DAYS_MAX_FIELD_NUMBER: _builtins.int
     FINAL_GRADE_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    UNCOUNTED_FIELD_NUMBER: _builtins.int
     RESIT_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     instructions: _builtins.str
@@ -9319,6 +9340,8 @@ class NewAssignment(_message.Message):
     """A student whose work has a released grade has no further attempt, unless staff allow one. Not for a quiz."""
     group: _builtins.str
     """The name of the GradeGroup in which it counts. Empty: none. Ignored in a change, which has NewAssignmentChange.group."""
+    uncounted: _builtins.bool
+    """Instead of `group`: it does not count in the course total. Ignored in a change, and in a course without a total."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
@@ -9377,11 +9400,12 @@ class NewAssignment(_message.Message):
         late_days_max: _builtins.int | None = ...,
         final_grade: _builtins.bool = ...,
         group: _builtins.str = ...,
+        uncounted: _builtins.bool = ...,
         resit: Global___Resit | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "cutoff", b"cutoff", "due", b"due", "late", b"late", "late_days_max", b"late_days_max", "opens", b"opens", "quiz", b"quiz", "ratings_due", b"ratings_due", "resit", b"resit", "reviews_until", b"reviews_until"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit", b"resit", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title", "unpublished", b"unpublished"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max", "attempts_max", b"attempts_max", "awaited_week_id", b"awaited_week_id", "best_attempt", b"best_attempt", "cutoff", b"cutoff", "due", b"due", "files", b"files", "final_grade", b"final_grade", "group", b"group", "hundredths", b"hundredths", "instructions", b"instructions", "late", b"late", "late_days_max", b"late_days_max", "on_paper", b"on_paper", "opens", b"opens", "pass_percent", b"pass_percent", "points", b"points", "quiz", b"quiz", "rating_criteria", b"rating_criteria", "ratings_due", b"ratings_due", "resit", b"resit", "review_names", b"review_names", "reviews", b"reviews", "reviews_until", b"reviews_until", "rubric", b"rubric", "title", b"title", "uncounted", b"uncounted", "unpublished", b"unpublished"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__late_days_max: _TypeAlias = _typing.Literal["late_days_max"]  # noqa: Y015
     _WhichOneofArgType__late_days_max: _TypeAlias = _typing.Literal["_late_days_max", b"_late_days_max"]  # noqa: Y015
@@ -9545,7 +9569,7 @@ class NewAssignmentChange(_message.Message):
     """Instead of `assignment.cutoff`: the cut-off moves with the due date, by the same time on the course's clock."""
     rescoring: Global___Rescoring.ValueType
     group: _builtins.str
-    """Moves it to this GradeGroup, or to none if it is empty. Absent: it stays. This changes GradeWeights, so it makes no new version,
+    """Moves it to this GradeGroup. Empty: it does not count. Absent: it stays. This changes GradeWeights, so it makes no new version,
     and only the response has it in Assignment.changes.
     """
     @_builtins.property
@@ -12051,6 +12075,7 @@ class NewGradeWeights(_message.Message):
     GROUPS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     RULES_FIELD_NUMBER: _builtins.int
+    UNCOUNTED_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the definition without changing anything."""
     @_builtins.property
@@ -12059,20 +12084,45 @@ class NewGradeWeights(_message.Message):
     def rules(self) -> Global___TotalRules:
         """Absent: the rules stay as they are."""
 
+    @_builtins.property
+    def uncounted(self) -> Global___UncountedWork:
+        """These do not count, besides those that already do not. Other work that is in no group and no rule is in GradeWeights.need_group."""
+
     def __init__(
         self,
         *,
         groups: _abc.Iterable[Global___GradeGroup] | None = ...,
         dry_run: _builtins.bool = ...,
         rules: Global___TotalRules | None = ...,
+        uncounted: Global___UncountedWork | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["rules", b"rules"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["rules", b"rules", "uncounted", b"uncounted"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "groups", b"groups", "rules", b"rules"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "groups", b"groups", "rules", b"rules", "uncounted", b"uncounted"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewGradeWeights: _TypeAlias = NewGradeWeights  # noqa: Y015
+
+@_typing.final
+class UncountedWork(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ASSIGNMENT_IDS_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def assignment_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        assignment_ids: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_ids", b"assignment_ids"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___UncountedWork: _TypeAlias = UncountedWork  # noqa: Y015
 
 @_typing.final
 class NewCourseRules(_message.Message):

@@ -9,10 +9,11 @@ from bot import arguments
 from bot.client import Assignment, GradeWeights, RuleKind
 from bot.core import phrases
 from bot.core.errors import BadArgument
-from bot.core.i18n import _
+from bot.core.i18n import N_, _
 from protos.shared.names_nouns import KINDS
 from protos.shared.words import split
 
+DOES_NOT_COUNT = N_("Does not count")
 _SECOND_TRIES = frozenset(
     {"resit", "retake", "retry", "makeup", "nachklausur", "nachpruefung", "wiederholung"}
 )
@@ -36,11 +37,11 @@ def groups_called(words: str, names: Sequence[str]) -> list[str]:
 
 
 def find_group(words: str, weights: GradeWeights | None, argument: str = "group") -> str:
-    """Returns the name as it is stored, or "" for no group. Raises BadArgument."""
+    """Returns the name as it is stored, or "" if the work does not count. Raises BadArgument."""
     found = groups_called(words, [group.name for group in weights.groups] if weights else [])
     if len(found) == 1:
         return found[0]
-    if not words or words.lower() in arguments.NONE_WORDS:
+    if not words or words.lower() in {*arguments.NONE_WORDS, str(DOES_NOT_COUNT).lower()}:
         return ""
     if weights is None:
         raise BadArgument(argument, _("The course has no groups yet. Add them in Weights, or type none."))
@@ -55,8 +56,18 @@ def find_group(words: str, weights: GradeWeights | None, argument: str = "group"
 def likely_group(
     title: str, weights: GradeWeights | None, assignments: Sequence[Assignment], *, is_quiz: bool = False
 ) -> str:
+    """Returns the group that fits, or else the only one. Empty if there is no such group."""
+    names = open_groups(weights)
+    if len(names) == 1 and _SECOND_TRIES.isdisjoint(nouns_of(title)):
+        return names[0]
+    return fitting_group(title, weights, assignments, is_quiz=is_quiz)
+
+
+def fitting_group(
+    title: str, weights: GradeWeights | None, assignments: Sequence[Assignment], *, is_quiz: bool = False
+) -> str:
     """The first of these that only one group fits: it has titles of the same series, the title has its name,
-    it has the quizzes, or it is the only one. Empty if there is no such group."""
+    or it has the quizzes. Empty if there is no such group."""
     names, nouns, series = open_groups(weights), nouns_of(title), _series(title)
     if not _SECOND_TRIES.isdisjoint(nouns):
         return ""
@@ -65,11 +76,19 @@ def likely_group(
         [name for name in names if series and any(_series(each.title) == series for each in members[name])],
         [name for name in names if set() < {*nouns_of(name)} <= {*nouns}],
         [name for name in names if is_quiz and _is_for_quizzes(name, members[name])],
-        names,
     ):
         if len(found) == 1:
             return found[0]
     return ""
+
+
+def looks_like_second_try(work: Assignment, first_try: Assignment) -> bool:
+    """Whether its title says so, or it has the points and the series or the task of the first try."""
+    if not _SECOND_TRIES.isdisjoint(nouns_of(work.title)):
+        return True
+    task, first_task = ((each.instructions, each.rules.files, each.questions) for each in (work, first_try))
+    is_alike = _series(work.title) == _series(first_try.title) or (any(task) and task == first_task)
+    return is_alike and work.maximum == first_try.maximum
 
 
 def _is_for_quizzes(name: str, members: Sequence[Assignment]) -> bool:

@@ -97,6 +97,13 @@ def parse_rules(words: str, names: Names) -> list[TotalRule]:
     return [_rule(" ".join(each.split()), names) for each in _split(words, ";\n") if each]
 
 
+def named_resits(words: str, names: Names) -> set[str]:
+    """Returns the ids of the assignments that these rules call resits. Raises BadValue."""
+    lines = (" ".join(each.split()) for each in _split(words, ";\n"))
+    rules = (_rule(line, names) for line in lines if line.lower().startswith("resit "))
+    return {id_ for rule in rules if rule.source for id_ in rule.source.assignment_ids}
+
+
 def _rule(line: str, names: Names) -> TotalRule:
     word, _space, rest = line.partition(" ")
     first, replaces = word.lower(), None

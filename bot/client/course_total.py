@@ -12,9 +12,14 @@ from bot.client.values import GradeGroup, GradeWeights, LetterScale, TotalRule
 from protos import lms_pb2
 
 
-def weights_change(groups: Sequence[GradeGroup], rules: Sequence[TotalRule] | None = None) -> str:
-    """A request for `set_grade_weights`, as a text that a dialog can store. Without `rules`, they stay."""
+def weights_change(
+    groups: Sequence[GradeGroup], rules: Sequence[TotalRule] | None = None, uncounted: Sequence[str] = ()
+) -> str:
+    """A request for `set_grade_weights`, as a text that a dialog can store. Without `rules`, they stay.
+    `uncounted` has the ids of further assignments that do not count, unless a group or a rule has them."""
     new = lms_pb2.NewGradeWeights(groups=[to_message(lms_pb2.GradeGroup, each) for each in groups])
+    if uncounted:
+        new.uncounted.assignment_ids.extend(uncounted)
     if rules is not None:
         new.rules.CopyFrom(lms_pb2.TotalRules(rules=[to_message(lms_pb2.TotalRule, each) for each in rules]))
     return to_text(new)

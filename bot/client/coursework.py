@@ -69,6 +69,7 @@ def encoded_change(
         assignment_id=assignment_id, version=version, assignment=new, move_cutoff=move_cutoff, group=group
     )
     change.assignment.ClearField("group")
+    change.assignment.ClearField("uncounted")
     return to_text(change)
 
 

@@ -74,6 +74,8 @@ def early_marks(attempts_max: int) -> list[str]:
 def _value(name: str, content: AssignmentContent, calendar: Calendar) -> str:
     if name == "points":
         return phrases.format_points(content.maximum)  # those of a quiz can have a fraction
+    if name == "group" and content.rules.uncounted:
+        return _("does not count")
     if name == "files":
         return ", ".join(file.name for file in content.rules.files) or _("none")
     return _SETTINGS[name].shown(content, calendar) if name in _SETTINGS else ""

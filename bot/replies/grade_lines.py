@@ -265,7 +265,9 @@ def why_no_total(total: CourseTotal) -> str:
     """The reason for a missing total of a student who has grades; otherwise it is empty."""
     match total.why_missing:
         case WhyNoTotal.UNGROUPED:
-            return _("the graded work is in no group")
+            return _("the graded work does not count")
+        case WhyNoTotal.NEEDS_GROUP:
+            return _("graded work still needs a group")
         case WhyNoTotal.NO_WEIGHT:
             return _("the graded work is extra credit or has no weight")
         case WhyNoTotal.EXCUSED:
@@ -274,6 +276,6 @@ def why_no_total(total: CourseTotal) -> str:
 
 
 def total_or_reason(total: CourseTotal) -> str:
-    """ "83.5% (B)", or "no total: the graded work is in no group"."""
+    """ "83.5% (B)", or "no total: the graded work does not count"."""
     why = "" if total.letter else why_no_total(total)
     return _("no total: {reason}", reason=why) if why else total_and_letter(total)

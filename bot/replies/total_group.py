@@ -1,38 +1,40 @@
 """The group of an assignment in the course total, on forms and cards.
 
-A person who names no group for new work gets a proposal, which a card shows before it is saved. A script gets
-none, because its release had none.
+New work gets the group that fits, which a card shows before it is saved. If none does, the bot asks.
 """
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
-from bot.arguments.total_groups import find_group, likely_group, open_groups
+from bot.arguments.total_groups import DOES_NOT_COUNT, find_group, likely_group, open_groups
 from bot.chat import Chat
-from bot.client import Assignment, current_term
+from bot.client import Assignment, AssignmentContent, Quiz, current_term
+from bot.client.coursework import assignment_change
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import SkippableChoice
-from bot.core.declarations.args import Arg, Choice, Choices
-from bot.core.declarations.replaceable import Replaceable
+from bot.core.declarations.args import Arg, Choice, Choices, PartQuestion
 from bot.core.declarations.roles import MAY_ASSIGN
-from bot.core.errors import unless_failed
+from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _
-from bot.core.messages import Button
-from bot.replies import button
+from bot.core.messages import Button, Reply
+from bot.replies import button, card
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from bot.settings.setting import NONE
 
 GROUP = ASSIGNMENT_SETTINGS["group"]
-Propose = Callable[[Any, Any], Awaitable[str]]
+Propose = Callable[[Any, Any], Awaitable[str | None]]
+"""Returns the name of a group, NONE for work that does not count, an empty text for work that needs no
+choice, or None if the user has to choose."""
 
 
 @dataclass(frozen=True, slots=True)
 class Chosen:
     name: str
     """Empty for no group."""
+    uncounted: bool
     notes: list[str]
     """For the card, below its facts."""
 
@@ -43,58 +45,95 @@ async def group_choices(chat: Chat, values: object = None) -> list[Choice]:
 
 
 async def choices_with_none(chat: Chat, values: object = None) -> list[Choice]:
-    return [*await group_choices(chat), Choice(NONE, _("No group"))]
+    return [*await group_choices(chat), Choice(NONE, str(DOES_NOT_COUNT), is_extra=True)]
 
 
 def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Calendar], Arg]:
     """The option for new work. Its field begins with the proposal, and a course without groups has none."""
-    hint = N_("Empty: a group that fits is proposed before you publish.")
-    return GROUP.arg(SkippableChoice, choices=choices, known=propose, hint=hint)
+
+    async def known(chat: Chat, values: Any) -> str | None:
+        return await propose(chat, values) or None
+
+    async def question(chat: Chat, values: Any) -> PartQuestion | None:
+        if values["group"] or await propose(chat, values) is not None:
+            return None
+        return PartQuestion(which_group(values["title"]), str, whole=True)
+
+    hint = N_("Empty: the group that fits its title.")
+    return GROUP.arg(SkippableChoice, choices=choices, known=known, parts=question, hint=hint)
 
 
-@Replaceable
-async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:
-    """The likely group for work with this title."""
-    if not title:
-        return ""
+def which_group(title: str) -> str:
+    return _("In which group of the course total does “{title}” count?", title=title)
+
+
+async def by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str | None:
+    """Returns the likely group for graded work with this title, as a `Propose` does."""
     with current_term():
-        if (weights := await chat.lms.grade_weights()) is None:
+        if not title or (weights := await chat.lms.grade_weights()) is None:
             return ""
-        return likely_group(
-            title, weights, await chat.lms.get_all(Assignment, without_counts=True), is_quiz=is_quiz
-        )
+        assignments = await chat.lms.get_all(Assignment, without_counts=True)
+    return likely_group(title, weights, assignments, is_quiz=is_quiz) or None
 
 
-@Replaceable
-async def of_original(chat: Chat, assignment_id: str) -> str:
-    """The likely group for a copy of this assignment. The group of a past term may be gone."""
-    name = (await chat.lms.get(Assignment, assignment_id)).rules.group
-    return next((each.value for each in await group_choices(chat) if each.value == name), "")
+async def of_original(chat: Chat, original: Assignment, title: str | None) -> str | None:
+    """Returns the likely group for a copy, as a `Propose` does. The group of a past term may be gone."""
+    names = [each.value for each in await group_choices(chat)]
+    if original.rules.group in names:
+        return original.rules.group
+    if names and original.rules.uncounted:
+        return NONE
+    if not original.maximum or (original.questions and (await chat.lms.get(Quiz, original.id)).practice):
+        return ""
+    return await by_title(chat, title, is_quiz=bool(original.questions))
 
 
-async def choose(chat: Chat, named: str | None, proposal: str) -> Chosen:
+async def choose(chat: Chat, named: str | None, proposal: str | None) -> Chosen:
     """Raises BadArgument."""
+    if not named and proposal is None:
+        raise BadArgument("group", _("Choose a group, or that it does not count."))
     with current_term():
         weights = await chat.lms.grade_weights()
-    name = find_group(proposal if named is None else named, weights)
-    if name and named is None:
-        return Chosen(name, [_("The group is a proposal. Name another one, or none, to change it.")])
-    return Chosen(name, [in_no_group()] if weights and not name else [])
+    words = named or proposal or ""
+    name = find_group(words, weights)
+    uncounted = bool(weights and words and not name)
+    return Chosen(name, uncounted, [does_not_count()] if uncounted else [])
 
 
-def in_no_group() -> str:
-    return _("It is in no group, so it does not count in the course total.")
+def put(content: AssignmentContent, name: str, *, uncounted: bool) -> AssignmentContent:
+    return replace(content, rules=replace(content.rules, group=name, uncounted=uncounted and not name))
 
 
-def detail(name: str) -> str:
-    """For new work in a list."""
-    return _("counts in {group}", group=name) if name else _("in no group, so it does not count")
+def does_not_count() -> str:
+    return _("It does not count in the course total.")
 
 
-async def offer(chat: Chat, assignment_id: str) -> tuple[list[str], list[Button]]:
-    """The note and the button for saved work that does not count. Both are empty if a read fails."""
-    weights = await unless_failed(chat.lms.grade_weights())
-    if weights is None or assignment_id not in weights.ungrouped:
+def detail(name: str | None) -> str:
+    """Describes a proposal for new work in a list."""
+    if name is None:
+        return _("needs a group before its grades are released")
+    return _("counts in {group}", group=name) if name else _("does not count")
+
+
+def choice_button(assignment: Assignment) -> Button:
+    label = _("Choose a group for {assignment}", assignment=assignment.label)
+    return button(label, "changeassignment", assignment.id, GROUP.name)
+
+
+def needed_for_release(chat: Chat, assignment: Assignment) -> Reply:
+    why = _("{assignment} needs a group before its grades are released.", assignment=assignment.label)
+    buttons = [choice_button(assignment).primary] if chat.roles & MAY_ASSIGN else []
+    return replace(card(why, buttons=buttons), refused=True)
+
+
+async def place_column(chat: Chat, assignment_id: str) -> tuple[list[str], list[Button]]:
+    """Puts a calculated column that needs a group into the likely one. Returns a line that says so, or else
+    the button for the choice. The column is saved already, so a failure is no error."""
+    column = await unless_failed(chat.lms.get(Assignment, assignment_id)) if assignment_id else None
+    if not (column and column.needs_group and chat.roles & MAY_ASSIGN):
         return [], []
-    choice = button(_("Choose a group"), "changeassignment", assignment_id, GROUP.name)
-    return [in_no_group()], [choice] if chat.roles & MAY_ASSIGN else []
+    if name := await unless_failed(by_title(chat, column.title)):
+        change = assignment_change(column.id, column.version, column.content, group=name)
+        if await unless_failed(chat.lms.change_assignment(f"{chat.request_id}-group", change)):
+            return [_("It counts in {group}.", group=name)], []
+    return [], [choice_button(column).primary]

@@ -227,3 +227,6 @@ MERGED_IMPORTS_VERSION: Final = 16
 """An imported row changes only what differs from the version that it was exported from."""
 SCORED_AS_ANSWERED_VERSION: Final = 16
 """An answered question cannot be replaced. An answer can earn partial credit, and be a rounded fraction."""
+GROUP_CHOICE_VERSION: Final = 16
+"""Graded work has a group, or the choice that it does not count, and keeps that while it is withdrawn. A
+resit leaves the group of its first try."""

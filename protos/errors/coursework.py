@@ -143,6 +143,11 @@ ERRORS = {
         "{submission} has no grade yet. Grade it first, then add feedback.",
     ),
     "NOTHING_TO_RELEASE": (Code.FAILED_PRECONDITION, "{submission} has no grade to release."),
+    "NEEDS_GROUP": (
+        Code.FAILED_PRECONDITION,
+        "{assignment} has no group in the course total yet. Choose one in its settings, or that it does "
+        "not count. Then release its grades.",
+    ),
     "EARLIER_ATTEMPT": (
         Code.FAILED_PRECONDITION,
         "{submission} is an earlier attempt. Grade the newest one instead: {newest}.",
@@ -265,6 +270,8 @@ FIELD_ERRORS = {
     "TOO_MANY_DROPPED": "{group} can drop at most {max} of its grades, because one has to count",
     "NO_SUCH_GROUP": "must be a group of the course total",
     "RESIT_NEEDS_GROUP": "only an assignment in a group of the course total can have a resit",
+    "RESIT_IN_GROUP": "a resit counts in place of its first try; remove its rule before it joins a group",
+    "UNCOUNTED_IN_GROUP": "work in a group counts; leave out one of the two",
     "GROUP_IS_BONUS": "{group} is a fixed bonus, which has no assignments; choose another group",
     "GROUP_ADMITS_TO_IT": "in {group}, a rule would make it admit to itself; choose another group",
     "WEIGHTS_TOTAL": "the weights must add up to 100 %, you sent {sent} %",

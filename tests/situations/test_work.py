@@ -140,7 +140,9 @@ async def test_work_that_is_entered_afterwards_is_expected_of_the_present_class(
 @pytest.mark.parametrize(("points", "state"), [(4, MinimumState.UNMET), (5, MinimumState.MET)])
 async def test_a_resit_in_place_of_an_excuse_decides_the_minimum(room, rule, points, state):
     await room.wait_until("Fri 6 09:00")
-    await room.staff(f'/weights Exams 100: "Exam" rules="resit Exam: Retake; {rule}"\n/excuse Exam ada')
+    await room.staff(
+        f'/weights Exams 100: "Exam" rules="resit Exam: Retake; {rule}" others=none\n/excuse Exam ada'
+    )
     before = await minimum(room, "ada")
     assert (before.state, before.without_work) == (MinimumState.OPEN, False)
     assert before.needed == (500 if rule.startswith("minimum") else 1)
@@ -168,7 +170,8 @@ async def test_the_course_result_follows_minimums_excuses_and_final_grades(room,
     room.join("dora emil finn")
     await room.wait_until("Fri 6 09:00")
     await room.staff(
-        f'/weights Exams 50: "Exam"; Sheets 50: "Sheet" rules="minimum Exam: 50%"\n/letters {letters}'
+        '/weights Exams 50: "Exam"; Sheets 50: "Sheet" rules="minimum Exam: 50%" others=none\n'
+        f"/letters {letters}"
     )
     await room.grade("Sheet", 10, "ada ben cem dora emil")
     await room.grade("Exam", 4, "ada dora")
@@ -191,7 +194,7 @@ async def test_the_course_result_follows_minimums_excuses_and_final_grades(room,
 
 async def test_nobody_misses_a_resit_and_only_those_who_need_it_are_chased(room):
     await room.wait_until("Fri 6 09:00")
-    await room.staff('/weights Exams 100: "Exam" rules="resit Exam: Retake below 50%"')
+    await room.staff('/weights Exams 100: "Exam" rules="resit Exam: Retake below 50%" others=none')
     await room.grade("Exam", 9, "ada")
     await room.grade("Exam", 2, "ben")
     await room.staff("/excuse Exam cem\n/release Exam")
@@ -209,7 +212,7 @@ async def test_nobody_misses_a_resit_and_only_those_who_need_it_are_chased(room)
 
 async def test_an_alternate_exam_is_expected_only_of_the_excused(room):
     await room.wait_until("Fri 6 09:00")
-    await room.staff('/weights Exams 100: "Exam" rules="replace excused Exam: Retake"')
+    await room.staff('/weights Exams 100: "Exam" rules="replace excused Exam: Retake" others=none')
     await room.grade("Exam", 2, "ada ben")
     await room.staff("/excuse Exam cem\n/release Exam")
     retake = await room.id_of("Retake")

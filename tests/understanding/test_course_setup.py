@@ -16,7 +16,7 @@ WITH_TEAMS = "create Lab 2, due 20 November, 20 points, in random teams of 3, an
 
 async def _with_total(course: Course) -> Person:
     staff = await course.sign_in("okonkwo")
-    await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5")
+    await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5 others=none")
     assert "Saved the course total" in await staff.press("Confirm")
     return staff
 
@@ -208,6 +208,8 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
 async def test_a_list_of_weights_gives_groups(course: Course, messages: list[str], groups: list[str]) -> None:
     staff = await course.sign_in("okonkwo")
     replies = [await staff.say(message) for message in messages]
+    while replies[-1].startswith("In which group of the course total"):
+        replies.append(await staff.press("Does not count"))
     assert "Calculate the course total like this?" in replies[-1]
     assert "did not use" not in replies[-1]
     assert staff.state.dialog.words["groups"].split("\n") == groups

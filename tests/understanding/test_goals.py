@@ -83,7 +83,7 @@ async def test_plain_questions_on_the_total_are_answered(course: Course) -> None
     okonkwo, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
     for command in (
         '/newassignment "Final exam" 50 +30d Explain it.',
-        "/weights Homework 50: A1-A3; Exam 50: A7",
+        "/weights Homework 50: A1-A3; Exam 50: A7 others=none",
         "/letters A 90, B 80, C 70, D 60, F",
     ):
         await okonkwo.say(command)

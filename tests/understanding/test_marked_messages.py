@@ -173,7 +173,7 @@ async def test_which_words_are_shown_as_unused(staff: Person, say: Say) -> None:
 
 
 async def test_a_resit_also_replaces_an_excuse(staff: Person, say: Say) -> None:
-    await _do(staff, "/weights Homework 100: A1 A2")
+    await _do(staff, "/weights Homework 100: A1 A2 others=none")
     for source, rule in (("hw3", "replace lower-or-excused A1: A3"), ("hw2", "replace lower A1: A2")):
         await say("set_weights", f"[rules.source: {source}] [rules.kind=lower: improves] [rules.name: hw1]")
         assert staff.state.dialog and staff.state.dialog.words["rules"] == rule
@@ -182,7 +182,7 @@ async def test_a_resit_also_replaces_an_excuse(staff: Person, say: Say) -> None:
 
 async def test_a_sentence_changes_only_the_rule_that_it_means(staff: Person, say: Say) -> None:
     stored = ["full Labs: 90%", "minimum Labs: 50% for A3"]
-    await _do(staff, f'/weights Labs 100: A1 A2 rules="{"; ".join(stored)}"')
+    await _do(staff, f'/weights Labs 100: A1 A2 rules="{"; ".join(stored)}" others=none')
     need = "need [rules.number: 60%] of [rules.name: Labs] for"
     for marked, kept, added in (
         (f"{need} [rules.exam: A6]", stored, "minimum Labs: 60% for A6"),
@@ -206,7 +206,7 @@ async def test_admission_counts_only_the_minimums_of_its_exam(
     course: Course, staff: Person, say: Say
 ) -> None:
     rules = "admission Sheets: 65% for A3; minimum Labs: 50%"
-    await _do(staff, f'/weights Sheets 50: A1; Labs 50: A2 rules="{rules}"')
+    await _do(staff, f'/weights Sheets 50: A1; Labs 50: A2 rules="{rules}" others=none')
     for marked, expected in (
         ("who is [minimums=unmet: not admitted]", "Carmen Dmitri Emeka"),
         ("who is [minimums=met: admitted] to [assignment: hw3]", "Amara Bilal"),
@@ -229,12 +229,12 @@ async def test_admission_counts_only_the_minimums_of_its_exam(
 async def test_a_limit_is_called_temporary_only_if_it_can_end(course: Course, staff: Person) -> None:
     student = await course.sign_in("carmen")
     for least, ending in ((70, ", limited only while a minimum is not met"), (90, " Group")):
-        await _do(staff, f'/weights Labs 100: A1 A2 rules="minimum Labs: {least}% else 45%"')
+        await _do(staff, f'/weights Labs 100: A1 A2 rules="minimum Labs: {least}% else 45%" others=none')
         assert (await student.say("/progress")).startswith(f"Course total: 45%{ending}")
 
 
 async def test_replies_to_single_requests(staff: Person, say: Say) -> None:
-    await _do(staff, "/weights Homework 100: A1 A2")
+    await _do(staff, "/weights Homework 100: A1 A2 others=none")
     curve = "[rules.kind=curve: curve] [rules.name: hw1] by [rules.number: 2] [rules.number: points]"
     await say("set_weights", curve)
     assert staff.state.dialog and staff.state.dialog.words["rules"] == "curve A1: 2 points"
@@ -286,7 +286,7 @@ async def test_two_changes_of_one_assignment_share_a_card(staff: Person, say: Sa
 
 
 async def test_a_students_own_record(course: Course, staff: Person, say: Say) -> None:
-    await _do(staff, "/weights One 50: A1; Two 25: A2; Three 25: A3")
+    await _do(staff, "/weights One 50: A1; Two 25: A2; Three 25: A3 others=none")
     amara = await course.sign_in("amara")
     scores = "what if I get [score: 100%] on [on: hw2] and [score: 50%] on [on: hw3]"
     answer = await say("progress.supposed", scores, amara)
@@ -321,7 +321,7 @@ async def test_late_work_is_excused(course: Course, staff: Person) -> None:
 
 
 async def test_a_supposed_mark_and_the_best_total(course: Course, staff: Person, say: Say) -> None:
-    await _do(staff, "/weights One 50: A1; Two 50: A2")
+    await _do(staff, "/weights One 50: A1; Two 50: A2 others=none")
     amara = await course.sign_in("amara")
 
     async def suppose(score: str) -> str:

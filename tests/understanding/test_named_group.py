@@ -30,7 +30,7 @@ async def _with_groups(course: Course) -> Person:
     staff = await course.sign_in("okonkwo")
     for line in (
         '/newassignment "Lab 3: Trees" 10 +9d Grow.',
-        "/weights Homework 60: A1 A2 A3; Labs 40 drop 1:",
+        "/weights Homework 60: A1 A2 A3; Labs 40 drop 1: others=none",
     ):
         await staff.say(line)
         await staff.press("Confirm")
@@ -54,7 +54,7 @@ async def test_the_proposed_group_can_be_corrected_before_and_after_it_is_saved(
     assert "Counts in: Homework" in await staff.press("Confirm")
     assert "Counts in: Homework → Labs" in await staff.say("move it to Labs")
     assert "Changed Lab 4" in await staff.press("Confirm")
-    assert "Change Lab 3: Trees? Counts in: no group → Labs" in await staff.say("put Lab 3 into Labs")
+    assert "Change Lab 3: Trees? Counts in: does not count → Labs" in await staff.say("put Lab 3 into Labs")
 
 
 async def test_several_assignments_move_together(course: Course) -> None:

@@ -113,7 +113,7 @@ async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Sa
 
 
 async def test_a_name_without_a_rule_is_that_of_the_group(staff: Person, say: Say) -> None:
-    await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5")
+    await staff.say("/weights Homework 60: A1 A2 A3; Quizzes 40: A4 A5 others=none")
     await staff.say("yes")
     card = await say("set_weights", "ignore the [groups.drop=1: worst] [rules.name: homework] score")
     assert "without the lowest grade" in card

@@ -56,12 +56,12 @@ def test_text_of_a_user_is_never_a_reference() -> None:
         ("okonkwo", ['/newassignment "Five logs" 5 +7d Again.'], "Publish the assignment “Five logs”?"),
         (
             "okonkwo",
-            ['/weights All 100: "Five logs", A1'],
+            ['/weights All 100: "Five logs", A1 others=none'],
             "Calculate the course total like this? • All · 100% · ",
         ),
         (
             "okonkwo",
-            ['/weights Rest 50: A1; "Five logs" 50: "Five logs"'],
+            ['/weights Rest 50: A1; "Five logs" 50: "Five logs" others=none'],
             "Calculate the course total like this? • Rest · 50% · Clocks on paper "
             "• Five logs · 50% · Five logs",
         ),

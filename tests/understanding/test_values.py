@@ -39,7 +39,7 @@ SETUP = (
     '/sections "Tuesday Lab" add=amara,bilal',
     '/sections "Thursday Lab" add=carmen,dmitri',
     '/extend A2 dmitri "12 nov 18:00"',
-    "/weights Homework 60: A1 A2 A3; Essay 40: A6",
+    "/weights Homework 60: A1 A2 A3; Essay 40: A6 others=none",
     "/takeattendance amara day=yesterday section=all",
     "/letters A 90, B 80, C 70, F",
     "/setteams A3 amara bilal, carmen dmitri",

@@ -99,7 +99,7 @@ async def test_a_better_fit_never_turns_a_read_into_a_write(staff: Person, say: 
 async def test_a_student_gets_the_record_if_the_course_has_it(
     staff: Person, say: Say, intents: dict[str, float], message: str, command: str
 ) -> None:
-    await _save(staff, "/weights Exercises 100: A1 A2 A3")
+    await _save(staff, "/weights Exercises 100: A1 A2 A3 others=none")
     await say(intents, message, by=await staff.course.sign_in("amara"))
     assert staff.course.begun[-1].command == command
 

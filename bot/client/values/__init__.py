@@ -312,6 +312,7 @@ __all__ = [
     "TutorPassage",
     "TutorPolicy",
     "Tutoring",
+    "UncountedWork",
     "Week",
     "WeekItem",
     "WhyNoTotal",

@@ -42,6 +42,7 @@ class AssignmentRules:
     late_days_max: int | None = None
     final_grade: bool = False
     group: str = ""
+    uncounted: bool = False
 
 
 class Access(Enum):
@@ -114,6 +115,7 @@ class AssignmentFields:
     scores_held: bool = False
     closed_by_grade: bool = False
     publish_at: datetime | None = None
+    needs_group: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

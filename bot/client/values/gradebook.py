@@ -173,6 +173,7 @@ class GradeWeights:
     id: str = ""
     groups: tuple[GradeGroup, ...] = ()
     ungrouped: tuple[str, ...] = ()
+    need_group: tuple[str, ...] = ()
     author: str = ""
     set_at: datetime
     rules: tuple[TotalRule, ...] = ()
@@ -315,6 +316,7 @@ class NewFinalGrade(Post["FinalGrade"]):
 class NewGradeWeights:
     groups: Sequence[GradeGroup] = ()
     rules: TotalRules | None = None
+    uncounted: UncountedWork | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -529,7 +531,13 @@ class TotalRules:
     rules: Sequence[TotalRule] = ()
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class UncountedWork:
+    assignment_ids: Sequence[str] = ()
+
+
 class WhyNoTotal(Enum):
     UNGROUPED = "ungrouped"
     NO_WEIGHT = "no_weight"
     EXCUSED = "excused"
+    NEEDS_GROUP = "needs_group"

@@ -190,15 +190,16 @@ async def _present(chat: Chat, values: ChangeAssignmentArgs) -> Present:
     words = ASSIGNMENT_SETTINGS.words(assignment.content, chat.calendar) | {
         "points": plain_points(assignment.maximum),
         "files": ", ".join(file.name for file in rules.files),
+        "group": NONE if rules.uncounted else rules.group,
     }
     given = _with_minimum_apart(_changes(values))
     if not ("group" in given or await total_group.group_choices(chat)):
         del words["group"]
     elif values["field"] == "group" and not (given or values["files"]):
-        likely = rules.group or await total_group.by_title(
+        likely = words["group"] or await total_group.by_title(
             chat, assignment.title, is_quiz=bool(assignment.questions)
         )
-        return Present({"group": rules.group}, {"group": likely})
+        return Present({"group": words["group"]}, {"group": likely or ""})
     if means_none(given.pop("files", NEW)):
         given["nofiles"] = "yes"
     if values["field"] == "rubric" and not (given or values["files"]):
@@ -257,8 +258,8 @@ async def values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Ch
 
 
 def _group_option(calendar: Calendar) -> Arg:
-    hint = N_("Without a group, it does not count.")
-    return replace(total_group.GROUP.change_option(calendar), choices=total_group.group_choices, hint=hint)
+    option = total_group.GROUP.change_option(calendar)
+    return replace(option, choices=total_group.choices_with_none, none_word="")
 
 
 @router.command(

@@ -10,24 +10,19 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.richtext import Content
 from bot.replies.total_changes import total_changes
-from bot.replies.total_group import in_no_group
 
 
 async def move_lines(chat: Chat, assignment: Assignment, group: str) -> list[Content]:
     """`group` is the one after the change, or empty."""
     if group == assignment.rules.group or (weights := await chat.lms.grade_weights()) is None:
         return []
-    lines: list[Content] = []
-    sources = {id_ for rule in weights.rules if rule.source for id_ in rule.source.assignment_ids}
-    if group and not assignment.rules.group and assignment.id in sources:
-        lines.append(_("A rule lets it replace another score. In a group, it also counts by itself."))
-    elif not group and assignment.id not in sources:
-        lines.append(in_no_group())
     if not assignment.graded and not assignment.drafts:
-        return lines
+        return []
     groups = []
     for each in weights.groups:
         others = [id_ for id_ in each.assignment_ids if id_ != assignment.id]
         groups.append(replace(each, assignment_ids=(*others, *[assignment.id] * (each.name == group))))
-    changes = await unless_failed(total_changes(chat, weights_change(groups))) or []
-    return [*lines, _("It has grades, so the course totals are recalculated."), *changes]
+    changes = (
+        await unless_failed(total_changes(chat, weights_change(groups, uncounted=[assignment.id]))) or []
+    )
+    return [_("It has grades, so the course totals are recalculated."), *changes]

@@ -112,8 +112,9 @@ def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
     return [bold(_("It opens at the end of that day. To open it earlier, add a time, such as 8:00."))]
 
 
-async def _likely_group(chat: Chat, values: NewAssignmentArgs) -> str:
-    return await total_group.by_title(chat, values["title"])
+async def _likely_group(chat: Chat, values: NewAssignmentArgs) -> str | None:
+    group = await total_group.by_title(chat, values["title"])
+    return group or ("" if values["points"] == 0 else group)
 
 
 async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
@@ -124,7 +125,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
     shown, has_remarks = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
     shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(chat, content.rules))))
-    if values["group"] is None and (group.name or group.notes) and not content.rules.unpublished:
+    if values["group"] is None and group.name and not content.rules.unpublished:
         has_remarks = True
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):
         shown = shown.with_line(_("To add instructions, send text or files now."))
@@ -172,10 +173,12 @@ class CopyAssignmentArgs(Prepared):
     resit: int | None
 
 
-async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str:
+async def _group_of_original(chat: Chat, values: CopyAssignmentArgs) -> str | None:
     if not values["assignment"] or values["resit"] is not None:
         return ""
-    return await total_group.of_original(chat, values["assignment"])
+    return await total_group.of_original(
+        chat, await chat.lms.get(Assignment, values["assignment"]), values["title"]
+    )
 
 
 def _opening_of_copy(calendar: Calendar) -> Arg:
@@ -194,7 +197,9 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     group = await total_group.choose(chat, values["group"], await _group_of_original(chat, values))
     if group.name and values["resit"] is not None:
         raise BadArgument("group", _("A resit has no group, because it counts in place of the first try."))
-    content = total_group.GROUP.put(_copied(chat, template, values), group.name)
+    content = total_group.put(
+        _copied(chat, template, values), group.name, uncounted=group.uncounted and values["resit"] is None
+    )
     notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
     quiz = await chat.lms.get(Quiz, template.id) if template.questions else None
     doubts = await doubts_about_copy(chat, content.title, template)
@@ -310,20 +315,14 @@ async def _published(chat: Chat, receipt: Receipt[Assignment], in_total: str | N
     """`in_total` says how it counts in the course total."""
     assignment = receipt.item
     scans = [button(_("Upload scans"), "scans", assignment.id).in_page] if assignment.rules.on_paper else []
-    notes, to_group = await total_group.offer(chat, assignment.id)
     return saved_card(
         receipt,
         *created_lines(assignment),
         _described(chat, assignment.content, assignment.rules.files),
         *await removed_from_assignment(chat, assignment),
-        *([in_total] if in_total else notes),
+        *([in_total] if in_total else []),
         *await missing_teams(chat, assignment),
-        buttons=[
-            open_button(assignment),
-            *scans,
-            next_button(assignment) or menu_button("assignments"),
-            *to_group,
-        ],
+        buttons=[open_button(assignment), *scans, next_button(assignment) or menu_button("assignments")],
     )
 
 
@@ -378,6 +377,7 @@ def _content(values: NewAssignmentArgs, default: LatePolicy | None, group: str) 
     """What the arguments of /newassignment say, without the files."""
     empty = AssignmentContent("", "", 0, values["due"], first_rules(values))
     minimum = default.minimum_percent if default and values["min"] is None else values["min"]
-    content = ASSIGNMENT_SETTINGS.with_values(empty, {**values, "group": group})
+    content = ASSIGNMENT_SETTINGS.with_values(empty, values)
+    content = total_group.put(content, group, uncounted=bool(values["group"]))
     content = default_penalty.applied(content, default, minimum)
     return ASSIGNMENT_SETTINGS["final"].put(content, False) if values["paper"] else content

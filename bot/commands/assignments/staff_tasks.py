@@ -14,10 +14,10 @@ from bot.commands.invitations.requests import waiting_requests
 from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.context import SECTIONS
-from bot.core.declarations.roles import MAY_RELEASE
+from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
-from bot.replies import button
+from bot.replies import button, total_group
 
 RELEASES_SHOWN = 3
 _FIRST = ListSlice(0, 1)
@@ -57,6 +57,7 @@ async def staff_tasks(
     questions, requests = forum.unanswered - forum.time_requests, forum.time_requests
     to_grade = ngettext("{count} submission to grade", "{count} submissions to grade", ungraded)
     tasks = [
+        *group_tasks(chat, assignments),
         Task(ungraded, to_grade, menu_button("pending"), actions=[menu_button("gradenext").primary]),
         *_few([each for each in releases if each.count]),
         *missing,
@@ -85,6 +86,16 @@ async def staff_tasks(
         ),
     ]
     return [task for task in tasks if task.count]
+
+
+def group_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
+    """Returns one task for all work that needs a group. Its button leads to the work that is due first."""
+    waiting = [each for each in assignments if each.needs_group]
+    if not (waiting and chat.roles & MAY_ASSIGN):
+        return []
+    first, count = min(waiting, key=lambda each: each.due), len(waiting)
+    line = ngettext("{count} assignment needs a group", "{count} assignments need a group", count)
+    return [Task(count, line, total_group.choice_button(first), first.label)]
 
 
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:

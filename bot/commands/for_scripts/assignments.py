@@ -20,7 +20,6 @@ from bot.core.declarations.args import Arg, Choice
 from bot.core.i18n import _
 from bot.core.messages import Button
 from bot.core.richtext import Content
-from bot.replies import total_group
 from bot.settings.setting import NONE
 
 scripts.always_ask("changeassignment", "field")
@@ -47,16 +46,3 @@ def _only_confirm_and_cancel(chat: Chat, rules: AssignmentRules) -> list[Button]
 @scripts.instead_of(links_to_apps)
 def _only_the_calendars_address(chat: Chat, secret: str) -> list[Content]:
     return []
-
-
-@scripts.instead_of(total_group.by_title)
-async def _group_by_title(chat: Chat, title: str | None, *, is_quiz: bool = False) -> str:
-    """New work is in no group unless the command names one. A sentence gets a proposal wherever it is
-    typed, because the bot guesses its meaning anyway."""
-    return await total_group.by_title.for_people(chat, title, is_quiz=is_quiz) if chat.began_plainly else ""
-
-
-@scripts.instead_of(total_group.of_original)
-async def _group_of_copy(chat: Chat, assignment_id: str) -> str:
-    """A copy gets the original's group only if a sentence has asked for it."""
-    return await total_group.of_original.for_people(chat, assignment_id) if chat.began_plainly else ""

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import TypedDict
 
 from bot import arguments
@@ -12,7 +13,7 @@ from bot.arguments.letter_scales import exact_percent
 from bot.arguments.people import names_of_students, unknown_student
 from bot.arguments.rule_rows import rule_rows
 from bot.arguments.titles import with_ids
-from bot.arguments.total_rules import Names, parse_rules, rule_text
+from bot.arguments.total_rules import Names, named_resits, parse_rules, rule_text
 from bot.chat import Chat
 from bot.client import (
     Assignment,
@@ -30,13 +31,21 @@ from bot.client import (
     weights_change,
 )
 from bot.commands.gradebook import router
-from bot.commands.gradebook.open_work import not_counted, not_counted_for, with_open_work
+from bot.commands.gradebook.left_out_work import (
+    Placed,
+    Question,
+    parse_answers,
+    place,
+    with_answer,
+    with_moves,
+)
+from bot.commands.gradebook.open_work import with_open_work
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Table, facts
 from bot.core.command import Present
 from bot.core.declarations.arg_kinds import CHANGE
-from bot.core.declarations.args import Option
+from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
@@ -115,7 +124,7 @@ def total_details(progress: Progress) -> list[Content]:
     total, missing = progress.total, progress.missing
     if total is None or total.percent_hundredths is None:
         by_hand = set_by_hand(total.final_grade if total else None)
-        return [*by_hand, *not_counted_for(total), *minimum_list(progress.minimums)]
+        return [*by_hand, *_not_counted(total.ungrouped if total else ()), *minimum_list(progress.minimums)]
     head = [_("Group"), _("Weight"), _("Points")]
     rows = [[group.name, _weight_text(group), _group_points(group, missing)] for group in total.groups]
     if any(group.dropped for group in total.groups):
@@ -127,7 +136,7 @@ def total_details(progress: Progress) -> list[Content]:
         *set_by_hand(total.final_grade),
         Table(head, rows),
         *from_groups_to_total(total),
-        *not_counted_for(total),
+        *_not_counted(total.ungrouped),
         *minimum_list(progress.minimums),
     ]
 
@@ -202,7 +211,13 @@ def _weighted_mean(groups: Sequence[GroupTotal]) -> str:
 
 def describe_weights(weights: GradeWeights) -> list[Content]:
     rules = [Listing([*map(rule_row, weights.rules)], _("Rules"))] if weights.rules else []
-    return [Listing([*map(_group_row, weights.groups)]), *rules, *not_counted(weights)]
+    uncounted = [id_ for id_ in weights.ungrouped if weights.groups and id_ not in weights.need_group]
+    return [Listing([*map(_group_row, weights.groups)]), *rules, *_not_counted(uncounted)]
+
+
+def _not_counted(assignment_ids: Sequence[str]) -> list[str]:
+    titles = phrases.item_labels(assignment_ids)
+    return [_("Does not count: {assignments}", assignments=titles)] if titles else []
 
 
 def group_note(group: GradeGroup) -> str:
@@ -225,6 +240,7 @@ def _group_row(group: GradeGroup) -> Row:
 class WeightsArgs(Prepared):
     groups: str | None
     rules: str | None
+    others: Mapping[str, str] | None
 
 
 async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
@@ -234,7 +250,7 @@ async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
         removed = await _removed_rules(chat, ())
         reply = card(_("Remove the course total?"), *removed, _("The students are notified.")).dangerous
         return Card(reply, weights_change([]))
-    change = await _change(chat, values)
+    change = (await _change(chat, values)).change
     weights = (await _send_weights(chat, chat.lms.previewing, change)).item
     changes = await unless_failed(total_changes(chat, change)) or []
     question = _("Calculate the course total like this?")
@@ -251,7 +267,7 @@ async def _removed_rules(chat: Chat, kept: Sequence[TotalRule]) -> list[Content]
     return [Listing(rows, _("Rules that are removed or replaced"))] if rows else []
 
 
-async def _change(chat: Chat, values: WeightsArgs) -> str:
+async def _change(chat: Chat, values: WeightsArgs) -> Placed:
     """The groups or the rules stay if they are not given. Raises BadArgument."""
     assignments = await chat.lms.get_all(Assignment, without_counts=True)
     if values["groups"] is not None:
@@ -262,10 +278,34 @@ async def _change(chat: Chat, values: WeightsArgs) -> str:
         groups = list(stored.groups)
     else:
         raise BadArgument("groups", _("Rules need at least one group of assignments."))
-    if values["rules"] is None:
-        return weights_change(groups)
-    with arguments.blaming("rules"):
-        return weights_change(groups, parse_rules(values["rules"], Names.of(groups, assignments)))
+    rules = None
+    if values["rules"] is not None:
+        names = Names.of(groups, assignments)
+        with arguments.blaming("rules"):
+            rules = parse_rules(values["rules"], names)
+            resits = dict.fromkeys(named_resits(values["rules"], names), "")
+        groups = [with_moves(group, resits) for group in groups]
+    return await place(chat, groups, rules, values["others"] or {})
+
+
+async def _open_question(chat: Chat, values: WeightsArgs) -> Question | None:
+    is_removal = (values["groups"] or "").lower() in arguments.NONE_WORDS
+    if is_removal or (values["groups"] is None and values["rules"] is None):
+        return None
+    with suppress(BadArgument):  # the card reports it
+        return next(iter((await _change(chat, values)).questions), None)
+    return None
+
+
+async def _ask_about_other_work(chat: Chat, values: WeightsArgs) -> PartQuestion | None:
+    if (question := await _open_question(chat, values)) is None:
+        return None
+    return PartQuestion(question.prompt, partial(with_answer, values["others"] or {}, question))
+
+
+async def _groups_for_other_work(chat: Chat, values: WeightsArgs) -> list[Choice]:
+    question = await _open_question(chat, values)
+    return question.choices if question else []
 
 
 class _GivenGroups(TypedDict):
@@ -323,6 +363,13 @@ async def _present(chat: Chat, values: _GivenGroups) -> Present:
         input=Input(Kind.TEXT, rows=rule_rows(Names())),
         none_word="none",
         meaning=Meaning(Sort.RULES),
+    ),
+    Option(
+        "others",
+        N_("In which group does the graded work count that the groups leave out? “none”: it does not count."),
+        parse_answers,
+        parts=_ask_about_other_work,
+        choices=_groups_for_other_work,
     ),
     CHANGE,
     present=_present,

@@ -15,7 +15,7 @@ from bot.arguments.sections import SECTION, by_section
 from bot.chat import Chat
 from bot.client import Assignment, Grade, Progress
 from bot.commands.gradebook import router
-from bot.commands.gradebook.open_work import not_counted, with_open_work
+from bot.commands.gradebook.open_work import with_open_work
 from bot.commands.routing import menu_button
 from bot.content.tables import csv_files, workbooks
 from bot.content.tables.gaps import table_files
@@ -48,7 +48,7 @@ from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLink, Reply
-from bot.core.richtext import Content, lines, plain
+from bot.core.richtext import Content, plain
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, searched
 from bot.replies.charts import Cell, heading_lines, table
 from bot.replies.grade_lines import total_or_reason
@@ -165,7 +165,7 @@ async def _for_staff(chat: Chat, book: Gradebook, form: str, *, wants_minimums: 
     if has_minimums and not book.minimums:
         offer = button(_("With the minimums"), "gradebook", form, "minimums=yes")
         reply = replace(reply, buttons=(*reply.buttons, (offer,)))
-    return replace(reply, text=lines(reply.text, *not_counted(weights)))
+    return reply
 
 
 def _whether_drafts(form: str, count: int, assignments: int) -> Reply:
@@ -201,7 +201,6 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
     if not assignments:
         return card(_("There are no assignments yet."), buttons=[menu_button("newassignment")])
     book = await read_scores(chat, assignments, shown.items)
-    weights = await chat.lms.grade_weights() if book.totals else None
     headline = _(
         "Gradebook: {students}, {assignments}",
         students=ngettext("{count} student", "{count} students", shown.total),
@@ -224,7 +223,6 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         headline,
         *([] if words or SECTIONS.get() else [summary]),  # It counts the whole class.
         *([only_in_panel(_("Open the gradebook"), *scores, buttons=shown.pager)] if document else scores),
-        *not_counted(weights),
         buttons=export_buttons(chat),
         pager=shown.pager,
         document=document,

@@ -68,7 +68,9 @@ async def preview(chat: Chat, titles: Sequence[str], points: str) -> Card:
     due = today.replace(hour=0, minute=0, second=0, microsecond=0)
     return Card(
         reply,
-        json.dumps([due.isoformat(), [[*each, group] for each, group in zip(planned, groups, strict=True)]]),
+        json.dumps(
+            [due.isoformat(), [[*each, group or ""] for each, group in zip(planned, groups, strict=True)]]
+        ),
     )
 
 

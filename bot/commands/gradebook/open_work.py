@@ -2,34 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.arguments.all_assignments import release_all_button
 from bot.chat import Chat
-from bot.client import CourseTotal, GradeWeights, ListSlice, Submission
+from bot.client import Assignment, ListSlice, Submission
 from bot.commands.assignments import sent_earlier
-from bot.commands.assignments.staff_tasks import release_assignment_button
+from bot.commands.assignments.staff_tasks import group_tasks, release_assignment_button
 from bot.commands.routing import menu_button
-from bot.core import phrases
 from bot.core.declarations.roles import MAY_RELEASE
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import lines
-
-
-def not_counted(weights: GradeWeights | None) -> list[str]:
-    return _in_no_group(weights.ungrouped if weights and weights.groups else ())
-
-
-def not_counted_for(total: CourseTotal | None) -> list[str]:
-    """Names only the work for which this student has a score."""
-    return _in_no_group(total.ungrouped if total else ())
-
-
-def _in_no_group(assignment_ids: Sequence[str]) -> list[str]:
-    titles = phrases.item_labels(assignment_ids)
-    return [_("Not in a group, so does not count: {assignments}", assignments=titles)] if titles else []
 
 
 async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int = 0) -> Reply:
@@ -42,6 +26,9 @@ async def with_open_work(chat: Chat, reply: Reply, assignments_with_drafts: int 
 async def open_work(chat: Chat) -> tuple[list[str], list[Button]]:
     """Returns the work that still needs a grade or a decision, and the buttons that lead to it."""
     notes, buttons = await sent_earlier.waiting(chat)
+    for task in group_tasks(chat, await chat.lms.get_all(Assignment, without_counts=True)):
+        notes.append(task.line)
+        buttons.append(task.button)
     if ungraded := (
         await chat.lms.get_part(Submission, ListSlice(0, 1, one_per_team=True), pending=True)
     ).total:

@@ -20,7 +20,6 @@ from bot.commands.gradebook.course_total import (
     show_weights,
     standing,
 )
-from bot.commands.gradebook.open_work import not_counted
 from bot.commands.gradebook.supposed_score import (
     SCORE_QUESTION,
     Score,
@@ -148,11 +147,7 @@ async def answer_about_total(chat: Chat, student: str, values: TotalArgs) -> Rep
         lines = _needed_lines(answer, goal, assignment_id) if answer else []
     else:
         answer = await chat.lms.progress_with_parts(student)
-        lines = (
-            [*_calculation(answer, answer.total, scale), *not_counted(weights)]
-            if answer and answer.total
-            else []
-        )
+        lines = _calculation(answer, answer.total, scale) if answer and answer.total else []
     if answer is None or not lines:
         raise BadValue(_("The course has just changed. Please ask again."))
     if student:

@@ -12,7 +12,6 @@ from bot.client.long_work import long_work
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.grade_requests import import_zeros
-from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import regrades_after_release
 from bot.commands.grading.grading import missing_test_runs, release_buttons
@@ -109,6 +108,9 @@ async def preview_releases(chat: Chat) -> Card:
     """Prepares a word for each assignment, with its id and the digest of its effects."""
     rows, left_out, releases, total = [], [], [], 0
     for assignment in await _waiting(chat):
+        if assignment.needs_group:
+            left_out.append(Row(assignment.label, body=plain(_("It needs a group in the course total."))))
+            continue
         with collecting_previews() as previews:
             count = (await chat.lms.previewing.release(chat.request_id, assignment.id)).item
         preview = Preview.sum_of(previews)
@@ -132,7 +134,6 @@ async def preview_releases(chat: Chat) -> Card:
         ngettext("Release {count} grade?", "Release {count} grades?", total),
         Listing(rows),
         *_left_out(left_out),
-        *not_counted(await chat.lms.grade_weights()),
         _("The students are notified and see their points and feedback."),
     )
     return Card(reply, " ".join(releases))

@@ -13,7 +13,6 @@ from bot.client import Assignment, Autograder, Grade, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
 from bot.commands.assignments.staff_tasks import drafts_of, zeros_to_release
-from bot.commands.gradebook.open_work import not_counted
 from bot.commands.grading import all_assignments, router
 from bot.commands.grading.graded_work import next_ungraded
 from bot.commands.grading.grades import buttons_to_close_regrade, regrades_after_release, still_open
@@ -40,7 +39,7 @@ from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
-from bot.replies import card, previewed, saved_card
+from bot.replies import card, previewed, saved_card, total_group
 from bot.replies.early_reading import work_after_solution
 from bot.replies.grade_lines import grade_details, grade_points
 
@@ -88,6 +87,8 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
             card(_("Release the grade?"), *map(bold, shown)) if shown or effects.effect(_UNCHECKED) else None
         )
     assignment = await find_assignment(chat, item)
+    if assignment.needs_group:
+        return None
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:
         report(effects)
@@ -230,8 +231,8 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
         return await all_assignments.release(chat, values[PREPARED])
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
-    weights = await chat.lms.grade_weights()
-    ungrouped = not_counted(weights) if weights and assignment.id in weights.ungrouped else []
+    if assignment.needs_group:
+        return total_group.needed_for_release(chat, assignment)
     zeros = (await zeros_to_release(chat)).get(assignment.id, 0) if assignment.past_due else 0
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     title, count = assignment.label, receipt.item
@@ -249,7 +250,7 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
     missing = unless_zero(
         "That includes {count} zero for missing work.", "That includes {count} zeros for missing work.", zeros
     )
-    return saved_card(receipt, headline, *missing, *partly, *ungrouped, *regrades, buttons=[*answer, pending])
+    return saved_card(receipt, headline, *missing, *partly, *regrades, buttons=[*answer, pending])
 
 
 async def _release_one(chat: Chat, values: ReleaseArgs) -> Reply:

@@ -164,13 +164,16 @@ async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
     receipt = await chat.lms.post(chat.request_id, await _request(chat, values))
     column_id, count = receipt.item, receipt.changed
     notes = [_("Students see them when you release them.")] if count else []
-    ungrouped, to_group = await total_group.offer(chat, column_id)
+    in_total, to_group = await total_group.place_column(chat, column_id)
     return saved_card(
         receipt,
         ngettext(
             "Saved {count} draft grade from the reviews", "Saved {count} draft grades from the reviews", count
         ),
         *notes,
-        *ungrouped,
-        buttons=[button(_("Gradebook"), "gradebook"), button(_("Release"), "release", column_id), *to_group],
+        *in_total,
+        buttons=[
+            button(_("Gradebook"), "gradebook"),
+            *(to_group or [button(_("Release"), "release", column_id)]),
+        ],
     )

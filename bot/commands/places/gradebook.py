@@ -27,7 +27,7 @@ from bot.client import (
 )
 from bot.commands.assignments.staff_tasks import to_release
 from bot.commands.gradebook.gradebook import export_buttons
-from bot.commands.gradebook.open_work import not_counted, open_work
+from bot.commands.gradebook.open_work import open_work
 from bot.commands.places import router
 from bot.commands.places.student_filters import AppliedFilter, ReadCondition, StudentFilter, applied_filter
 from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
@@ -200,9 +200,9 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
             menu = GridMenu([note], [button(each.label, "hidegrades", each.id) for each in released])
         else:
             notes, buttons = await open_work(chat)
-            if weights := await chat.lms.grade_weights():
+            if await chat.lms.grade_weights():
                 final = _("Final grades need no release: students see the total of their released grades.")
-                notes += [*not_counted(weights), final]
+                notes.append(final)
             menu = GridMenu(notes, [*export_buttons(chat), *buttons])
     return with_section_in_buttons(menu, chosen) if request.section else menu
 

@@ -167,7 +167,7 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     )
     receipt = await chat.lms.post(chat.request_id, new)
     column = (await find_register(chat, register.id)).column
-    notes, to_group = await total_group.offer(chat, column.assignment_id if column else "")
+    notes, to_group = await total_group.place_column(chat, column.assignment_id if column else "")
     return saved_card(
         receipt,
         _("The attendance in the gradebook is up to date."),
@@ -175,7 +175,7 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         *notes,
         buttons=[
             button(_("Gradebook"), "gradebook"),
-            *([button(_("Release"), "release", column.assignment_id)] if column else []),
+            *([button(_("Release"), "release", column.assignment_id)] if column and not to_group else []),
             *to_group,
         ],
     )

@@ -30,11 +30,13 @@ from bot.core.declarations.args import Choice, Option, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import STAFF
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _
-from bot.core.messages import Reply
+from bot.core.messages import Button, Reply
 from bot.core.previews.effects import Preview, collecting_previews, report, with_digest
 from bot.core.previews.write_reports import outside_undo
 from bot.replies import button, card, saved_card
+from bot.replies.total_group import choice_button
 
 _ID = arguments.item_id(*"AMNPQ")
 
@@ -232,8 +234,17 @@ async def _published(chat: Chat, target: Target, receipt: Receipt[PublicationRes
         else _("Published {item}", item=target.label),
         *listed(target, result),
         _("The students are notified.") if result.notified else _("Nobody is notified."),
-        buttons=[target.button],
+        buttons=[*await _group_choice(chat, result), target.button],
     )
+
+
+async def _group_choice(chat: Chat, result: PublicationResult) -> list[Button]:
+    """Returns a button for restored work whose group was removed meanwhile."""
+    if not _was_withdrawn(result):
+        return []
+    restored = {each.item_id for each in result.changes}
+    assignments = await unless_failed(chat.lms.get_all(Assignment, without_counts=True)) or []
+    return [choice_button(each).primary for each in assignments if each.needs_group and each.id in restored]
 
 
 def _was_withdrawn(result: PublicationResult) -> bool:

@@ -41,6 +41,7 @@ from bot.content.quiz_formats.pictures import Pictures, described, upload_pictur
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.roles import MAY_ASSIGN
+from bot.core.errors import BadArgument
 from bot.core.i18n import _
 from bot.core.messages import MB, FileUnavailable
 from bot.core.previews.effects import Preview, collecting_previews
@@ -220,7 +221,10 @@ async def preview_edits(chat: Chat, request: QuizEdits) -> QuizPreview:
     method, choices, group = None, [], ""
     with collecting_previews() as previews:
         if plan:
-            chosen = await total_group.choose(chat, plan["group"], await likely_group(chat, plan))
+            try:
+                chosen = await total_group.choose(chat, plan["group"], await likely_group(chat, plan))
+            except BadArgument as error:
+                return QuizPreview([EditorProblem("group", str(error.message))], Text())
             group = chosen.name
             said = [*describe_new(chat, after, plan, group), *chosen.notes]
         else:

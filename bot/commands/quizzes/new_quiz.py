@@ -121,7 +121,7 @@ class NewQuizArgs(Prepared, QuizPlan, QuestionSource):
     pass
 
 
-async def likely_group(chat: Chat, values: QuizPlan) -> str:
+async def likely_group(chat: Chat, values: QuizPlan) -> str | None:
     return "" if values["practice"] else await total_group.by_title(chat, values["title"], is_quiz=True)
 
 
@@ -235,20 +235,18 @@ async def create_quiz(chat: Chat, values: NewQuizArgs) -> Reply:
     written, _remarks = await _read_new(chat, values)
     receipt = await publish(chat, written, values, values.get(PREPARED) or "")
     quiz = receipt.item
-    notes, to_group = await total_group.offer(chat, quiz.id)
     return saved_card(
         receipt,
         *created_lines(quiz),
         *describe_new(chat, written, values, quiz.rules.group),
-        *notes,
-        buttons=[open_button(quiz), next_button(quiz) or button(_("Results"), "quiz", quiz.id), *to_group],
+        buttons=[open_button(quiz), next_button(quiz) or button(_("Results"), "quiz", quiz.id)],
     )
 
 
 def _content(plan: QuizPlan, group: str) -> AssignmentContent:
     rules = replace(first_rules(plan), cutoff=plan["closes"], attempts_max=_attempts(plan))
     content = AssignmentContent(plan["title"], "", 0, plan["closes"], rules)
-    return _SHARED_OPTIONS.with_values(content, {**plan, "group": group})
+    return total_group.put(_SHARED_OPTIONS.with_values(content, plan), group, uncounted=bool(plan["group"]))
 
 
 async def publish(chat: Chat, quiz: Quiz, plan: QuizPlan, group: str) -> Receipt[Assignment]:

@@ -188,12 +188,12 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
         target = (
             await unless_failed(chat.lms.get_first(TeamRatings, assignment_id=ratings.id)) or ratings
         ).column_id
-    notes, to_group = await total_group.offer(chat, target)
+    notes, to_group = await total_group.place_column(chat, target)
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(
         receipt,
         ngettext("Saved {count} draft grade", "Saved {count} draft grades", receipt.changed),
         _("Students see the grades when you release them."),
         *notes,
-        buttons=[*release, button(_("Gradebook"), "gradebook"), back, *to_group],
+        buttons=[*(to_group or release), button(_("Gradebook"), "gradebook"), back],
     )

@@ -50,6 +50,7 @@ from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.course import COURSE_GROUPS
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from bot.settings.quizzes import QUIZ_SETTINGS
+from bot.settings.setting import NONE
 from documents.formats import Format, format_of
 
 READS_MAX = 3
@@ -247,6 +248,8 @@ class _Export:
             name = source_path.name if is_markdown else f"{source_path.stem or 'task'}.md"
             path = self._store(own_folder, name, f"{heading}\n\n{item.instructions.strip()}\n".encode())
             settings = ASSIGNMENT_SETTINGS.without("instructions").to_file(item.content, self.weeks)
+        if rules.uncounted:
+            settings["group"] = NONE
         self._placed.append(_Placed(path, item.placement, is_unpublished=not item.is_published))
         self.add(
             "quiz" if quiz else "assignment",

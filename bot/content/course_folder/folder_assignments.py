@@ -51,6 +51,7 @@ from bot.core.phrases import quoted
 from bot.settings.assignments import ASSIGNMENT_SETTINGS, SHARED_WITH_QUIZZES
 from bot.settings.kinds import FileDates
 from bot.settings.quizzes import NO_QUIZ, QUIZ_SETTINGS
+from bot.settings.setting import NONE
 from bot.settings.table import SettingTable
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
@@ -77,7 +78,8 @@ class FolderAssignment:
     """Its path, or else its line in the course file."""
     entry_id: str
     group: str | None
-    """None if the folder does not decide it. The step for the weights sets it, so `content` has none."""
+    """NONE if it does not count, and empty or None if the folder does not say. The step for the weights sets
+    it, so `content` has none."""
     week: int | None
     questions: tuple[QuizQuestion, ...] = ()
     practice: bool = False
@@ -124,7 +126,7 @@ class AssignmentReader:
         for task, table in [*others, *quizzes]:
             if task is None:
                 continue
-            if task.group and task.group not in groups:
+            if task.group and task.group not in {*groups, NONE}:
                 table.wrong(
                     "group", _("There is no [[group]] with the name {name}.", name=quoted(task.group))
                 )

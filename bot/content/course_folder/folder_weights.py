@@ -8,13 +8,14 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from bot import arguments
-from bot.arguments.total_rules import Names, parse_rules
+from bot.arguments.total_rules import Names, named_resits, parse_rules
 from bot.client import GradeGroup, RuleWork, TotalRule
 from bot.content.course_folder.course_file import CourseFile, Table
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten
+from bot.settings.setting import NONE
 from protos.limits import DROPPED_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared.numbers import parse_percent
 
@@ -47,7 +48,12 @@ def with_rules(weights: FolderWeights, top: Table, tasks: Sequence[FolderAssignm
     if "rules" not in top.values:
         return weights
     names = names_in_file(weights.groups, [(each.place, each.content.title, each.entry_id) for each in tasks])
-    rules = [rule for found in top.all("rules", lambda words: parse_rules(words, names)) for rule in found]
+    read = top.all("rules", lambda words: (parse_rules(words, names), named_resits(words, names)))
+    rules = [rule for found, _resits in read for rule in found]
+    resits = {place for _found, places in read for place in places}
+    for task in tasks:
+        if task.place in resits and task.group and task.group != NONE:
+            top.wrong("rules", _("“{title}” is a resit, so remove its group.", title=task.content.title))
     for work in (each for rule in rules for each in (rule.work, rule.source or RuleWork())):
         for name in sorted({*work.group_names} - {*names.groups} | {*work.assignment_ids} - {*names.titles}):
             top.wrong(

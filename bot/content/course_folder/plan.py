@@ -30,6 +30,7 @@ from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.chosen_tasks import is_chosen_task
 from bot.content.course_folder.contents import Earlier, read_contents
 from bot.content.course_folder.folder import Folder
+from bot.content.course_folder.folder_groups import likely_groups
 from bot.content.course_folder.lines import Step
 from bot.content.course_folder.plan_announcements import plan_announcements
 from bot.content.course_folder.plan_assignments import plan_assignments
@@ -72,6 +73,7 @@ async def plan_for(
         plan = Plan(lms, calendar, origins, answers, contents)
         await plan_materials(plan, materials, scheduled)
         await plan_announcements(plan, scheduled)
+        plan.likely_groups = await likely_groups(plan)
         ids = await plan_assignments(plan, await planned_default_penalty(plan))
         await plan_tests(plan, ids)
         await plan_weeks(plan, materials, scheduled)

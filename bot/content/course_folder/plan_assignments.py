@@ -60,6 +60,7 @@ from bot.settings.quizzes import (
     describe_changed_settings,
     describe_settings,
 )
+from bot.settings.setting import NONE
 
 Existing = tuple[Assignment, Quiz | None]
 _SETTINGS = ASSIGNMENT_SETTINGS.without("group")
@@ -318,7 +319,7 @@ async def _create(
     details = [*when, due, *(file.name for file in content.rules.files), *embedded.details(), *new.remarks]
     if content.rules.late and content.rules.late == default_late:
         details.append(_("default late penalty"))
-    details += await _group_detail(plan, new)
+    details += _group_detail(plan, new)
     details += describe_settings(_of_folder(new).quiz, calendar)
     details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
@@ -329,13 +330,12 @@ async def _create(
     return await plan.add(Step(section, name, details, entry.key, run=run, decides_points=True), preview)
 
 
-async def _group_detail(plan: Plan, new: FolderAssignment) -> list[str]:
-    """Work that a rule names, such as a resit, needs no group."""
-    weights = plan.contents.weights
-    works = (work for rule in weights.rules or () for work in (rule.work, rule.source) if work)
-    if not new.group and any(new.place in work.assignment_ids for work in works):
-        return []
-    return [total_group.detail(new.group or "")] if weights.groups or await plan.lms.grade_weights() else []
+def _group_detail(plan: Plan, new: FolderAssignment) -> list[str]:
+    if new.group:
+        return [total_group.detail("" if new.group == NONE else new.group)]
+    if new.place in plan.likely_groups:
+        return [total_group.detail(plan.likely_groups[new.place] or None)]
+    return []
 
 
 async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existing]) -> bool:

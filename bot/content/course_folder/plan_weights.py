@@ -6,13 +6,14 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from bot.arguments.letter_scales import exact_percent
-from bot.client import GradeGroup, Origin, RuleWork, TotalRule, weights_change
+from bot.client import GradeGroup, GradeWeights, Origin, RuleWork, TotalRule, weights_change
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.lines import Section, Step
 from bot.content.course_folder.origins import Settings, compare, digest, encoded, remembered
 from bot.content.course_folder.steps import Plan, overwritten
 from bot.core.i18n import _
 from bot.replies.rule_lines import rule_line
+from bot.settings.setting import NONE
 from bot.settings.table import change_line
 
 _WEIGHTS, _RULES = "weights", "rules"
@@ -20,16 +21,16 @@ _WEIGHTS, _RULES = "weights", "rules"
 
 class _Weights:
     """Merges the groups of the folder with those of the course. The list of groups is one setting, and so are
-    the rules and each assignment's group. Assignments that the folder lacks stay in their groups."""
+    the rules and each assignment's group. Work for which the folder names no group stays in its own, and
+    gets the likely one if it needs a group."""
 
-    def __init__(
-        self, plan: Plan, ids: Mapping[str, str], old: Sequence[GradeGroup], old_rules: Sequence[TotalRule]
-    ) -> None:
+    def __init__(self, plan: Plan, ids: Mapping[str, str], in_use: GradeWeights | None) -> None:
+        old, old_rules = (in_use.groups, in_use.rules) if in_use else ((), ())
         tasks = [each for each in plan.contents.assignments if ids.get(each.place)]
         declared = plan.contents.weights.groups
-        # In a file without groups of its own, an entry decides only if it names one.
+        has_no_group = {NONE} - {each.name for each in (*declared, *old)}
         wanted = {
-            ids[each.place]: each.group for each in tasks if each.group or (declared and each.group == "")
+            ids[each.place]: "" if each.group in has_no_group else each.group for each in tasks if each.group
         }
         current = dict.fromkeys(wanted, "") | {id_: each.name for each in old for id_ in each.assignment_ids}
         settings, stored = dict(_settings(declared, wanted)), plan.origins.get(_WEIGHTS)
@@ -48,11 +49,28 @@ class _Weights:
         for id_, name in wanted.items():
             if name in names and (id_ in self.differences.from_folder or current[id_] not in names):
                 current[id_] = name
+        self.uncounted = [id_ for id_, name in wanted.items() if not (name or current[id_])]
+        decided = _decided_without_group(in_use) | wanted.keys()
+        for place, name in plan.likely_groups.items():
+            id_ = ids.get(place, "")
+            needs_group = id_ and id_ not in decided and current.get(id_) not in names
+            if needs_group and name and name in names:
+                current[id_] = name
         self.groups = [
             replace(each, assignment_ids=tuple(id_ for id_, name in current.items() if name == each.name))
             for each in groups
         ]
         self.origin = Origin(item_id=_WEIGHTS, settings=encoded({**remembered(stored), **settings}))
+
+
+def _decided_without_group(weights: GradeWeights | None) -> set[str]:
+    """The ids of the work that does not count, or counts only by a rule."""
+    if weights is None:
+        return set()
+    grouped = {id_ for group in weights.groups for id_ in group.assignment_ids}
+    works = (work for rule in weights.rules for work in (rule.work, rule.source) if work)
+    in_rules = {id_ for work in works for id_ in work.assignment_ids}
+    return {*weights.ungrouped, *in_rules}.difference(grouped, weights.need_group)
 
 
 def _with_ids(rule: TotalRule, ids: Mapping[str, str]) -> TotalRule:
@@ -75,26 +93,35 @@ def _settings(groups: Sequence[GradeGroup], names_by_id: Mapping[str, str]) -> S
 
 async def plan_weights(plan: Plan, ids: Mapping[str, str]) -> None:
     """Adds the step for the weights, if they differ. `ids` is the result of `plan_assignments`."""
-    if not (plan.contents.weights.groups or any(each.group for each in plan.contents.assignments)):
+    named = {
+        each.place: each.group or plan.likely_groups.get(each.place) for each in plan.contents.assignments
+    }
+    if not (plan.contents.weights.groups or any(named.values())):
         return
     lms, stored = plan.lms, await plan.lms.grade_weights()
-    old, old_rules = (stored.groups, stored.rules) if stored else ((), ())
-    weights = _Weights(plan, ids, old, old_rules)
+    if not (stored or plan.contents.weights.groups):
+        return
+    old = stored.groups if stored else ()
+    weights = _Weights(plan, ids, stored)
     plan.keep(COURSE_FILE, [_("Weights")] if weights.differences.from_chat else [])
-    joining = {each.group for each in plan.contents.assignments if ids.get(each.place) == ""}
-    is_same = _comparable(weights.groups) == _comparable(old) and weights.rules is None
-    if is_same and not any(each.name in joining for each in old):
+    has_new_work = any(name and ids.get(place) == "" for place, name in named.items())
+    is_decided = not (stored and set(stored.need_group).intersection(weights.uncounted))
+    is_same = _comparable(weights.groups) == _comparable(old) and weights.rules is None and is_decided
+    if is_same and not has_new_work:
         plan.remember(weights.origin)
         return
 
     async def preview(request_id: str) -> None:
         """The new assignments do not exist yet."""
         rules = weights.rules and [*filter(_can_be_checked, weights.rules)]
-        await lms.previewing.set_grade_weights(request_id, weights_change(weights.groups, rules))
+        await lms.previewing.set_grade_weights(
+            request_id, weights_change(weights.groups, rules, weights.uncounted)
+        )
 
     async def run(request_id: str) -> None:
-        with_new_ids = _Weights(plan, ids, old, old_rules)
-        await lms.set_grade_weights(request_id, weights_change(with_new_ids.groups, with_new_ids.rules))
+        with_new_ids = _Weights(plan, ids, stored)
+        change = weights_change(with_new_ids.groups, with_new_ids.rules, with_new_ids.uncounted)
+        await lms.set_grade_weights(request_id, change)
         await lms.record_sync([with_new_ids.origin])
 
     details = [

@@ -60,6 +60,8 @@ class Plan:
     """The origins to store for items without a step. A step stores the origin of its item itself."""
     item_ids: dict[str, str] = field(default_factory=dict)
     """The id of each item by its path in the folder. That of a new one is empty until its step has run."""
+    likely_groups: Mapping[str, str] = field(default_factory=dict)
+    """By their place, for the graded assignments whose entries name no group. Empty if none fits."""
     _uploaded: set[str] = field(default_factory=set)
 
     @property

@@ -400,7 +400,8 @@ class Forms:
         """Without them, the value is typed."""
         titles = self._conversation.registry.titles
         with suppress(BadValue, LmsError):
-            if arg.choices and not arg.parts:  # those of a part belong to its question
+            # The choices of a part belong to its question.
+            if arg.choices and (isinstance(arg, SkippableChoice) or not arg.parts):
                 return await arg.choices(self._conversation, values)
             if fixed := arg.declared_input.choices:
                 return [Choice(word, capitalize(label)) for word, label in fixed]

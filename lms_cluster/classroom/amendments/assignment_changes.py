@@ -29,7 +29,7 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.assignments.late_policies import with_changed_policy
 from lms_cluster.classroom.assignments.rating_settings import check_criteria_in_use
-from lms_cluster.classroom.assignments.total_groups import group_names
+from lms_cluster.classroom.assignments.total_groups import group_names, without_choice
 from lms_cluster.classroom.autograding.points import follows_maximum
 from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
@@ -57,11 +57,13 @@ from lms_cluster.classroom.rules_versions import (
     ASSIGNMENT_GROUPS_VERSION,
     CORRECTIONS_VERSION,
     FAIR_POINTS_VERSION,
+    GROUP_CHOICE_VERSION,
     MARKS_VERSION,
     POLL_KEYS_VERSION,
 )
 from lms_cluster.classroom.standing.grade_versions import EARNED, IS_SCORE_OF_GRADE, LINE_SCORE, is_newest
 from lms_cluster.classroom.standing.partly_graded import saved_part_names
+from lms_cluster.classroom.standing.stored_rules import stored_weights
 from lms_cluster.classroom.times import instant_ms, timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field, lms_error, violation
@@ -132,8 +134,9 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
     rescoring = _rescoring(data, before, assignment) if context.version >= CORRECTIONS_VERSION else None
     keeps_points = rescoring is None or not rescoring.moves_points
     after = _checked(data.assignment, before, assignment, context, keeps_points=keeps_points)
-    group = group_names(0).get(id_, "")
-    moves = data.HasField("group") and data.group != group
+    group, weights = group_names(0).get(id_, ""), stored_weights(0)
+    has_choice = context.version < GROUP_CHOICE_VERSION or not without_choice(weights, [id_])
+    moves = data.HasField("group") and not (data.group == group and has_choice)
     if changed_fields(before, after):
         response = _replace(assignment, version, before, after, rescoring, context)
     elif moves:
@@ -149,6 +152,11 @@ def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> l
         context.detail = ", ".join(change.fields)
     if context.version >= ASSIGNMENT_GROUPS_VERSION:
         response.item.assignment.group = data.group if moves else group
+    if context.version >= GROUP_CHOICE_VERSION:
+        response.item.assignment.uncounted = id_ in stored_weights(0).uncounted.assignment_ids
+        if moves:
+            change.before.uncounted = id_ in weights.uncounted.assignment_ids
+            change.after.uncounted = response.item.assignment.uncounted
     return response
 
 

@@ -32,10 +32,10 @@ from storage.state.sets import grouped
 CONTENT_FIELDS = tuple(
     name
     for name in lms.NewAssignment.DESCRIPTOR.fields_by_name
-    if name not in {"hundredths", "awaited_week_id", "unpublished", "group", "resit"}
+    if name not in {"hundredths", "awaited_week_id", "unpublished", "group", "uncounted", "resit"}
 )
-"""The hundredths count as part of "points", a publication is no change, and the total has the group and
-the resit."""
+"""The hundredths count as part of "points", a publication is no change, and the total says how the work
+counts."""
 _TEXTS = frozenset({"instructions", "files", "quiz"})
 """Fields whose values students do not get: an earlier version may contain a mistake such as the solution."""
 

@@ -23,7 +23,7 @@ from lms_cluster.classroom.assignments.assignment_versions import (
 from lms_cluster.classroom.assignments.late_policies import check_policy, with_first_policy
 from lms_cluster.classroom.assignments.rating_settings import check_rating_settings
 from lms_cluster.classroom.assignments.review_settings import check_review_settings, describe_reviewing
-from lms_cluster.classroom.assignments.total_groups import add_resit, group_names, join_group
+from lms_cluster.classroom.assignments.total_groups import add_resit, join_group, needing_group
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
 from lms_cluster.classroom.deadlines.access import describe_access
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
@@ -44,6 +44,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_qu
 from lms_cluster.classroom.rules_versions import (
     ASSIGNMENT_GROUPS_VERSION,
     CRITERION_NAMES_VERSION,
+    GROUP_CHOICE_VERSION,
     PUBLICATION_VERSION,
 )
 from lms_cluster.classroom.standing.expectations import Expectations
@@ -52,7 +53,7 @@ from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.missing_work import MissingWork
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
 from lms_cluster.classroom.standing.resits import resit_takers
-from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments
+from lms_cluster.classroom.standing.stored_rules import extra_credit_assignments, stored_weights
 from lms_cluster.classroom.times import timestamp, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import put_in_week
@@ -126,6 +127,7 @@ NEW_CONTENT_FIELDS = {
     "NewAssignment.final_grade": 13,
     "LatePolicy.steps": 14,
     "NewAssignment.group": ASSIGNMENT_GROUPS_VERSION,
+    "NewAssignment.uncounted": GROUP_CHOICE_VERSION,
     "NewAssignment.resit": ASSIGNMENT_GROUPS_VERSION,
 }
 """The version of the rules that added each field, for creating and for changing an assignment."""
@@ -236,19 +238,21 @@ def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.Pos
         fields.moment("due", data.due) if data.on_paper else fields.future("due", data.due, context.now_ms)
     )
     check_rules(data, due_ms, fields, context)
+    if data.uncounted and (data.group or data.HasField("resit")):
+        fields.wrong("uncounted", "UNCOUNTED_IN_GROUP")
     files = all_attached(data.files, context, fields)
     assignment = add_assignment(data, files, context)
-    if data.group:
-        join_group(ids.ASSIGNMENT.id(assignment.number), data.group)
+    if data.group or data.uncounted:
+        join_group(ids.ASSIGNMENT.id(assignment.number), data.group, context.version)
     if data.HasField("resit"):
-        add_resit(ids.ASSIGNMENT.id(assignment.number), data.resit)
+        add_resit(ids.ASSIGNMENT.id(assignment.number), data.resit, context.version)
     if data.awaited_week_id:
         put_in_week(data.awaited_week_id, ids.ASSIGNMENT.id(assignment.number))
     notify_class(lms.EVENT_KIND_ASSIGNMENT_PUBLISHED, assignment, context)
     item = assignment_item(
         assignment, submissions=0, rubric=data.rubric, files=files, questions=question_count(data.quiz)
     )
-    item.assignment.group = data.group
+    item.assignment.group, item.assignment.uncounted = data.group, data.uncounted
     return context.accepted(item)
 
 
@@ -612,10 +616,16 @@ def _with_groups(items: list[lms.Item], search: Search) -> list[lms.Item]:
     """A linked group chat may not read the course total."""
     if search.principal.role == lms.ROLE_GROUP:
         return items
-    names = {term: group_names(term) for term in {item.assignment.past_term for item in items}}
-    for item in items:
-        if not item.assignment.withdrawn:
-            item.assignment.group = names[item.assignment.past_term].get(item.id, "")
+    for term in {item.assignment.past_term for item in items}:
+        shown = {item.id: item.assignment for item in items if item.assignment.past_term == term}
+        weights = stored_weights(term)
+        names = {id_: group.name for group in weights.groups for id_ in group.assignment_ids}
+        for id_, assignment in shown.items():
+            if weights.groups and not assignment.withdrawn:
+                assignment.group = names.get(id_, "")
+                assignment.uncounted = id_ in weights.uncounted.assignment_ids
+        for id_ in needing_group(weights, shown) if search.principal.is_staff and not term else ():
+            shown[id_].needs_group = True
     return items
 
 

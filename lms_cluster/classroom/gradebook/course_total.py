@@ -30,13 +30,14 @@ from lms_cluster.classroom.gradebook.group_shares import (
     with_full_credit,
 )
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for_exact, name_in
-from lms_cluster.classroom.gradebook.total_rules import (
-    LOWER,
+from lms_cluster.classroom.gradebook.total_rules import LOWER, ONLY_ONE
+from lms_cluster.classroom.standing.stored_rules import (
     MINIMUMS,
-    ONLY_ONE,
+    REPLACING_EXCUSES,
+    assignments_in,
     counted_by_rules,
+    extra_by_rules,
 )
-from lms_cluster.classroom.standing.stored_rules import REPLACING_EXCUSES, assignments_in, extra_by_rules
 from protos import lms_pb2 as lms
 from protos.shared.pass_marks import DEFAULT_PASS_PERCENT
 

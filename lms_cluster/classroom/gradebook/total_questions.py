@@ -16,11 +16,10 @@ from lms_cluster.classroom.gradebook.cell_states import Cells
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
 from lms_cluster.classroom.gradebook.group_shares import FULL
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for
-from lms_cluster.classroom.gradebook.total_rules import counted_by_rules
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.expectations import Expectations
-from lms_cluster.classroom.standing.stored_rules import assignments_in
+from lms_cluster.classroom.standing.stored_rules import assignments_in, counted_by_rules
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment

@@ -13,7 +13,6 @@ from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import TOTAL_RULES_MAX
 
-MINIMUMS = (lms.RULE_KIND_MINIMUM, lms.RULE_KIND_MISSED, lms.RULE_KIND_PASSED)
 LOWER = (lms.REPLACED_LOWER, lms.REPLACED_LOWER_OR_EXCUSED)
 ONLY_ONE = (lms.REPLACED_LOWEST, lms.REPLACED_LOWEST_IF_ALL_TAKEN)
 """A course can have one such rule, because the total is calculated for each score that it could replace."""
@@ -32,12 +31,6 @@ def with_assignments(rules: Sequence[lms.TotalRule], new_ids: Mapping[str, str])
         if not _names(rule.admits_to):
             rule.ClearField("admits_to")  # The minimum stays without its exam.
     return [rule for rule in copies if all(map(_names, _lists(rule)))]
-
-
-def counted_by_rules(rules: Sequence[lms.TotalRule]) -> list[str]:
-    """The assignments that matter even in no group, such as a second try at a test."""
-    lists = (rule.work if rule.kind in MINIMUMS else rule.source for rule in rules)
-    return list(dict.fromkeys(id_ for work in lists for id_ in work.assignment_ids))
 
 
 def check_rules(

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping
 from functools import cached_property
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.assignments.total_groups import needing_group
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.course_total import Calculation, Result, Task, course_total
 from lms_cluster.classroom.gradebook.final_grades import final_grades
@@ -13,16 +14,27 @@ from lms_cluster.classroom.gradebook.group_shares import numbers_of
 from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for, name_in, scale_of
 from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import as_letters, check_numbers
-from lms_cluster.classroom.gradebook.total_rules import MINIMUMS, counted_by_rules, with_assignments
+from lms_cluster.classroom.gradebook.total_rules import with_assignments
 from lms_cluster.classroom.gradebook.undecided import UndecidedWork
-from lms_cluster.classroom.gradebook.weights import checked_rules, published_part
+from lms_cluster.classroom.gradebook.weights import checked_weights, published_part
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.expectations import Expectations
-from lms_cluster.classroom.standing.stored_rules import course_rules, extra_credit_in, stored_weights
+from lms_cluster.classroom.standing.stored_rules import (
+    MINIMUMS,
+    counted_by_rules,
+    course_rules,
+    extra_credit_in,
+    stored_weights,
+)
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
+from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.sets import grouped, rows_by_key
+
+_published = CompiledSelect(
+    Assignment.select(Assignment.number).where(Assignment.past_term == PARAMETER, IS_PUBLISHED)
+)
 
 
 class Totals:
@@ -40,16 +52,17 @@ class Totals:
         weights = stored_weights(past_term)
         self.scale = scale_of(course_rules(past_term))
         if proposal and proposal.HasField("weights"):
-            rules = lms.TotalRules(rules=checked_rules(proposal.weights))
-            weights = lms.NewGradeWeights(groups=proposal.weights.groups, rules=rules)
+            weights = checked_weights(proposal.weights)
         self.groups, self.rules = published_part(weights, past_term)
+        self._need_group = _needing_group(weights, past_term)
         if proposal and (proposal.HasField("letters") or proposal.HasField("numbers")):
             self.scale = _proposed_scale(proposal)
         self._failing = frozenset(failing_letters(self.scale))
         self._tasks = _tasks(past_term) if any(rule.kind in MINIMUMS for rule in self.rules) else {}
         self.extra_credit = extra_credit_in(self.groups, self.rules)
         self._by_hand = final_grades(past_term) if self.groups else {}
-        self.undecided = UndecidedWork(past_term, students, self._named if self.groups else None, search)
+        may_count = self._named | self._need_group if self.groups else None
+        self.undecided = UndecidedWork(past_term, students, may_count, search)
 
     def of(
         self, student: str, results: Mapping[int, Result], *, so_far: bool = False
@@ -58,6 +71,8 @@ class Totals:
         if not self.groups:
             return None
         total = self.calculated(student, results)
+        if any(number in results and not results[number].excused for number in self._need_group):
+            total = lms.CourseTotal(groups=total.groups, why_missing=lms.WHY_NO_TOTAL_NEEDS_GROUP)
         if grade := self._by_hand.get(student):
             total.final_grade.CopyFrom(grade)
             letter = grade.letter or letter_for(grade.percent_hundredths, self.scale)
@@ -73,10 +88,13 @@ class Totals:
 
     def _explain(self, total: lms.CourseTotal, results: Mapping[int, Result]) -> None:
         """Adds the scores that are left out, and the reason for a missing total."""
-        left_out = (number for number in results.keys() - self._named if not results[number].excused)
+        uncounted = results.keys() - self._named - self._need_group
+        left_out = (number for number in uncounted if not results[number].excused)
         scored = [number for number in sorted(left_out) if results[number].maximum or results[number].earned]
         total.ungrouped.extend(map(ids.ASSIGNMENT.id, scored))
-        if total.HasField("percent_hundredths") or not results:
+        if total.HasField("percent_hundredths"):
+            total.ClearField("why_missing")
+        if total.HasField("percent_hundredths") or total.why_missing or not results:
             return
         if total.ungrouped:
             total.why_missing = lms.WHY_NO_TOTAL_UNGROUPED
@@ -131,6 +149,14 @@ class Totals:
             for rule in with_assignments(self.rules, existing)
             if rule.kind in MINIMUMS
         ]
+
+
+def _needing_group(weights: lms.NewGradeWeights, past_term: int) -> frozenset[int]:
+    """The numbers of the published work that waits for a group."""
+    if not weights.groups:
+        return frozenset()
+    published = [ids.ASSIGNMENT.id(number) for (number,) in _published.tuples(past_term)]
+    return frozenset(numbers_of(needing_group(weights, published)))
 
 
 def _proposed_scale(proposal: lms.TotalProposal) -> lms.LetterScale:

@@ -8,7 +8,11 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.total_groups import weights_with
+from lms_cluster.classroom.assignments.total_groups import (
+    needing_group,
+    set_uncounted,
+    weights_with,
+)
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
@@ -17,9 +21,9 @@ from lms_cluster.classroom.gradebook.letters import scale_of
 from lms_cluster.classroom.gradebook.total_rules import (
     check_letters,
     check_rules,
-    counted_by_rules,
     with_assignments,
 )
+from lms_cluster.classroom.gradebook.weight_changes import complete
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import EVERYONE, INSTRUCTOR
@@ -27,10 +31,12 @@ from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.rules_versions import (
     ASSIGNMENT_GROUPS_VERSION,
     FAIR_POINTS_VERSION,
+    GROUP_CHOICE_VERSION,
     RULES_VERSION,
     SCALES_VERSION,
 )
 from lms_cluster.classroom.standing.stored_rules import (
+    counted_by_rules,
     course_rules,
     grade_groups,
     newest_weights,
@@ -38,6 +44,7 @@ from lms_cluster.classroom.standing.stored_rules import (
 )
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.limits import DROPPED_MAX, GROUP_NAME_MAX, GROUPS_MAX, WEIGHTS_ROUNDING_MAX
 from protos.shared import fixed_unicode
@@ -80,11 +87,12 @@ declare_event(
         "TotalRule.admits_to": 14,
         "TotalRule.below": 14,
         "TotalRule.keeps_grade": 14,
+        "NewGradeWeights.uncounted": GROUP_CHOICE_VERSION,
     },
 )
 def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
     before = stored_weights(0)
-    row = _create(data.groups, checked_rules(data, context.version), context)
+    row = _create(checked_weights(data, context.version), context)
     context.detail = ", ".join(f"{group.name} {points_text(weight_of(group))}" for group in data.groups)
     _notify_class(before, context)
     return context.accepted(_item(row, shown_name(context.author)))
@@ -108,15 +116,19 @@ def restore_weights(weights: lms.NewGradeWeights, context: ApplyContext) -> None
     before, fields = stored_weights(0), Fields()
     check_letters(weights.rules.rules, scale_of(course_rules(0)), "rules", fields)
     fields.done()
-    _create(weights.groups, weights.rules.rules, context)
+    restored = _definition(weights.groups, weights.rules.rules)
+    if context.version >= GROUP_CHOICE_VERSION:
+        earlier = weights if weights.HasField("uncounted") else before
+        set_uncounted(restored, earlier.uncounted.assignment_ids)
+    _create(restored, context)
     _notify_class(before, context)
 
 
 def move_to_group(assignment_id: str, name: str, context: ApplyContext) -> bool:
-    """An empty name means no group. Returns whether the students are notified. Raises LmsError
+    """With an empty name it does not count. Returns whether the students are notified. Raises LmsError
     INVALID_FIELD."""
-    before, after = stored_weights(0), weights_with(assignment_id, name)
-    _create(after.groups, after.rules.rules, context)
+    before = stored_weights(0)
+    _create(weights_with(assignment_id, name, context.version), context)
     return _notify_class(before, context)
 
 
@@ -150,7 +162,10 @@ def copy_weights(copies: Mapping[str, str], past_term: int, context: ApplyContex
     stored = stored_weights(past_term)
     if groups := [_with_assignments(group, copies) for group in stored.groups]:
         rules = [rule for rule in stored.rules.rules if rule.kind != lms.RULE_KIND_CURVE]
-        _create(groups, with_assignments(rules, copies), context)
+        weights = _definition(groups, with_assignments(rules, copies))
+        if context.version >= GROUP_CHOICE_VERSION:
+            set_uncounted(weights, [copies[id_] for id_ in stored.uncounted.assignment_ids if id_ in copies])
+        _create(weights, context)
 
 
 def _with_assignments(group: lms.GradeGroup, ids_: Mapping[str, str]) -> lms.GradeGroup:
@@ -161,10 +176,11 @@ def _with_assignments(group: lms.GradeGroup, ids_: Mapping[str, str]) -> lms.Gra
     return copy
 
 
-def _create(
-    groups: Sequence[lms.GradeGroup], rules: Sequence[lms.TotalRule], context: ApplyContext
-) -> GradeWeights:
-    weights = lms.NewGradeWeights(groups=groups, rules=lms.TotalRules(rules=rules) if rules else None)
+def _definition(groups: Sequence[lms.GradeGroup], rules: Sequence[lms.TotalRule]) -> lms.NewGradeWeights:
+    return lms.NewGradeWeights(groups=groups, rules=lms.TotalRules(rules=rules) if rules else None)
+
+
+def _create(weights: lms.NewGradeWeights, context: ApplyContext) -> GradeWeights:
     return GradeWeights.create(
         content=weights.SerializeToString(deterministic=True),
         author=context.author.username,
@@ -187,14 +203,20 @@ def current_rules() -> list[lms.TotalRule]:
     return with_assignments(stored_weights(0).rules.rules, {id_: id_ for id_ in _assignment_ids(0)})
 
 
-def checked_rules(data: lms.NewGradeWeights, version: int = RULES_VERSION) -> Sequence[lms.TotalRule]:
-    """Returns the rules that would apply with this definition. Raises LmsError INVALID_FIELD."""
+def checked_weights(data: lms.NewGradeWeights, version: int = RULES_VERSION) -> lms.NewGradeWeights:
+    """Returns the definition that this request would store. Raises LmsError INVALID_FIELD."""
     existing = set(_assignment_ids(0))
     rules = current_rules() if data.groups and not data.HasField("rules") else list(data.rules.rules)
     named = {name for rule in rules for name in (*rule.work.group_names, *rule.source.group_names)}
     _check_groups(data.groups, existing, named, version)
     check_rules(rules, data.groups, existing, scale_of(course_rules(0)), version)
-    return rules
+    weights = _definition(data.groups, rules)
+    if version >= GROUP_CHOICE_VERSION:
+        if unknown := [id_ for id_ in data.uncounted.assignment_ids if id_ not in existing]:
+            raise invalid_field("uncounted", "NO_SUCH_ASSIGNMENT", assignment=unknown[0])
+        set_uncounted(weights, data.uncounted.assignment_ids)
+        complete(weights, stored_weights(0), existing)
+    return weights
 
 
 def _check_groups(
@@ -252,6 +274,7 @@ def _item(row: GradeWeights, author: str, *, only_published: bool = False) -> lm
         groups=groups,
         rules=rules,
         ungrouped=[id_ for id_ in every if id_ not in grouped],
+        need_group=needing_group(stored, every),
         author=author,
         set_at=timestamp(row.set_ms),
     )

@@ -14,6 +14,7 @@ from lms_cluster.classroom.assignments.assignments import (
     existing_assignment,
     existing_student,
 )
+from lms_cluster.classroom.assignments.total_groups import require_group
 from lms_cluster.classroom.autograding.points import criterion_points, missed_in_tests
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.opening import has_opened
@@ -285,6 +286,7 @@ def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> N
 
 
 def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyContext) -> None:
+    require_group(submission.assignment, context.version)
     draft.released_ms = context.now_ms
     _release([(submission.number, draft.version, submission.student_id)], context)
 
@@ -490,6 +492,7 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     if data.version or data.team:
         raise invalid_field("version" if data.version else "team", "ONLY_WITH_SUBMISSION")
     assignment = existing_assignment(data.assignment_id)
+    require_group(assignment, context.version)
     drafts = drafts_of_assignment(assignment, data.sections, context)
     digest = _digest(drafts) if context.version >= DRAFTS_DIGEST_VERSION else 0
     if data.drafts_digest not in (0, digest):

@@ -5,12 +5,18 @@ from __future__ import annotations
 from peewee import fn
 
 from lms_cluster.classroom.assignments.assignment_versions import count_changes
+from lms_cluster.classroom.assignments.total_groups import keep_graded_work_uncounted
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.old_logs.held_answers import held_work
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_message, quiz_of
 from lms_cluster.classroom.quizzes.attempt_rows import attempt_for_late_answer
 from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
-from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION, QUIZ_DRAFTS_VERSION, RELEASED_ZEROS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    ATTEMPTS_VERSION,
+    GROUP_CHOICE_VERSION,
+    QUIZ_DRAFTS_VERSION,
+    RELEASED_ZEROS_VERSION,
+)
 from protos import lms_pb2 as lms
 from storage.state.models.attempts import LateAnswer
 from storage.state.models.quizzes import Quiz, QuizAnswer
@@ -26,6 +32,8 @@ def convert_state(reviewed: int, context: ApplyContext) -> None:
     if reviewed < RELEASED_ZEROS_VERSION <= context.version:
         # An upgrade changes no grade, so a quiz that has closed before it gives no zeros.
         Quiz.update(zeros_given_ms=context.now_ms).execute()
+    if reviewed < GROUP_CHOICE_VERSION <= context.version:
+        keep_graded_work_uncounted()
 
 
 def _convert_held_answers(context: ApplyContext) -> None:

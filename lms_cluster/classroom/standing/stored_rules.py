@@ -12,6 +12,7 @@ from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeWeights
 from storage.state.models.syllabus import CourseRules
 
+MINIMUMS = (lms.RULE_KIND_MINIMUM, lms.RULE_KIND_MISSED, lms.RULE_KIND_PASSED)
 REPLACING_EXCUSES = (lms.REPLACED_EXCUSED, lms.REPLACED_LOWER_OR_EXCUSED)
 _rules = CompiledSelect(CourseRules.select(CourseRules.content).where(CourseRules.past_term == PARAMETER))
 _newest_weights = CompiledSelect(
@@ -88,6 +89,12 @@ def _resits(rules: Sequence[lms.TotalRule], groups: Sequence[lms.GradeGroup]) ->
 def assignments_in(work: lms.RuleWork, groups: Sequence[lms.GradeGroup]) -> list[str]:
     named = (group for group in groups if group.name in work.group_names)
     return [*work.assignment_ids, *(id_ for group in named for id_ in group.assignment_ids)]
+
+
+def counted_by_rules(rules: Sequence[lms.TotalRule]) -> list[str]:
+    """The assignments that matter even in no group, such as a second try at a test."""
+    lists = (rule.work if rule.kind in MINIMUMS else rule.source for rule in rules)
+    return list(dict.fromkeys(id_ for work in lists for id_ in work.assignment_ids))
 
 
 def extra_by_rules(rules: Sequence[lms.TotalRule]) -> list[str]:

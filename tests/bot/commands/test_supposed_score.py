@@ -13,7 +13,7 @@ async def test_a_supposed_score_counts_with_the_released_grades() -> None:
     async with demo_course() as course:
         instructor, amara, bilal = [await course.sign_in(name) for name in ("okonkwo", "amara", "bilal")]
         assert "have not defined a course total" in await amara.say("/progress score=20 on=A6")
-        await instructor.say("/weights Homework 60: A1 A2; Essay 40: A6")
+        await instructor.say("/weights Homework 60: A1 A2; Essay 40: A6 others=none")
         await instructor.press("Confirm")
         for person, options, answer in (
             (amara, "score=20 on=A6", "would be 68%"),

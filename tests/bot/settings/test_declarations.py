@@ -29,8 +29,8 @@ FOLDER = {
     },
     **{f"{name}.txt": f"Is it {name}?\n* yes\n- no\n" for name in ("plain", "practice", "timed")},
 }
-NO_SETTINGS = {"file", "files", "captions", "awaited_week_id", "unpublished"}
-"""An export writes the files, the week and the state of an item by itself."""
+NO_SETTINGS = {"file", "files", "captions", "awaited_week_id", "unpublished", "uncounted"}
+"""An export writes the files, the week and the state of an item by itself, and `uncounted` as its group."""
 
 
 @pytest.mark.parametrize(

@@ -165,6 +165,8 @@ class Course:
         words = needed_for(listed, settings)
         if listed.entry:
             creates = self.chat.command(listed.commands[0])
+            if any(setting.name == "group" for setting in settings):
+                words["group"] = "none"
             await self.send(
                 creates.name, {name: words.pop(name) for name in list(words) if creates.arg(name)}
             )

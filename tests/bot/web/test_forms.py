@@ -512,7 +512,7 @@ async def test_a_text_does_not_undo_a_change_that_its_form_has_not_shown(room) -
     for line, item, name, text in (
         ("/changequiz A2", "A2", "questions", "Who?\n= {}"),
         ("/changeassignment A1", "A1", "instructions", "{} is like A2, `x` and **y**."),
-        ("/weights", None, "groups", '{} 100: "Sums"'),
+        ("/weights", None, "groups", '{} 100: "Sums" "Roles"'),
         ("/letters", None, "scale", "{} 50; F 0"),
     ):
         form, mine = await grace.say(line), {"assignment": item, name: text.format("Own")}

@@ -27,14 +27,14 @@ from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.errors import BadArgument
 from bot.core.messages import Incoming, Reply
 from tests.bot.commands.assignments.test_change_assignment import Chats
-from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import check_export, request_id, synced
 
 pytestmark = pytest.mark.slow
 
 DUE, DAY = datetime(2026, 11, 6, 17, 0, tzinfo=UTC), timedelta(days=1)
-NO_GROUP = "It is in no group, so it does not count in the course total."
+NO_GROUP = "It does not count in the course total."
 NO_GRADE, EXCUSED = -1, -2
 """The values of cells in the gradebook."""
 QUESTIONS = "Who?\n* a leader\n- nobody"
@@ -115,27 +115,32 @@ async def test_new_work_gets_the_group_that_its_card_shows(chat: Chats) -> None:
     assert "Counts in: Labs" in await create(grace, "Lab 1")
     assert "Counts in: Exams" in await create(grace, "Lab test", group="exam")
     assert NO_GROUP in await create(grace, "Lab 0", group="none")
-    card, saved = await confirmed(grace, "newassignment", title="Survey", points=1, due=DUE)
-    assert NO_GROUP in card
-    assert labels(saved)[-1] == "Choose a group"
+    with pytest.raises(BadArgument, match="Choose a group, or that it does not count"):
+        await create(grace, "Survey")
+    await create(grace, "Survey", points=0)
     quiz = {"closes": DUE, "questions": QUESTIONS}
     assert "Counts in: Labs" in (await confirmed(grace, "newquiz", title="Lab 2", **quiz))[0]
-    assert NO_GROUP in (await confirmed(grace, "newquiz", title="Lab 3", practice=True, **quiz))[0]
+    await confirmed(grace, "newquiz", title="Lab 3", practice=True, **quiz)
     columns = await new_columns.preview(grace, ["Lab 5", "Piazza"], "10")
     assert "counts in Labs" in columns.reply.text.plain
-    assert "in no group" in columns.reply.text.plain
+    assert "needs a group before its grades are released" in columns.reply.text.plain
     await new_columns.create(grace, columns.prepared)
     expected = {"Lab 1": "Labs", "Lab test": "Exams", "Lab 2": "Labs", "Lab 5": "Labs"}
     assert await groups_of(grace) == expected | dict.fromkeys(("Lab 0", "Survey", "Lab 3", "Piazza"), "")
+    assignments = await grace.lms.get_all(Assignment)
+    assert [each.title for each in assignments if each.rules.uncounted] == ["Lab 0"]
+    assert [each.title for each in assignments if each.needs_group] == ["Piazza"]
 
 
-async def test_a_script_gets_only_the_group_that_it_names(chat: Chats) -> None:
+async def test_a_script_gets_the_same_groups_as_a_person(chat: Chats) -> None:
     grace = await weighted(chat)
     grace.incoming = Incoming("console", "chat", "1")
-    await create(grace, "Lab 1", group="Labs")
-    assert NO_GROUP in await create(grace, "Lab 2")
-    assert NO_GROUP in (await confirmed(grace, "copyassignment", assignment="A1", title="Lab 3", due=DUE))[0]
-    assert await groups_of(grace) == {"Lab 1": "Labs", "Lab 2": "", "Lab 3": ""}
+    await create(grace, "Lab 1")
+    await create(grace, "Survey", group="none")
+    await confirmed(grace, "copyassignment", assignment="A1", title="Trees", due=DUE)
+    await confirmed(grace, "copyassignment", assignment="A2", title="Lab survey", due=DUE)
+    assert await groups_of(grace) == {"Lab 1": "Labs", "Survey": "", "Trees": "Labs", "Lab survey": ""}
+    assert (await grace.lms.grade_weights()).need_group == ()
 
 
 async def test_a_group_must_exist_and_be_able_to_take_the_work(chat: Chats) -> None:
@@ -169,12 +174,11 @@ async def test_a_move_shows_the_totals_and_other_changes_leave_the_group(chat: C
     await grace.run("changeassignment", **{PREPARED: renaming.prepared})
     assert (await groups_of(grace))["Test"] == "Exams"
     card, _saved = await confirmed(grace, "changeassignment", assignment="A3", group="none", attempts="2")
-    assert "Exams → no group" in card
-    assert NO_GROUP in card
+    assert "Exams → does not count" in card
     assert await total(grace) == 7000
     assert (await grace.lms.get(Assignment, "A3")).rules.attempts_max == 2
     own = (await (await chat("ada")).run("progress")).text.plain
-    assert "Not in a group, so does not count: Test" in own
+    assert "Does not count: Test" in own
 
 
 async def test_the_rules_of_an_empty_group_apply_as_its_work_arrives(chat: Chats) -> None:
@@ -191,7 +195,7 @@ async def test_the_rules_of_an_empty_group_apply_as_its_work_arrives(chat: Chats
 @pytest.mark.parametrize(
     ("group", "points", "why"),
     [
-        ("none", 5, "the graded work is in no group"),
+        ("none", 5, "the graded work does not count"),
         ("Bonus", 5, "the graded work is extra credit or has no weight"),
         ("Labs", "excused", "excused from all graded work"),
     ],
@@ -302,9 +306,7 @@ async def test_a_course_file_can_name_the_groups_of_the_course(chat: Chats) -> N
 
     grace = await weighted(chat)
     plan = await synced(grace, folder("Labs", ""))
-    assert "counts in Labs" in plan
-    assert "in no group, so it does not count" in plan
-    await confirmed(grace, "changeassignment", assignment="A2", group="Labs")
+    assert plan.count("counts in Labs") == 2
     assert "Task 1: Labs → Exams" in await synced(grace, folder("Exams", ""))
     assert await groups_of(grace) == {"Task 1": "Exams", "Task 2": "Labs"}
     await confirmed(grace, "changeassignment", assignment="A1", group="Labs")

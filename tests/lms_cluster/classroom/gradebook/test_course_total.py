@@ -6,6 +6,7 @@ from fractions import Fraction
 from itertools import combinations
 from math import floor
 from random import Random
+from typing import Any
 
 import pytest
 from hypothesis import given
@@ -180,6 +181,24 @@ def test_what_is_in_no_group_is_named_and_withdrawn_work_does_not_count(with_gra
     assert not total.HasField("percent_hundredths")
     defined(with_grades)
     assert not with_grades.one("ann", KIND_PROGRESS, "ann").progress.HasField("total")
+
+
+def test_the_upgrade_keeps_ungrouped_work_with_grades_out_of_the_total(course: Course) -> None:
+    def send(**data: Any) -> None:
+        course.accepted("grace", version=15, **data)
+
+    def percent_of_ann() -> int:
+        return course.one("ann", KIND_PROGRESS, "ann").progress.total.percent_hundredths
+
+    for _each in range(3):
+        course.assignment()
+    send(set_grade_weights=NewGradeWeights(groups=[group("Homework", 100, "A1")]))
+    for assignment, points in (("A1", 15), ("A2", 5)):
+        send(grade=NewGrade(assignment_id=assignment, student="ann", points=points, release=True))
+    assert percent_of_ann() == 7_500
+    course.assignment()
+    assert percent_of_ann() == 7_500
+    assert course.one("grace", KIND_GRADE_WEIGHTS, "weights").grade_weights.need_group == ["A3", "A4"]
 
 
 def test_a_wrong_definition_is_refused_with_all_its_faults(with_grades: Course) -> None:

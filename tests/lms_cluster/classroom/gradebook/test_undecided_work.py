@@ -85,8 +85,11 @@ def test_an_extension_an_excuse_or_a_final_grade_decides(course: Course) -> None
     assert letters(course) == ("A", "A")
 
 
-def test_work_that_does_not_count_is_not_awaited(course: Course) -> None:
+def test_work_is_awaited_until_staff_choose_that_it_does_not_count(course: Course) -> None:
     begin(course, weights=(100,))
+    assert letters(course) == ("", "")
+    labs = {"name": "Labs", "weight": 100, "assignment_ids": ["A1"]}
+    course.accepted("grace", set_grade_weights={"groups": [labs], "uncounted": {"assignment_ids": ["A2"]}})
     assert letters(course) == ("A", "A")
 
 

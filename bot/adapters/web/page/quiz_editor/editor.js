@@ -239,9 +239,9 @@ function Settings({ editing }) {
   const isTimed = Number(settings.minutes) > 0;
   /** @type {[string, string][]} */
   const groups = [
-    ["", _("Propose one")],
+    ["", _("The one that fits the title")],
     ...editing.stored.totalGroups.map((name) => /** @type {[string, string]} */ ([name, name])),
-    ["none", _("No group")],
+    ["none", _("Does not count")],
   ];
   return html`
     <div class="editor-parts">
@@ -253,7 +253,7 @@ function Settings({ editing }) {
           <${Field} ...${bound("closes")} kind="date" label=${_("Closes")} required />
         </div>`
       }
-      ${groups.length > 2 && html`<${Menu} id="totalGroup" label=${_("Group in the course total")} value=${settings.group ?? ""} options=${groups} onChange=${bound("group").onChange} />`}
+      ${groups.length > 2 && html`<${Menu} id="group" label=${_("Group in the course total")} value=${settings.group ?? ""} options=${groups} error=${bound("group").error} onChange=${bound("group").onChange} />`}
       <div class="side-by-side">
         <${Field} ...${bound("minutes")} kind="number" label=${_("Time limit in minutes")} hint=${_("Empty: no limit.")} />
         ${isNew && html`<${Field} ...${bound("attempts")} kind="number" label=${_("Attempts")} hint=${settings.practice ? _("Empty: no limit.") : _("Empty: one.")} />`}

@@ -31,14 +31,16 @@ export function Tick({ label, value, onChange }) {
     </label>`;
 }
 
-/** @param {{id: string, label: string, value: string, options: string[][], onChange: (value: string) => void}} props */
-export function Menu({ id, label, value, options, onChange }) {
+/** @param {{id: string, label: string, value: string, options: string[][], error?: string, onChange: (value: string) => void}} props */
+export function Menu({ id, label, value, options, error, onChange }) {
   return html`
     <div class="field">
       <label class="field-label" for="edit-${id}">${label}</label>
-      <select id="edit-${id}" class="input" value=${value} onChange=${(/** @type {Typed} */ { target }) => onChange(target.value)}>
+      <select id="edit-${id}" class="input" value=${value} aria-invalid=${error ? "true" : undefined}
+        aria-describedby=${error ? `edit-${id}-error` : undefined} onChange=${(/** @type {Typed} */ { target }) => onChange(target.value)}>
         ${options.map(([key, words]) => html`<option key=${key} value=${key}>${words}</option>`)}
       </select>
+      ${error && html`<p id="edit-${id}-error" class="field-error">${error}</p>`}
     </div>`;
 }
 
