@@ -13,6 +13,8 @@ from typing import Any, Protocol
 
 REPLY_SECONDS_MAX = 120.0
 PROGRESS_SECONDS = 10.0
+SHORTEST_PAUSE_SECONDS = 0.8
+"""The Telegram adapter takes two quicker presses for a double tap."""
 
 Waits = dict[str, list[float]]
 """In seconds, by the name of the step."""
@@ -158,9 +160,10 @@ async def together(scripts: Scripts) -> Waits:
 
 
 async def one_by_one(scripts: Scripts) -> Waits:
-    """Each student is alone, and does not pause. Raises NoReply."""
+    """Each student is alone, and pauses only briefly. Raises NoReply."""
     waits: Waits = defaultdict(list)
     for student, steps in scripts.items():
         for step in steps:
-            waits[step.name].append(await student.take(Step(step.name, 0.1, step.act, step.expected)))
+            alone = Step(step.name, SHORTEST_PAUSE_SECONDS, step.act, step.expected)
+            waits[step.name].append(await student.take(alone))
     return waits

@@ -8,7 +8,7 @@ from unittest.mock import patch
 from telegram.request import RequestData
 
 from bot.__main__ import main as run_bot
-from bot.adapters.telegram import http_client
+from bot.adapters.telegram import double_taps, http_client
 
 BEGUN_AT = "X-Begun-At"
 """By the monotonic clock, which all processes of a machine share, just before the check of the lease."""
@@ -22,6 +22,7 @@ def _encoded_with_time(data: RequestData | None) -> tuple[dict[str, str], bytes]
 
 
 def main() -> None:
+    double_taps.DOUBLE_TAP_SECONDS = 0.0  # the simulated users press a button as soon as it is there
     with patch.object(http_client, "_encoded", _encoded_with_time):
         run_bot()
 

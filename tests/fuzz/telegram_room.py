@@ -14,7 +14,7 @@ from types import TracebackType
 from unittest.mock import patch
 from zoneinfo import ZoneInfo
 
-from bot.adapters.telegram import TelegramAdapter, incoming, rate_limits, replies
+from bot.adapters.telegram import TelegramAdapter, double_taps, incoming, rate_limits, replies
 from bot.app import Classroom, menus, run_adapter
 from bot.client import LmsError
 from bot.commands.registry import build_registry
@@ -75,6 +75,7 @@ class TelegramRoom:
             stack.enter_context(listening(self._troubles))
             for place, name, value in (
                 (incoming, "TOGETHER_SECONDS", 0.01),
+                (double_taps, "DOUBLE_TAP_SECONDS", 0.0),
                 (rate_limits, "IN_A_SECOND", 100_000),
                 (rate_limits, "DRAFTS_IN_A_SECOND", 100_000),
                 (rate_limits, "CHAT_AT_ONCE", 100_000),

@@ -46,6 +46,12 @@ class Keyboard:
             rows += ((InlineKeyboardButton(self.more_label, callback_data=MORE),),)
         return InlineKeyboardMarkup(rows) if rows else None
 
+    @property
+    def visible(self) -> frozenset[str]:
+        """The data of the buttons that are shown."""
+        data = frozenset(str(each.callback_data) for row in self.rows for each in row if each.callback_data)
+        return data - self.hidden | {MORE} if self.hidden else data
+
     def has(self, data: str) -> bool:
         return any(each.callback_data == data for row in self.rows for each in row)
 

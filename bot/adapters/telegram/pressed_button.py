@@ -32,14 +32,15 @@ class PressedButton:
         self._began = time.monotonic()
         self._answered = False
         self._replied = asyncio.Event()
-        self._chat = str(query.message.chat.id) if query.message else ""
+        self.user = query.from_user.id
+        self.chat = str(query.message.chat.id) if query.message else ""
         self.message = str(query.message.message_id) if query.message else ""
         self.data = query.data or ""
         text = query.message.text if isinstance(query.message, Message) else None
-        self.key = (query.from_user.id, self._chat, self.message, text, query.data)
+        self.key = (self.user, self.chat, self.message, text, query.data)
         """Equal if the same person presses the same button again, and the message has not changed."""
         if isinstance(query.message, Message):
-            shown.keep_buttons(self._chat, self.message, Keyboard.showing(query.message.reply_markup))
+            shown.keep_buttons(self.chat, self.message, Keyboard.showing(query.message.reply_markup))
         self.is_kept = not works_once(self.data)
         """Whether the message keeps its buttons after the press."""
 
@@ -52,13 +53,13 @@ class PressedButton:
         """Shows the buttons behind *More*. Returns False for another button, or if they are forgotten."""
         if self.data != MORE:
             return False
-        buttons = self._shown.buttons(self._chat, self.message)
+        buttons = self._shown.buttons(self.chat, self.message)
         if buttons.has(MORE):  # only a keyboard that Telegram has reported has it among its rows
-            self._shown.remove_buttons(self._chat, self.message, [MORE])
+            self._shown.remove_buttons(self.chat, self.message, [MORE])
             return False
         if buttons.hidden:
-            self._shown.change_buttons(self._chat, self.message, buttons.unfolded())
-        return self._shown.knows(self._chat, self.message)
+            self._shown.change_buttons(self.chat, self.message, buttons.unfolded())
+        return self._shown.knows(self.chat, self.message)
 
     def replied(self, messages: Sequence[str] = ()) -> None:
         """There was a reply, so there will be no notice. Its `messages` have new buttons now."""
@@ -77,8 +78,8 @@ class PressedButton:
     def remove_used_buttons(self) -> None:
         """Other buttons of the message, for example those that open something, stay. So do those of the next
         step, if an app still showed the pressed button when that had replaced it."""
-        if not self.is_kept and self._shown.buttons(self._chat, self.message).has(self.data):
-            self._shown.remove_buttons(self._chat, self.message, ONCE_BUTTONS)
+        if not self.is_kept and self._shown.buttons(self.chat, self.message).has(self.data):
+            self._shown.remove_buttons(self.chat, self.message, ONCE_BUTTONS)
 
     async def _answer(self, text: str | None = None) -> bool:
         if self._answered:

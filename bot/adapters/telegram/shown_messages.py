@@ -4,9 +4,11 @@ these. Also changes their buttons, and closes polls."""
 from __future__ import annotations
 
 import asyncio
+import time
 from collections import ChainMap
-from collections.abc import Awaitable, Callable, Sequence
-from dataclasses import dataclass
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from math import inf
 
 from cachetools import LRUCache
 from telegram import Bot
@@ -28,6 +30,8 @@ MESSAGES_MAX = 4_000
 class _Shown:
     text_hash: int = 0
     buttons: Keyboard = NO_BUTTONS
+    appeared_at: Mapping[str, float] = field(default_factory=dict, compare=False)
+    """When the bot has put each button there, by its data."""
 
 
 class ShownMessages:
@@ -43,7 +47,18 @@ class ShownMessages:
         self._background = background
 
     def keep(self, chat: str, message: str, text: Text, buttons: Keyboard) -> None:
-        self._note(chat, message, _Shown(hash(text), buttons))
+        self._note_buttons(chat, message, hash(text), buttons)
+
+    def _note_buttons(self, chat: str, message: str, text_hash: int, buttons: Keyboard) -> None:
+        before, now = self.buttons(chat, message).visible, time.monotonic()
+        times = {
+            data: self.appeared_at(chat, message, data) if data in before else now for data in buttons.visible
+        }
+        self._note(chat, message, _Shown(text_hash, buttons, times))
+
+    def appeared_at(self, chat: str, message: str, data: str) -> float:
+        """When the button became visible, by the monotonic clock. An unknown one counts as old."""
+        return self._shown.get((chat, message), _Shown()).appeared_at.get(data, -inf)
 
     def _note(self, chat: str, message: str, shown: _Shown) -> None:
         for cache in (self._unfolded, self._folded):
@@ -75,7 +90,7 @@ class ShownMessages:
 
     def change_buttons(self, chat: str, message: str, buttons: Keyboard) -> None:
         shown = self._shown.get((chat, message))
-        self._note(chat, message, _Shown(shown.text_hash if shown else 0, buttons))
+        self._note_buttons(chat, message, shown.text_hash if shown else 0, buttons)
         if shown is None or shown.buttons.markup != buttons.markup:
             key = ("buttons", chat, message)
             earlier = self._background.latest.get(key)

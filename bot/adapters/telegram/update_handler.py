@@ -17,6 +17,7 @@ from telegram.ext import BaseUpdateProcessor
 
 from bot.adapters.telegram.api_calls import PLACE, ChatCalls, topic_in
 from bot.adapters.telegram.background import BackgroundTasks
+from bot.adapters.telegram.double_taps import DoubleTaps
 from bot.adapters.telegram.incoming import Edits, MessageGrouping, incoming_of, place_of
 from bot.adapters.telegram.last_replies import LastReplies
 from bot.adapters.telegram.pressed_button import PRESSED, PressedButton
@@ -115,6 +116,7 @@ class UpdateHandler:
     def __post_init__(self) -> None:
         self._grouping = MessageGrouping()
         self._edits = Edits()
+        self._double_taps = DoubleTaps(self.shown)
         self._presses: set[tuple[object, ...]] = set()
         """The keys of the presses that are not answered yet."""
 
@@ -127,7 +129,7 @@ class UpdateHandler:
             return
         pressed = PressedButton(update.callback_query, self.shown)
         self.background.start(pressed.stop_loading())
-        if pressed.unfold():
+        if self._double_taps.ignores(pressed) or pressed.unfold():
             pressed.replied()
             return
         if pressed.key in self._presses:

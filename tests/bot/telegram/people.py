@@ -4,11 +4,15 @@ from __future__ import annotations
 
 from itertools import count
 
+from bot.adapters.telegram import double_taps
 from bot.adapters.telegram.keyboards import MORE
 from bot.core.richtext import units
 from tests.bot.telegram.apps import App, android, delivered
 from tests.bot.telegram.protocol import BOT, BotMessage, Json, chat_json
 from tests.bot.telegram.server import BotApiServer
+
+# These people press a button as soon as it is there.
+double_taps.DOUBLE_TAP_SECONDS = 0.0
 
 _query_ids = count(1)
 

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 import pytest
 
-from bot.adapters.telegram import last_replies
+from bot.adapters.telegram import double_taps, last_replies
 from bot.core.declarations.understanding import Signs
 from bot.understanding import lazy_reader
 from tests.bot.telegram.chatting import Chatting
@@ -61,6 +61,35 @@ async def test_a_second_tap_on_the_earlier_step_leaves_the_buttons_of_the_next(
     grace.say("/whoami")
     await grace.hears("Signed in as grace")
     assert question.rows_now == question.rows
+
+
+async def test_a_double_tap_does_not_press_a_button_that_has_just_appeared(
+    chatting: Chatting, grace: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    card = await announcement_card(grace)
+    monkeypatch.setattr(double_taps, "DOUBLE_TAP_SECONDS", 3600.0)
+    await chatting.handled(grace.tap(card, "Confirm"))
+    messages = len(grace.messages())
+    grace.tap(card, "Undo")
+    await chatting.handled(grace.say("/whoami"))
+    assert (len(grace.messages()), "Undo" in card.labels_now) == (messages + 1, True)
+    monkeypatch.setattr(double_taps, "DOUBLE_TAP_SECONDS", 0.0)
+    await chatting.handled(grace.tap(card, "Undo"))
+    assert len(grace.messages()) > messages + 1
+
+
+async def test_quick_taps_on_buttons_that_were_there_before_all_count(
+    chatting: Chatting, ada: Person, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await enter(ada, "ada")
+    ada.say("/settings")
+    settings = await ada.hears("Settings of this chat")
+    ada.say("/post What is a term?")
+    card = await ada.hears("What is a term?")
+    monkeypatch.setattr(double_taps, "DOUBLE_TAP_SECONDS", 3600.0)
+    await chatting.handled(ada.tap(card, "Cancel"))
+    ada.tap(settings, "Mute")
+    await ada.hears("Changed the settings")
 
 
 async def test_an_old_button_does_not_replace_the_result(chatting: Chatting, grace: Person) -> None:
