@@ -1,4 +1,5 @@
-"""Photos as the pages of a PDF. Only `as_page` and `pages_in` decode a file, so they belong in a worker.
+"""Photos as the pages of a PDF. Only `as_page`, `is_damaged` and `pages_in` decode a file, so they belong in
+a worker.
 
 All results are deterministic, so that a repeated hand-in is the same request.
 """
@@ -92,6 +93,19 @@ def as_page(content: Content, turns: int = 0) -> bytes:
         if jpeg.tell() <= PAGE_BYTES_MAX:
             break
     return jpeg.getvalue()
+
+
+def is_damaged(content: Content) -> bool:
+    """Whether the file is no picture, or cannot be decoded to its end."""
+    Image.MAX_IMAGE_PIXELS = PIXELS_MAX
+    try:
+        if (picture := opened_picture(whole(content))) is None:
+            return True
+        picture.draft(None, (1, 1))
+        picture.load()
+    except UNREADABLE:
+        return True
+    return False
 
 
 def fits_on_page(photo: Image.Image) -> bool:

@@ -87,4 +87,4 @@ async def syntax_warnings(chat: Chat, assignment: Assignment, files: Sequence[Fi
     found = [each.text for each in await check_code(chat, "", files) if each.fault.error != NAME_ERROR]
     if not found:
         return []
-    return [_("Warning: Python cannot run this code. You can still hand it in."), *found[:FAULTS_MAX]]
+    return [_("Warning: Python cannot run this code."), *found[:FAULTS_MAX]]

@@ -7,10 +7,9 @@ from collections.abc import Sequence
 from bot.client.drafts import COMMAND, assignment_id_of
 from bot.core import phrases
 from bot.core.chat_state import Dialog
-from bot.core.drafts.draft_versions import with_version
+from bot.core.drafts import draft_versions
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Reply
-from bot.core.turn.dialog_steps import tag
 from bot.replies import card
 
 
@@ -33,8 +32,7 @@ def draft_line(draft: Dialog) -> str:
 
 def delete_button(draft: Dialog) -> Button:
     title = phrases.item_label(assignment_of(draft))
-    label = _("Delete the draft for {assignment}", assignment=title)
-    return with_version(Button(label, f"cancel:{tag(draft)}").dangerous, draft)
+    return draft_versions.delete_button(_("Delete the draft for {assignment}", assignment=title), draft)
 
 
 def contents(draft: Dialog) -> str:

@@ -119,11 +119,38 @@ async def test_only_a_whole_text_that_is_sent_again_is_left_out(chatting: Chatti
     assert chatting.classroom.done[-1] == "handin A1 x = 55\n\n5 no files"
 
 
-async def test_an_unconfirmed_draft_is_cancelled_by_its_button(chatting: Chatting) -> None:
+KEPT = "Saved as a draft. It counts only when you hand it in. [Continue] [Delete the draft]"
+
+
+@pytest.mark.parametrize("line", ["", "/cancel", "cancel", "no"])
+async def test_no_way_of_cancelling_deletes_a_draft(chatting: Chatting, line: str) -> None:
+    await chatting.sign_in("ada")
+    await chatting.say("/handin A1 Mine.", "1.jpg")
+    (draft,) = chatting.store.load("c1").drafts
+    assert await (chatting.say(line) if line else chatting.press("Cancel")) == [KEPT]
+    state = chatting.store.load("c1")
+    assert (state.dialog, [each.files for each in state.drafts]) == (None, [draft.files])
+    await chatting.press("Continue")
+    await chatting.press("Confirm")
+    assert chatting.classroom.done[-1].startswith("handin A1 Mine. 1.jpg")
+
+
+async def test_discarding_a_new_part_leaves_the_earlier_draft(chatting: Chatting) -> None:
+    await chatting.sign_in("ada")
+    for line in ("/handin A1 Old.", "/cancel", "/handin A1 New."):
+        await chatting.say(line)
+    assert await chatting.press("Discard the new part") == ["Discarded the new part."]
+    await chatting.say("/handin A1")
+    await chatting.press("Confirm")
+    assert chatting.classroom.done[-1] == "handin A1 Old. no files"
+
+
+async def test_an_unconfirmed_draft_is_deleted_by_its_own_button(chatting: Chatting) -> None:
     await chatting.sign_in("ada")
     await chatting.say("/handin A1", "1.jpg")
     await chatting.say("/submit A2")
-    assert await chatting.press("Cancel") == ["Cancelled /handin. Nothing was saved."]
+    assert await chatting.press("Cancel") == [KEPT]
+    assert await chatting.press("Delete the draft") == ["Deleted the draft."]
     assert not chatting.store.load("c1").drafts
     assert await chatting.say("Mine.") == ["Submit A2 with 0 files? [Confirm] [Cancel]"]
 

@@ -55,6 +55,8 @@ async def test_files_are_marked_while_they_wait(chatting: Chatting) -> None:
     await chatting.press("Remove 2.jpg")
     assert chatting.place.marks[sent[1].message] is Mark.NONE
     await chatting.say("/cancel")
+    assert chatting.place.marks[sent[0].message] is Mark.RECEIVED
+    await chatting.press("Delete the draft")
     assert chatting.place.marks[sent[0].message] is Mark.NONE
 
 

@@ -193,7 +193,7 @@ async def test_a_yes_or_no_to_the_tutor_does_not_decide_about_the_draft(course: 
         await amara.say("what is a quorum?")
         assert (await amara.say(answer)).startswith("Did you mean this draft?")
         assert [draft.words["text"] for draft in amara.state.drafts] == ["S1 can win."]
-    assert (await amara.say("no")).startswith("Cancelled /submit")
+    assert (await amara.say("no")).startswith("Saved as a draft")
 
 
 async def test_no_card_takes_a_yes_or_no_after_something_else(course: Course) -> None:

@@ -23,6 +23,7 @@ from bot.commands.submissions.submit import (
 from bot.commands.submissions.work_upload import hand_in_work
 from bot.content.files.photos import is_picture
 from bot.content.files.stamps import ChosenWork, press_of, stamp_for
+from bot.content.files.unreadable_pictures import naming_unreadable, unreadable_pictures, unreadable_warning
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Blocks
 from bot.core.context import MADE_AT, using
@@ -86,8 +87,8 @@ class WorkSheet:
     is_final: bool = False
     """A hand-in replaces earlier work, or spends one of a few attempts."""
     checks_all: bool = False
-    """Otherwise `check_work` finds nothing in a few files with different names, which are no Python code, and
-    are not among `known_files`."""
+    """Otherwise `check_work` finds nothing in a few files with different names, which are neither pictures
+    nor Python code, and are not among `known_files`."""
     known_files: Sequence[str] = ()
     files_max: int = FILES_MAX
 
@@ -95,6 +96,8 @@ class WorkSheet:
 @dataclass(frozen=True, slots=True)
 class WorkWarnings:
     warnings: Blocks
+    unreadable: str
+    """Names the pictures that graders would not see."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +116,8 @@ class HandedIn:
     """Another process has got the uploads."""
     is_held: bool = False
     """The work arrived after the cut-off, so it counts only if an instructor accepts it."""
+    is_incomplete: bool = False
+    """Graders cannot see one of its pictures."""
 
 
 @router.query("work_sheet", STUDENTS)
@@ -129,13 +134,16 @@ async def work_sheet(chat: Chat, request: OpenSheet) -> WorkSheet:
         raise
 
 
-async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None) -> WorkSheet:
+async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None, kept: str = "") -> WorkSheet:
+    """`kept` is the request whose time the nodes kept before. A late part does not replace it, because the
+    student may remove that part again."""
     with chat.lms.reading_ahead((Assignment, assignment_id), (Submission, "")):
         attempt = await next_attempt(chat, assignment_id, sent_at, has_files=True)
     assignment, preview = attempt.assignment, attempt.preview
     listed = [each.text.with_times(chat.calendar.absolute) for each in preview.effects if each.listed]
     details = Blocks(lines(*attempt.details(), *hand_in_notes(assignment), *listed))
-    refused = (CONSENT.get() or Consent()).refused_request
+    is_late = preview.effect("HANDS_IN_LATE") or preview.effect("HANDS_IN_AFTER_CUTOFF")
+    refused = kept if kept and is_late else (CONSENT.get() or Consent()).refused_request
     return WorkSheet(
         assignment.title,
         WorkCard(attempt.headline, details, f"{preview.digest:x}", refused),
@@ -151,7 +159,8 @@ async def _sheet(chat: Chat, assignment_id: str, sent_at: datetime | None) -> Wo
 async def check_work(chat: Chat, request: UploadedWork) -> WorkWarnings:
     files, work = _files(chat, request), request.work
     assignment, earlier = await find_assignment(chat, work.assignment), await chat.lms.get_all(Submission)
-    return WorkWarnings(Blocks(lines(*await content_warnings(chat, assignment, earlier, files, work.text))))
+    warnings = await content_warnings(chat, assignment, earlier, files, work.text)
+    return WorkWarnings(Blocks(lines(*warnings)), unreadable_warning(await unreadable_pictures(chat, files)))
 
 
 @router.action("press_hand_in", STUDENTS, is_field=True)
@@ -172,6 +181,7 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
     consent = replace(
         CONSENT.get() or Consent(), refused_request=request.refused, only_time=request.only_time
     )
+    unreadable = await unreadable_pictures(chat, files)
     try:
         press = await press_of(chat, request.work, request.stamp, files)
         sent_at = sent_earlier.sent_time(press.claimed_at, chat.calendar) if press else None
@@ -180,19 +190,19 @@ async def hand_in(chat: Chat, request: HandIn) -> HandedIn:
                 note_id = f"{chat.request_id}-time"
                 receipt = await hand_in_work(chat, work.assignment, text, files, sent_at, note_id=note_id)
             except EffectsChanged:
-                card = (await _sheet(chat, work.assignment, sent_at)).card
+                card = (await _sheet(chat, work.assignment, sent_at, request.refused)).card
                 why = _("Not handed in yet. Check this, and press again.")
                 raise ActionRefused(why, HandedIn(card=card)) from None
     except FileUnavailable as error:
         raise BadValue(str(error)) from error
     _close_question(chat, work.assignment)
-    shown = receipt_card(chat, receipt, request.title)
+    shown = naming_unreadable(receipt_card(chat, receipt, request.title), unreadable)
     own = button(_("Open your submission"), "submissions", receipt.item.id)
     buttons = [own, menu_button("assignments")]
     if offer := await _offer_of_help(chat, text):
         shown = replace(shown, text=lines(shown.text, offer))
         buttons.insert(0, button(_("Write to an instructor, under my name"), PERSONAL))
-    return HandedIn(Blocks(shown.text), buttons, is_held=receipt.item.held)
+    return HandedIn(Blocks(shown.text), buttons, is_held=receipt.item.held, is_incomplete=bool(unreadable))
 
 
 async def _offer_of_help(chat: Chat, text: str) -> Content:

@@ -26,7 +26,8 @@ from bot.commands.submissions.work_upload import hand_in_work
 from bot.commands.teams.teams import member_names
 from bot.content.autograder.exercises import hand_in_lines
 from bot.content.autograder.runs import receipt_lines
-from bot.content.files.photos import describe_files, too_many
+from bot.content.files.photos import describe_files, handed_in_names, too_many
+from bot.content.files.unreadable_pictures import naming_unreadable, unreadable_pictures, unreadable_warning
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import FactPair, facts
@@ -110,7 +111,7 @@ def _left_out_warnings(files: Sequence[FileRef], replaced: Submission | None) ->
     """A student who corrects or adds one file may expect the others to stay."""
     if replaced is None:
         return []
-    sent = {file.name for file in files}
+    sent = handed_in_names(files)
     names = ", ".join(file.name for file in replaced.files if file.name not in sent)
     warning = _("Not in this attempt: {names}. Send again what should still be graded.", names=names)
     return [warning] if names and not any(map(last_attempt.has_given, files)) else []
@@ -262,7 +263,9 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
         raise BadFiles(_("Please send your work as text or files."))
     attempt = await next_attempt(chat, values["assignment"], _sent_at(chat, values), has_files=bool(files))
     assignment, attached = attempt.assignment, (_("Files"), lines(*describe_files(files)))
+    unreadable = unreadable_warning(await unreadable_pictures(chat, files))
     content: list[Content] = [
+        *([bold(unreadable)] if unreadable else []),
         *hand_in_notes(assignment),
         *await content_warnings(chat, assignment, attempt.earlier, files, words or ""),
         *([quote(_indentation(words) + phrases.excerpt(words, SHOWN_CHARACTERS))] if words else []),
@@ -419,6 +422,7 @@ class _OpenAssignment(Arg):
     title=N_("Your work"),
 )
 async def submit(chat: Chat, values: SubmitArgs) -> Reply:
+    unreadable = await unreadable_pictures(chat, values["files"])
     receipt = await hand_in_work(
         chat,
         values["assignment"],
@@ -427,7 +431,8 @@ async def submit(chat: Chat, values: SubmitArgs) -> Reply:
         _sent_at(chat, values),
         draft=next((each for each in chat.drafts if each.request_id == chat.request_id), None),
     )
-    return receipt_card(chat, receipt, values.get(PREPARED, "").partition("\n")[2])
+    shown = receipt_card(chat, receipt, values.get(PREPARED, "").partition("\n")[2])
+    return naming_unreadable(shown, unreadable)
 
 
 def receipt_card(chat: Chat, receipt: Receipt[Submission], title: str = "") -> Reply:

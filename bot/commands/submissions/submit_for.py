@@ -17,6 +17,7 @@ from bot.commands.submissions import router
 from bot.commands.submissions.submissions import receipt_fact, student_names_of, when_handed_in
 from bot.content.files.office_pages import convert_if_idle
 from bot.content.files.photos import describe_files, ready_work
+from bot.content.files.unreadable_pictures import unreadable_pictures, unreadable_warning
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import facts
@@ -101,6 +102,7 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
     if earlier and not assignment.rules.best_attempt:
         earlier.append(_("Only the newest attempt is graded."))
     student = await student_name(chat, values["student"])
+    unreadable = unreadable_warning(await unreadable_pictures(chat, values["files"]))
     return card(
         _("Hand in {assignment} for {student}?", assignment=assignment.label, student=student),
         *([bold(_("LATE: it was due {due}", due=chat.calendar.due(assignment.due)))] if late else []),
@@ -113,6 +115,7 @@ async def preview_for_student(chat: Chat, values: SubmitForArgs) -> Reply:
             ),
             (_("Files"), lines(*describe_files(values["files"]))),
         ),
+        *([bold(unreadable)] if unreadable else []),
         *late_days_spent(days),
         *earlier,
         *([quote(phrases.excerpt(values["text"], SHOWN_CHARACTERS))] if values["text"] else []),

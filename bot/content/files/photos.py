@@ -25,7 +25,16 @@ from documents import worker
 from documents.errors import ExtractionError
 from documents.jpeg import START
 from documents.large_files import Content, Output
-from documents.photo_pages import PAGE_BYTES_MAX, Page, as_file, as_page, bare_page, pdf_of, ready_page
+from documents.photo_pages import (
+    PAGE_BYTES_MAX,
+    Page,
+    as_file,
+    as_page,
+    bare_page,
+    is_damaged,
+    pdf_of,
+    ready_page,
+)
 from documents.released_photos import with_page
 from documents.without_metadata import write_without_metadata
 from protos.limits import CHUNK_BYTES, FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
@@ -98,6 +107,26 @@ def describe_files(files: Sequence[FileRef]) -> list[str]:
     return shown
 
 
+def handed_in_names(files: Sequence[FileRef]) -> set[str]:
+    """The names under which the files can appear in a submission."""
+    converted = {_jpeg_name(file) for file in files if is_photo(file) or file.turns}
+    return {file.name for file in files} | converted | ({PDF_NAME} if joined_photos(files) else set())
+
+
+def _jpeg_name(file: FileRef) -> str:
+    return f"{PurePath(file.name).stem}.jpg"
+
+
+async def is_readable(file: FileRef, content: Content) -> bool:
+    """A complete JPEG is not decoded, and the conversion of another photo is kept for the hand-in. Raises
+    ExtractionError."""
+    if await asyncio.wrap_future(_stripping.submit(bare_page, content)):
+        return True
+    if is_photo(file) and await _converted_page(content):
+        return True
+    return not await asyncio.wrap_future(_converting.submit(worker.run, partial(is_damaged, content)))
+
+
 async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
     """The media type and the content to store. A photo loses its metadata. HEIC and huge photos become a JPEG
     when they arrive, so that they delay no hand-in."""
@@ -122,7 +151,7 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
         ready = await ready_file(chat, file)
         is_of_camera = _is_heic(file) or file.name.lower().endswith((".jpg", ".jpeg"))
         if is_of_camera and (jpeg := await _without_location(file, ready.content)):
-            ready = ReadyFile(await described(f"{PurePath(file.name).stem}.jpg", JPEG, jpeg), jpeg, file)
+            ready = ReadyFile(await described(_jpeg_name(file), JPEG, jpeg), jpeg, file)
         uploads.append(ready)
     return await upload_ready(chat, uploads)
 
@@ -275,7 +304,7 @@ async def _single(chat: Chat, file: FileRef) -> tuple[File, Content]:
         stored = await described(file.name, media_type, content)
     is_converted = stored.media_type == JPEG and (file.turns or is_photo(file))
     if is_converted and not file.name.lower().endswith((".jpg", ".jpeg")):
-        stored = replace(stored, name=f"{PurePath(file.name).stem}.jpg")
+        stored = replace(stored, name=_jpeg_name(file))
     return stored, content
 
 

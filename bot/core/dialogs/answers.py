@@ -231,6 +231,8 @@ class AnswerHandler:
         """`rest` is the data of the button after its kind and tag."""
         if kind in _DECISIONS and dialog.origin and draft_versions.is_outdated(f":{rest}", dialog):
             await self._runner.show_other_version(dialog)
+        elif kind == "cancel" and rest.startswith(draft_versions.DISCARD):
+            await self._runner.discard(dialog)
         elif kind == "cancel":
             await self._runner.cancel(dialog)
         elif kind == "pick" and dialog.doubtful:

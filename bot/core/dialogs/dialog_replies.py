@@ -16,7 +16,7 @@ from bot.core.dialogs.cards import Drawn, Refusal
 from bot.core.dialogs.forms import Forms, has_form
 from bot.core.dialogs.suspended_dialog import SuspendedDialog
 from bot.core.dialogs.unused_words import not_acted_on, unused_line
-from bot.core.drafts.draft_versions import with_version
+from bot.core.drafts.draft_versions import delete_button, with_version
 from bot.core.drafts.drafts import DRAFTS_MAX, Drafts, item_of, removal_buttons
 from bot.core.drafts.drafts import LIFETIME_SECONDS as DRAFT_SECONDS
 from bot.core.i18n import N_, AnyText, _
@@ -28,6 +28,7 @@ from bot.core.richtext import Text, lines, plain
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 
+_STORED = N_("Saved as a draft. It counts only when you hand it in.")
 _NOT_STORED = N_(
     "The course servers could not store all of your drafts yet. Keep your own copy until you have a receipt."
 )
@@ -133,9 +134,18 @@ class DialogReplies:
             self.set_open(dialog)
             if not await self._conversation.store_drafts():
                 reply = replace(reply, brief=None).with_line(str(_NOT_STORED))
+            elif self._conversation.has_history and not dialog.asking and dialog in self._drafts:
+                reply = replace(reply, brief=None).with_line(str(_STORED))
             dialog = self._conversation.state.dialog or dialog
         reply = replace(reply, is_step=not dialog.origin)  # Drafts.show places the card of a draft
         self.set_open(await self._show(self.forms.noted_in(dialog, reply), reply))
+
+    async def show_kept_draft(self, command: Command, draft: Dialog, *notes: str) -> None:
+        """Says that the draft of a cancelled dialog stays, and offers to continue or delete it."""
+        is_stored = await self._conversation.store_drafts()
+        resume = Button(_("Continue"), ":".join([command.name, *item_of(command, draft).values()]))
+        buttons = (resume.primary, delete_button(_("Delete the draft"), draft))
+        await self._show(draft, Reply(lines(str(_STORED if is_stored else _NOT_STORED), *notes), (buttons,)))
 
     async def _show(self, dialog: Dialog, reply: Reply) -> Dialog:
         """A draft has one message. Returns the dialog with the id of its card."""

@@ -26,6 +26,7 @@ from bot.core.dialogs.questions import Questions, keep_part
 from bot.core.dialogs.unused_words import not_acted_on
 from bot.core.dialogs.value_checks import ValueChecks
 from bot.core.drafts import draft_questions
+from bot.core.drafts.drafts import item_of
 from bot.core.errors import LmsError
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import FileUnavailable, Reply
@@ -63,27 +64,51 @@ class DialogRunner(DialogReplies):
         self._dropped_questions = 0
 
     async def cancel(self, dialog: Dialog) -> None:
-        """Cancels only this dialog: another one can wait behind a /login."""
-        self.expect_secrets(0.0)
+        """Ends the dialog. A saved draft stays."""
+        if self._is_saved_draft(dialog):
+            await self.show_kept_draft(self._registry.commands[dialog.command], dialog, *self._close(dialog))
+        else:
+            await self.discard(dialog)
+
+    def _is_saved_draft(self, dialog: Dialog) -> bool:
+        """New files whose assignment is still being asked for may be no work at all."""
+        command = self._registry.commands[dialog.command]
+        return dialog in self._drafts and bool(item_of(command, dialog) or dialog.resumed)
+
+    async def discard(self, dialog: Dialog) -> None:
+        """Ends the dialog, and deletes its draft."""
+        command = self._registry.commands[dialog.command]
+        is_saved, has_other = self._is_saved_draft(dialog), self._drafts.to_ask_about(command, dialog)
         self._drafts.discard(dialog)
-        args = self._registry.commands[dialog.command].args
-        texts = [dialog.words[arg.name] for arg in args if arg.rest and dialog.words.get(arg.name)]
+        texts = [dialog.words[arg.name] for arg in command.args if arg.rest and dialog.words.get(arg.name)]
         self._conversation.state = self._conversation.state.without_offers(
             lambda offer: any(text in word for text in texts for word in offer.words.values())
         )
         state = self._conversation.state
         retries = [each for each in state.repeatable if each.origin and each.origin == dialog.origin]
         others = tuple(each for each in state.repeatable if each not in retries)
-        state = self._conversation.state = replace(state, repeatable=others)
+        self._conversation.state = replace(state, repeatable=others)
+        if any(each.confirmed for each in retries):
+            result = _("Deleted the draft. To see whether it was handed in before, open /submissions.")
+        elif has_other:
+            result = _("Discarded the new part.")
+        elif is_saved:
+            result = _("Deleted the draft.")
+        else:
+            result = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
+        await self._show(dialog, Reply(lines(result, *self._close(dialog))))
+
+    def _close(self, dialog: Dialog) -> list[str]:
+        """Closes only this dialog: another one can wait behind a /login. Returns the line about the further
+        requests that end with it."""
+        self.expect_secrets(0.0)
+        state = self._conversation.state
         is_first = state.dialog == dialog if state.waiting is None else state.waiting == dialog
         if state.dialog == dialog:
             self._conversation.state = replace(state, dialog=None)
         elif state.waiting == dialog:
             self._conversation.state = replace(state, waiting=None)
-        cancelled = _("Cancelled {command}. Nothing was saved.", command=f"/{dialog.command}")
-        if any(each.confirmed for each in retries):
-            cancelled = _("Deleted the draft. To see whether it was handed in before, open /submissions.")
-        await self._show(dialog, Reply(lines(cancelled, *(self.drop_later() if is_first else ()))))
+        return self.drop_later() if is_first else []
 
     async def advance(
         self,

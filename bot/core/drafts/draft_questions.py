@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
-from bot.core.drafts.draft_versions import is_outdated, with_version
+from bot.core.drafts.draft_versions import delete_button, is_outdated, with_version
 from bot.core.drafts.drafts import Drafts, item_of, text_of
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply
@@ -29,9 +29,9 @@ def whether_to_join(command: Command, dialog: Dialog, other: Dialog) -> Reply:
         bold(_("Does this belong to it?")),
         *_contents(command, dialog),
     )
-    cancel = with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog)
+    discard = delete_button(_("Discard the new part"), dialog)
     return Reply(
-        text, (button(_("Add to the draft"), JOIN), button(_("Replace the draft"), DELETE), (cancel,))
+        text, (button(_("Add to the draft"), JOIN), button(_("Replace the draft"), DELETE), (discard,))
     )
 
 

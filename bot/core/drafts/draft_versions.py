@@ -20,7 +20,10 @@ from bot.core.command import Command
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.drafts.drafts import texts_of, with_texts
 from bot.core.messages import Button, Incoming
+from bot.core.turn.dialog_steps import tag
 
+DISCARD = "discard"
+"""In the data of a button that cancels a dialog, it also deletes the draft."""
 _VERSION = re.compile(r":#([0-9a-f]{10})")
 
 
@@ -35,6 +38,10 @@ def version_of(draft: Dialog) -> str:
 
 def with_version(button: Button, dialog: Dialog) -> Button:
     return replace(button, data=f"{button.data}:#{version_of(dialog)}") if dialog.origin else button
+
+
+def delete_button(label: str, draft: Dialog) -> Button:
+    return with_version(Button(label, f"cancel:{tag(draft)}:{DISCARD}").dangerous, draft)
 
 
 def is_outdated(press: str, draft: Dialog) -> bool:

@@ -67,7 +67,7 @@ async def test_photos_take_one_card_which_becomes_the_receipt(
     await server.until(lambda: marked(server, ada) == saved)
 
 
-async def test_a_cancelled_photo_is_not_marked_as_saved(
+async def test_a_deleted_photo_is_not_marked_as_saved(
     chatting: Chatting, server: BotApiServer, ada: Person, grace: Person
 ) -> None:
     assignment = await set_assignment(grace)
@@ -75,6 +75,7 @@ async def test_a_cancelled_photo_is_not_marked_as_saved(
     photo = ada.send_photo(b"wrong", caption=f"/submit {assignment}")
     await chatting.handled(photo)
     await chatting.handled(ada.say("/cancel"))
+    await chatting.handled(ada.tap(await ada.hears("Saved as a draft"), "Delete the draft"))
     marks = [(ada.chat, photo["message"]["message_id"], mark) for mark in ("👀", "")]
     await server.until(lambda: [each for each in server.reactions if each[0] == ada.chat] == marks)
     text = ada.say(f"/submit {assignment} Because a majority votes once.")

@@ -114,7 +114,7 @@ async def test_another_device_has_the_arrangement_and_an_earlier_button_does_not
 
 
 async def test_only_its_author_sees_a_draft(room: Room, ada: Page) -> None:
-    work = (await send_photos(ada, photo(1)))["blocks"][-1]["work"]
+    (work,) = (each["work"] for each in (await send_photos(ada, photo(1)))["blocks"] if "work" in each)
     for path, body in (
         ("item", {"item": f"draft-{work['version']}"}),
         ("content", {"draftFile": work["files"][0]["key"]}),

@@ -354,12 +354,17 @@ async def test_a_press_that_reaches_another_process_hands_in_only_what_its_card_
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])] * is_saved
 
 
-@pytest.mark.parametrize("button", ["Hand in", "Cancel"])
+async def delete_draft(page: Page) -> None:
+    await page.press("Cancel")
+    await page.press("Delete the draft")
+
+
+@pytest.mark.parametrize("is_handed_in", [True, False])
 async def test_a_draft_that_has_ended_elsewhere_stays_ended(
-    room: Room, other: Served, writer: Page, button: str
+    room: Room, other: Served, writer: Page, is_handed_in: bool
 ) -> None:
     await move(writer, other)
-    await writer.press(button)
+    await (writer.press("Hand in") if is_handed_in else delete_draft(writer))
     await room.restart()
     await save(room.served)
     await move(writer, room.served)
@@ -396,10 +401,12 @@ async def test_two_devices_that_were_signed_in_before_the_draft_hand_in_all_of_i
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
 
 
-async def test_a_draft_that_was_just_cancelled_does_not_return_on_another_device(
+async def test_a_draft_that_was_just_deleted_does_not_return_on_another_device(
     room: Room, writer: Page
 ) -> None:
     await writer.press("Cancel")
+    assert ONE in text_of(await (await room.open("ada")).say("/submit Essay"))
+    await writer.press("Delete the draft")
     assert ONE not in text_of(await (await room.open("ada")).say("/submit Essay"))
 
 
@@ -448,7 +455,7 @@ async def test_a_draft_opens_no_file_of_somebody_else_or_of_the_server(room: Roo
             await linus.download("", entry.file.sha256)
         await page.say("/submit Essay")
         assert "proof.txt is not stored yet" in text_of(await page.press("Hand in"))
-        await page.press("Cancel")
+        await delete_draft(page)
     assert not await handed_in(client)
 
 
@@ -663,7 +670,7 @@ async def test_a_part_that_was_copied_but_not_answered_is_added_once(
     room: Room, other: Served, writer: Page, monkeypatch: pytest.MonkeyPatch, is_first: bool, moves: bool
 ) -> None:
     if is_first:
-        await writer.press("Cancel")
+        await delete_draft(writer)
     message = {"id": "the-second-paragraph", "text": f"/submit Essay {TWO}" if is_first else TWO}
     with monkeypatch.context() as crash:
         crash.setattr("bot.core.drafts.drafts.Drafts.show", AsyncMock(side_effect=asyncio.CancelledError))

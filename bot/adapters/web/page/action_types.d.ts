@@ -710,6 +710,7 @@ export interface HandedIn {
   card: WorkCard | null;
   lacksFiles: boolean;
   isHeld: boolean;
+  isIncomplete: boolean;
 }
 
 export interface HiddenRelease {
@@ -1686,6 +1687,7 @@ export interface WorkToCheck {
 
 export interface WorkWarnings {
   warnings: Block[];
+  unreadable: string;
 }
 
 export interface WriteComment {

@@ -8,6 +8,7 @@ import { AccountsCard, followDemo, OwnExamples } from "./demo.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { device } from "./device/own.js";
 import { followDevice } from "./device/session.js";
+import { ignoreDoublePresses } from "./double_presses.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
 import { History } from "./history.js";
@@ -180,6 +181,7 @@ function noticeKeyboard() {
   });
 }
 
+ignoreDoublePresses();
 keepUnsent();
 keepSignOut();
 followDevice();

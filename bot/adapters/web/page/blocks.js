@@ -89,17 +89,12 @@ function InPanel({ block, controls }) {
   return controls.isWhole && html`<${Blocks} blocks=${block.blocks} controls=${controls} />`;
 }
 
-/** @param {KeyboardEvent} event */
-function pressOnce(event) {
-  if (event.repeat && event.key === "Enter") event.preventDefault();
-}
-
 /** @param {{button: Button, controls: Controls, class?: string, text?: string}} props */
 export function ReplyButton({ button: { label, data, weight }, controls, class: name, text }) {
   return html`
     <button type="button" class="${name ?? `button ${weight ?? ""}`} ${controls.pressed === data ? "pressed" : ""}"
       aria-disabled=${controls.pressed !== undefined} aria-label=${text && label.includes(text) ? label : undefined}
-      data-press=${data} onKeyDown=${pressOnce} onClick=${() => controls.press(data)}>${text || label}</button>`;
+      data-press=${data} onClick=${() => controls.press(data)}>${text || label}</button>`;
 }
 
 /**

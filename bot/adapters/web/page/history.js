@@ -18,7 +18,7 @@ import { html, useLayoutEffect, useMemo, useRef, useState } from "./ui.js";
 /** @import { Subject } from "./protocol.js" */
 
 const LOAD_OLDER_PIXELS = 400;
-/** As long as a double click may take. */
+/** As long as it takes to notice a new message. */
 const SETTLING_MILLISECONDS = 500;
 
 /**
@@ -62,8 +62,8 @@ function useArrivals(scrolling) {
 }
 
 /**
- * Whether a new message may just have put another button under the pointer. The second half of a double
- * click would answer the next question of a quiz.
+ * Whether a new message may just have put another button under the pointer. A notification or a slow reply
+ * can arrive at any time after the last tap.
  */
 export function useSettling() {
   const [isSettling, setSettling] = useState(false);

@@ -62,13 +62,14 @@ export function icon(name) {
 }
 
 /**
- * A button that is off keeps the focus, which a disabled one would lose.
- * @param {{name: keyof typeof PATHS, label: string, isOff?: boolean, onClick: () => void}} props
+ * A button that is off keeps the focus, which a disabled one would lose. One that `repeats` counts both halves
+ * of a double tap.
+ * @param {{name: keyof typeof PATHS, label: string, isOff?: boolean, repeats?: boolean, onClick: () => void}} props
  */
-export function IconButton({ name, label, isOff, onClick }) {
+export function IconButton({ name, label, isOff, repeats, onClick }) {
   return html`
     <button type="button" class="icon-button" aria-label=${label} title=${label} aria-disabled=${isOff}
-      onClick=${() => isOff || onClick()}>
+      data-repeats=${repeats} onClick=${() => isOff || onClick()}>
       ${icon(name)}
     </button>`;
 }

@@ -217,7 +217,7 @@ async def test_a_student_at_the_limit_of_files_can_still_get_one(course: Course)
 async def test_faulty_code_is_handed_in_after_a_warning(course: Course) -> None:
     amara = await course.sign_in("amara")
     shown = await amara.say("/submit A3", *PROGRAMS)
-    assert "You can still hand it in" in shown
+    assert "Python cannot run this code" in shown
     assert [name for name in PROGRAMS if f"{name}, line" in shown] == ["loop.py"]
     assert (await amara.press("Hand in")).startswith("Handed in")
 

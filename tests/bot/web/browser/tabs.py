@@ -205,6 +205,7 @@ class Tab:
             f"[data-ready={submission}]:not([data-saving]) .work[data-item={submission}]"
         )
         await expect(work).to_be_visible()
+        await self.page.keyboard.press("Shift")  # the next Enter is not the second half of the last one
 
     async def type(self, keys: str) -> None:
         """Holds Alt for each letter that follows a ⌥."""

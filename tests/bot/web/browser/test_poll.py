@@ -6,14 +6,9 @@ import pytest
 from playwright.async_api import Locator, expect
 
 from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.test_slips import tap_twice
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-REACTS_TO_SECOND_CLICK = """async (button) => {
-    button.dispatchEvent(new MouseEvent("click", {detail: 2}));
-    await new Promise((resolve) => setTimeout(resolve));
-    return button.disabled || !button.isConnected;
-}"""
 
 
 async def window_of(tab: Tab, opener: Locator) -> Tab:
@@ -61,14 +56,11 @@ async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(si
     await grace.view_button("Projector view").click()
     await grace.check_screen("polls-blocked")
     wall = await window_of(grace, grace.page.get_by_role("link", name="Open in a new tab"))
-    await wall.button("Close the poll").click()
+    next_poll = wall.button("Open the next prepared poll")
+    await tap_twice(wall, wall.button("Close the poll"), wall.page.locator(".poll-rows"), onto=next_poll)
     await expect(grace.view).to_contain_text("Past polls")
     for outdated in ("Open now", "is open", "Close the poll"):
         await expect(grace.page.locator("body")).not_to_contain_text(outdated)
-    # The second click of a double click on Close can land on this button.
-    next_poll = wall.button("Open the next prepared poll")
-    await expect(next_poll).to_be_enabled()
-    assert not await next_poll.evaluate(REACTS_TO_SECOND_CLICK)
     await next_poll.click()
     await expect(grace.view.locator("tbody", has_text="Open now")).to_contain_text("0 votes")
     await grace.resize({"width": 1366, "height": 768})

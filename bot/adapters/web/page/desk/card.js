@@ -314,12 +314,6 @@ function saveLabel(work) {
     : _("Release {points} and close the request", { points });
 }
 
-/**
- * The second half of a double click would be about the next piece.
- * @param {() => void} action
- */
-const once = (action) => (/** @type {MouseEvent} */ event) => event.detail > 1 || action();
-
 /** @param {{work: DeskWork, team: DeskTeam}} props */
 function Recipients({ work, team }) {
   return html`<div class="desk-recipients" role="radiogroup" aria-label=${_("Who gets the change")}>
@@ -345,13 +339,13 @@ export function Footer({ desk, work }) {
       ${
         (check || !(work.regrade || origin)) &&
         html`
-          <button type="button" class="button" title="Alt+B" aria-keyshortcuts="Alt+B" aria-disabled=${!(check ? neighbour(-1) : desk.previousPiece)} onClick=${once(goBack)}>
+          <button type="button" class="button" title="Alt+B" aria-keyshortcuts="Alt+B" aria-disabled=${!(check ? neighbour(-1) : desk.previousPiece)} onClick=${() => goBack()}>
             ${_("Back")}
           </button>
-          <button type="button" class="button" title="Alt+S" aria-keyshortcuts="Alt+S" aria-disabled=${Boolean(check) && !neighbour(1)} onClick=${once(() => giveBack("skip"))}>${check ? _("Next") : _("Skip")}</button>`
+          <button type="button" class="button" title="Alt+S" aria-keyshortcuts="Alt+S" aria-disabled=${Boolean(check) && !neighbour(1)} onClick=${() => giveBack("skip")}>${check ? _("Next") : _("Skip")}</button>`
       }
       <button type="button" class="button primary desk-save" aria-keyshortcuts=${work.regrade ? "Control+Enter" : "Enter"}
-        aria-disabled=${!isReady() || isSaving()} aria-busy=${steps().length > 0 && !isLeaving()} onClick=${once(save)}>
+        aria-disabled=${!isReady() || isSaving()} aria-busy=${steps().length > 0 && !isLeaving()} onClick=${() => save()}>
         <span key=${saveLabel(work)}>${saveLabel(work)}</span>${!work.regrade && keyCap("↵")}
       </button>
     </div>`;

@@ -183,16 +183,6 @@ function shortcutOf(event, { viewer, focusWork, focusField, explain }) {
   return action ? ifVisible(action) : atAnyTime[name];
 }
 
-/**
- * A held Enter would press whatever gets the focus next, such as Confirm.
- * @param {KeyboardEvent} event
- */
-export function ignoreHeldEnter(event) {
-  if (!event.repeat || event.key !== "Enter") return;
-  event.preventDefault();
-  event.stopPropagation();
-}
-
 export function KeyTable() {
   const rows = [
     ["1 … 9 0", _("Give a comment, or take it back")],

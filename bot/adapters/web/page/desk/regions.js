@@ -119,9 +119,9 @@ export function Regions({ desk: { assignment, hidesNames }, work, onDone }) {
     </div>
     <div>
       <div class="desk-pager">
-        <${IconButton} name="previous" label=${_("Previous page")} onClick=${() => setPage(Math.max(1, page - 1))} />
+        <${IconButton} name="previous" repeats label=${_("Previous page")} onClick=${() => setPage(Math.max(1, page - 1))} />
         <span role="status">${_("Page {page} of {pages}", { page, pages })}</span>
-        <${IconButton} name="next" label=${_("Next page")} onClick=${() => setPage(page + 1)} />
+        <${IconButton} name="next" repeats label=${_("Next page")} onClick=${() => setPage(page + 1)} />
       </div>
       ${
         picture && rows.length > 0

@@ -41,7 +41,7 @@ import { Dialog, Interruption } from "./dialogs.js";
 import { digits, numbered } from "./digits.js";
 import { Editor } from "./editor.js";
 import { entrance, leaveDesk, setBookmark } from "./entrance.js";
-import { ignoreHeldEnter, KeyTable, onKey, onPaste, typeEarlyKeys } from "./keys.js";
+import { KeyTable, onKey, onPaste, typeEarlyKeys } from "./keys.js";
 import { shownScore, textOf } from "./points.js";
 import { beginning, forgetBeginning, forgetText, restoreBeginning, showWaitingText } from "./prose.js";
 import { Regions } from "./regions.js";
@@ -164,7 +164,6 @@ export function Screen() {
       onKey(event, { viewer: viewer.current, focusWork, focusField, explain: () => setExplains(true) });
     }
     const listening = new AbortController();
-    addEventListener("keydown", ignoreHeldEnter, { capture: true, signal: listening.signal });
     addEventListener("keydown", listener, { signal: listening.signal });
     addEventListener("paste", onPaste, { signal: listening.signal });
     addEventListener("pagehide", noteTyping, { signal: listening.signal });

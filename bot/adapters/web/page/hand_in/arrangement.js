@@ -82,7 +82,7 @@ export function Arrangement({ label, files, criteria, onChange, onPick, isBusy, 
         </div>
         <div class="sheet-tools" hidden=${isFixed}>
           ${files.length > 1 && html`<${IconButton} name="previous" label=${_("Move {name} up", { name })} isOff=${at === 0} onClick=${move(-1)} />`}
-          ${each.isPicture && html`<${IconButton} name="rotate" label=${_("Rotate {name}", { name })} onClick=${() => change("rotate_file", { file, turns: (turns + 1) % 4 })} />`}
+          ${each.isPicture && html`<${IconButton} name="rotate" repeats label=${_("Rotate {name}", { name })} onClick=${() => change("rotate_file", { file, turns: (turns + 1) % 4 })} />`}
           ${files.length > 1 && html`<${IconButton} name="next" label=${_("Move {name} down", { name })} isOff=${at === files.length - 1} onClick=${move(1)} />`}
         </div>
       </li>`;

@@ -16,7 +16,8 @@ export function WorkBanners() {
     assignment !== shown &&
     html`<p class="banner ${isDone ? "done" : ""}" key=${text}>${text}<button type="button" onClick=${() => go(`submit/${assignment}`)}>${_("Open")}</button></p>`;
   return [
-    ...receipts.map(({ assignment, title, isHeld }) => {
+    ...receipts.map(({ assignment, title, isHeld, isIncomplete }) => {
+      if (isIncomplete) return banner(assignment, _("Graders cannot see a part of {title}.", { title }));
       const text = isHeld
         ? _("{title} is stored, but counts only if an instructor accepts it.", { title })
         : _("{title} is handed in.", { title });

@@ -23,6 +23,7 @@ import {
   dismissReceipt,
   hasFailedUpload,
   isBegun,
+  isPicture,
   isStamped,
   pressHandIn,
   warningsOf,
@@ -33,8 +34,6 @@ import {
 /** @import { Work } from "./works.js" */
 
 await loadStyles(new URL("../places/places.css", import.meta.url));
-
-const PICTURE = /\.(jpe?g|png|webp|hei[cf])$/i;
 
 /** @param {{address: string, isShown: boolean}} props */
 export function Place({ address, isShown }) {
@@ -98,8 +97,8 @@ function useSheet(assignment, isNeeded) {
 /** @param {{receipt: import("./works.js").Receipt}} props */
 function Receipt({ receipt }) {
   return html`
-    <div class="work-receipt" role="status">
-      ${icon(receipt.isHeld ? "clock" : "check")}
+    <div class="work-receipt ${receipt.isIncomplete ? "incomplete" : ""}" role="status">
+      ${icon(receipt.isIncomplete ? "hidden" : receipt.isHeld ? "clock" : "check")}
       <div><${Blocks} blocks=${[...(receipt.receipt ?? []), ...receipt.warnings]} controls=${CONTROLS} /></div>
     </div>
     <div class="buttons">
@@ -111,7 +110,7 @@ function Receipt({ receipt }) {
 function Form({ work, sheet, parent }) {
   const [problem, setProblem] = useState("");
   const card = work.press?.card ?? (sheet.card && (work.card ?? sheet.card));
-  const warnings = warningsOf(work);
+  const { warnings, unreadable } = warningsOf(work);
   const heading = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => heading.current?.scrollIntoView({ block: "nearest" }), [work.card]);
   useLayoutEffect(() => {
@@ -159,6 +158,7 @@ function Form({ work, sheet, parent }) {
         </div>`
     }
     <div class="work-decision">
+      ${unreadable && html`<p class="problem" role="alert" key=${unreadable}>${unreadable}</p>`}
       ${(problem || work.problem) && html`<p class="problem" role="alert">${problem || work.problem}</p>`}
       ${
         work.press
@@ -182,11 +182,13 @@ function UnderWay({ work }) {
   const step = isStamped(work) ? noted : _("Noting the time…");
   const failed = hasFailedUpload(work) && _("Not handed in yet: a file could not be uploaded.");
   const text = failed || (press?.isWaiting ? _("Waiting for the connection") : step);
+  const problem = _("{title} is not handed in yet.", { title: work.sheet?.title ?? "" });
+  const takeBack = () => change(work, { press: undefined, problem });
   return html`
     <p role="status" key=${text}><b>${_("Keep this page open until you see the receipt.")}</b><br />${text}</p>
     ${
       (!press?.postedMs || failed) &&
-      html`<div class="buttons"><button type="button" class="button" onClick=${() => change(work, { press: undefined })}>${_("Edit")}</button></div>`
+      html`<div class="buttons"><button type="button" class="button" onClick=${takeBack}>${_("Edit")}</button></div>`
     }`;
 }
 
@@ -203,8 +205,15 @@ function Discard({ work }) {
 function tilesOf({ files, arranged }) {
   return files.map((upload) => {
     const { key, name, photo } = upload;
-    const isPicture = photo || PICTURE.test(name);
-    return { key, name: photo ? "" : name, isPicture, turns: 0, answers: [], ...arranged[key], upload };
+    return {
+      key,
+      name: photo ? "" : name,
+      isPicture: isPicture(upload),
+      turns: 0,
+      answers: [],
+      ...arranged[key],
+      upload,
+    };
   });
 }
 

@@ -12,10 +12,13 @@ import { Upload, uploads } from "../uploads.js";
 import { works } from "./begun.js";
 import { digestOf } from "./digests.js";
 
-/** @import { ChosenWork, HandedIn, SheetAnswer, WorkCard, WorkSheet } from "../action_types.js" */
+/** @import { ChosenWork, HandedIn, SheetAnswer, WorkCard, WorkSheet, WorkWarnings } from "../action_types.js" */
 /** @import { Block } from "../protocol.js" */
 
 const UPLOADS_MAX = 3;
+const PICTURE = /\.(jpe?g|png|webp|hei[cf])$/i;
+/** @type {WorkWarnings} */
+const NO_WARNINGS = { warnings: [], unreadable: "" };
 
 /**
  * @typedef {object} Work
@@ -26,7 +29,7 @@ const UPLOADS_MAX = 3;
  * @property {Record<string, {turns?: number, answers?: SheetAnswer[]}>} arranged by the key of each file
  * @property {WorkSheet} [sheet]
  * @property {WorkCard} [card] replaces that of the sheet after a press that has to be confirmed again
- * @property {{content: string, warnings: Block[]}} [checked]
+ * @property {WorkWarnings & {content: string}} [checked]
  * @property {{work: string, stamp: string}} [stamped] it also serves a later press for the same work
  * @property {Press} [press]
  * @property {string} [problem]
@@ -124,9 +127,27 @@ export function pressHandIn(work, card) {
   wake();
 }
 
-/** @param {Work} work */
+/**
+ * @param {Work} work
+ * @returns {WorkWarnings}
+ */
 export function warningsOf(work) {
-  return work.checked?.content === contentOf(work) ? work.checked.warnings : [];
+  if (work.checked?.content !== contentOf(work)) return NO_WARNINGS;
+  const { warnings, unreadable = "" } = work.checked;
+  return { warnings, unreadable };
+}
+
+/**
+ * The warnings that have arrived since the press.
+ * @param {Work} work
+ */
+function unreadWarnings(work) {
+  return JSON.stringify(warningsOf(work)) === work.press?.warnings ? NO_WARNINGS : warningsOf(work);
+}
+
+/** @param {Upload} file */
+export function isPicture({ photo, name }) {
+  return photo || PICTURE.test(name);
 }
 
 /** @param {Work} work */
@@ -190,6 +211,7 @@ function isChecked(work) {
     sheet &&
     (sheet.checksAll ||
       files.length > sheet.filesMax ||
+      files.some(isPicture) ||
       new Set(files.map(({ name, photo, key }) => (photo ? key : name))).size < files.length ||
       files.some(({ name, sha256 = "" }) => /\.py$/i.test(name) || sheet.knownFiles.includes(sha256)));
   return !mayWarn || work.checked?.content === contentOf(work);
@@ -202,9 +224,9 @@ function isChecked(work) {
 async function check(work) {
   const content = contentOf(work);
   checking.set(work, content);
-  const { warnings } = await query("check_work", uploaded(work)).catch(() => ({ warnings: [] }));
+  const found = await query("check_work", uploaded(work)).catch(() => NO_WARNINGS);
   if (checking.get(work) !== content) return;
-  work.checked = { content, warnings };
+  work.checked = { content, ...found };
   goOn();
 }
 
@@ -245,9 +267,9 @@ function request(work) {
   stamping.delete(work);
   const { id, card, postedMs } = press;
   if (!postedMs) {
-    const warnings = warningsOf(work);
-    const isUnread = warnings.length > 0 && JSON.stringify(warnings) !== press.warnings;
-    Object.assign(press, { postedMs: Date.now(), onlyTime: isUnread && sheet?.isFinal });
+    const { warnings, unreadable } = unreadWarnings(work);
+    const onlyTime = Boolean(unreadable) || (warnings.length > 0 && sheet?.isFinal);
+    Object.assign(press, { postedMs: Date.now(), onlyTime });
     works.set({});
   }
   const data = {
@@ -277,7 +299,8 @@ function settle(work, { result, refusal }) {
   } else if (refusal || !result) fail(work, refusal, result?.card);
   else if (stampedWork) change(work, { stamped: { work: stampedWork, stamp: result.stamp } });
   else {
-    const receipt = { ...result, assignment, title: sheet?.title ?? "", warnings: warningsOf(work) };
+    const { warnings } = unreadWarnings(work);
+    const receipt = { ...result, assignment, title: sheet?.title ?? "", warnings };
     const others = works.state.items.filter((each) => each !== work);
     works.replace(others, { receipts: [...works.state.receipts, receipt] });
   }

@@ -3,6 +3,7 @@
 import { act, dropActions, query } from "../actions.js";
 import { RequestError } from "../api.js";
 import { chat, follow } from "../chat.js";
+import { ignoreDoublePresses } from "../double_presses.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { html, render, useEffect, useLayoutEffect, useRef, useState } from "../ui.js";
@@ -87,14 +88,6 @@ function Screen({ onLeave }) {
     void showOutcome(act("open_poll", { room, question, choices }, { isTransient: true }));
   }
 
-  /**
-   * The second click of a double click can land on the button that has replaced the first one.
-   * @param {() => Parameters<typeof showOutcome>[0]} action
-   */
-  function onFirstClick(action) {
-    return (/** @type {MouseEvent} */ { detail: clicks }) => clicks > 1 || showOutcome(action());
-  }
-
   const poll = shown?.poll;
   const problem = refusal || failure;
   return html`
@@ -117,13 +110,13 @@ function Screen({ onLeave }) {
           shown.steps.map(
             ({ step, label }) => html`
               <button type="button" key=${step} class="button ${step === "close" ? "primary" : ""}" disabled=${isBusy}
-                onClick=${onFirstClick(() => act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
+                onClick=${() => showOutcome(act("poll_step", { poll: poll.id, step }, { isTransient: true }))}>${label}</button>`,
           )
         }
         ${
           shown?.nextPrepared &&
           html`<button type="button" class="button primary" disabled=${isBusy}
-            onClick=${onFirstClick(() => act("open_poll", { room, prepared: shown.nextPrepared }, { isTransient: true }))}>${_("Open the next prepared poll")}</button>`
+            onClick=${() => showOutcome(act("open_poll", { room, prepared: shown.nextPrepared }, { isTransient: true }))}>${_("Open the next prepared poll")}</button>`
         }
         ${shown && html`<button type="button" class="button" aria-expanded=${isWriting} onClick=${() => setWriting(!isWriting)}>${_("New poll")}</button>`}
         <button type="button" class="button quiet" onClick=${onLeave}>${_("Leave the projector view")}</button>
@@ -168,6 +161,7 @@ function WayIn({ shown: { poll, qrCode, address, code } }) {
     </div>`;
 }
 
+ignoreDoublePresses();
 chat.subscribe((before) => chat.state.owner === before.owner || dropActions());
 render(html`<${Projector} />`, document.body);
 void follow({ showsMessages: false });

@@ -128,13 +128,11 @@ function rankedActions({ steps, buttons, isStaff }, onStep) {
 }
 
 /**
- * A button that turns into its opposite keeps the focus. A double click would undo its own step.
+ * A button that turns into its opposite keeps the focus.
  * @param {{offer: StepOffer, class: string, onStep: (step: StepOffer["step"]) => void}} props
  */
 function Step({ offer: { step, label }, class: name, onStep }) {
-  return html`<button type="button" class=${name}
-    onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.repeat && event.key === "Enter" && event.preventDefault()}
-    onClick=${(/** @type {MouseEvent} */ { detail }) => detail > 1 || onStep(step)}><span key=${label}>${label}</span></button>`;
+  return html`<button type="button" class=${name} onClick=${() => onStep(step)}><span key=${label}>${label}</span></button>`;
 }
 
 /** @param {{post: PostView, opened: Opened, isNew: boolean, isFound: boolean}} props */

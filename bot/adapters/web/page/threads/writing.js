@@ -170,7 +170,7 @@ export function PostForm({
         <textarea id=${id} class="input" ref=${field} dir="auto" rows="4" value=${text} readonly=${isBusy}
           aria-invalid=${Boolean(tooLong)} aria-describedby="${id}-hint" onPaste=${onPaste}
           onInput=${(/** @type {{target: HTMLTextAreaElement}} */ { target }) => draft.change({ text: target.value })}
-          onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Enter" && (event.ctrlKey || event.metaKey) && !event.repeat && onSubmit(event)} />
+          onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === "Enter" && (event.ctrlKey || event.metaKey) && onSubmit(event)} />
         <div class="post-tools">
           <p class="field-hint" id="${id}-hint">${_("Put code between ``` and formulas between $.")}</p>
           <button type="button" class="post-step" aria-pressed=${showsPreview} onClick=${() => setShowsPreview(!showsPreview)}>${_("Preview")}</button>

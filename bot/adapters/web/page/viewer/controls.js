@@ -25,11 +25,11 @@ export function Pager({ page, pages, onPage }) {
     onPage(wanted);
   }
   return html`<div class="steps">
-    <${IconButton} name="previous" label=${_("Previous page")} isOff=${page <= 1} onClick=${() => onPage(page - 1)} />
+    <${IconButton} name="previous" repeats label=${_("Previous page")} isOff=${page <= 1} onClick=${() => onPage(page - 1)} />
     <input inputmode="numeric" enterkeyhint="go" value=${page} onChange=${onChange}
       aria-label=${_("Page, 1 to {pages}", { pages })} />
     <span aria-hidden="true">/ ${pages}</span>
-    <${IconButton} name="next" label=${_("Next page")} isOff=${page >= pages} onClick=${() => onPage(page + 1)} />
+    <${IconButton} name="next" repeats label=${_("Next page")} isOff=${page >= pages} onClick=${() => onPage(page + 1)} />
   </div>`;
 }
 
@@ -50,9 +50,9 @@ export function allowedZoom(zoom) {
 export function Zoom({ zoom, onZoom }) {
   const [smaller, larger] = [zoomed(zoom, -1), zoomed(zoom, 1)];
   return html`<div class="steps zoom">
-    <${IconButton} name="less" label=${_("Zoom out")} isOff=${smaller === zoom} onClick=${() => onZoom(smaller)} />
+    <${IconButton} name="less" repeats label=${_("Zoom out")} isOff=${smaller === zoom} onClick=${() => onZoom(smaller)} />
     <output>${Math.round(100 * zoom)} %</output>
-    <${IconButton} name="more" label=${_("Zoom in")} isOff=${larger === zoom}
+    <${IconButton} name="more" repeats label=${_("Zoom in")} isOff=${larger === zoom}
       onClick=${() => onZoom(larger)} />
   </div>`;
 }

@@ -99,8 +99,8 @@ export function Find({ body, source, page, pages, controls, onClose }) {
       aria-label=${_("Find in this file")} placeholder=${_("Find in this file")} onKeyDown=${onKeyDown}
       onInput=${() => setTyped(field.current?.value ?? "")} />
     <output>${error || status}</output>
-    <${IconButton} name="up" label=${_("Previous match")} isOff=${!current} onClick=${() => move(-1)} />
-    <${IconButton} name="down" label=${_("Next match")} isOff=${!current} onClick=${() => move(1)} />
+    <${IconButton} name="up" repeats label=${_("Previous match")} isOff=${!current} onClick=${() => move(-1)} />
+    <${IconButton} name="down" repeats label=${_("Next match")} isOff=${!current} onClick=${() => move(1)} />
     <${IconButton} name="close" label=${_("Close the search")} onClick=${onClose} />
   </div>`;
 }

@@ -29,9 +29,8 @@ const MOVES = {
  * While `isPointing`, the keys move a cursor, and a finger draws instead of scrolling.
  * @param {{current: HTMLElement}} body gets the `handlers`
  * @param {((place: Place | null) => void) | undefined} onPlace
- * @param {boolean} hasPlace a chosen place waits for its comment
  */
-export function usePointing(body, onPlace, hasPlace) {
+export function usePointing(body, onPlace) {
   const [span, setSpan] = useState(/** @type {Span | null} */ (null));
   const [isPointing, setPointing] = useState(false);
   const press = useRef(/** @type {{from: End, x: number, y: number} | null} */ (null));
@@ -95,8 +94,6 @@ export function usePointing(body, onPlace, hasPlace) {
 
   /** @param {MouseEvent} event */
   function onClick(event) {
-    // This double click began on a button that is now gone.
-    if (event.detail > 1 && !hasPlace) return;
     if (isDrag.current || !pointedAt(event, "[data-file]")) return;
     const spot = pointedAt(event, SPOT);
     const isSelectable = !spot || spot.dataset.spot === "cell";

@@ -94,7 +94,7 @@ function OneWork(props) {
   const parts = props.parts ?? response.data?.parts;
   const [turns, setTurns] = useState(/** @type {Record<string, number>} */ ({}));
   const [current, setCurrent] = useState(shown);
-  const pointing = usePointing(body, onPlace, Boolean(props.pending));
+  const pointing = usePointing(body, onPlace);
   const view = useScrolling(body);
   const [start] = useState(props.start ?? props.reading?.current ?? TOP);
   const firstFile = Math.min(start.file, (parts?.length ?? 1) - 1);
@@ -174,7 +174,7 @@ function OneWork(props) {
       }
       ${onPlace && toggle(_("Place a comment"), isPointing, isPointing ? pointing.stop : pointing.start)}
       <${Zoom} zoom=${zoom} onZoom=${onZoom} />
-      <div class="steps rotation"><${IconButton} name="rotate" label=${_("Rotate")} onClick=${rotate} /></div>
+      <div class="steps rotation"><${IconButton} name="rotate" repeats label=${_("Rotate")} onClick=${rotate} /></div>
     </div>
     <div class="panel-body" ref=${body} tabindex="0" role=${isPointing ? "application" : "group"}
       aria-label=${_("Handed-in work")} onScroll=${onScroll} ...${pointing.handlers}>
