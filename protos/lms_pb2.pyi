@@ -1264,6 +1264,8 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     """To a student for whom staff have handed in."""
     EVENT_KIND_REVIEW_RECEIVED: _EventKind.ValueType  # 3400
     """To the authors of the reviewed work. The item is the PeerReview."""
+    EVENT_KIND_REVIEW_REQUESTED: _EventKind.ValueType  # 3150
+    """To the student whom staff have asked for a review."""
     EVENT_KIND_TOTALS_CORRECTED: _EventKind.ValueType  # 39
     """For instructors, once after an upgrade."""
     EVENT_KIND_GRADES_OUTDATED: _EventKind.ValueType  # 450
@@ -1403,6 +1405,8 @@ EVENT_KIND_SUBMITTED_BY_STAFF: EventKind.ValueType  # 1620
 """To a student for whom staff have handed in."""
 EVENT_KIND_REVIEW_RECEIVED: EventKind.ValueType  # 3400
 """To the authors of the reviewed work. The item is the PeerReview."""
+EVENT_KIND_REVIEW_REQUESTED: EventKind.ValueType  # 3150
+"""To the student whom staff have asked for a review."""
 EVENT_KIND_TOTALS_CORRECTED: EventKind.ValueType  # 39
 """For instructors, once after an upgrade."""
 EVENT_KIND_GRADES_OUTDATED: EventKind.ValueType  # 450
@@ -4414,7 +4418,7 @@ Global___AttendanceStatus: _TypeAlias = AttendanceStatus  # noqa: Y015
 
 @_typing.final
 class NewAttendanceGrades(_message.Message):
-    """Writes the attendance so far as draft grades. Those that staff have entered themselves stay."""
+    """Writes the attendance as draft grades, which follow it from then on. Those that staff have entered themselves stay."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -5163,8 +5167,29 @@ class NewReviewHiding(_message.Message):
 Global___NewReviewHiding: _TypeAlias = NewReviewHiding  # noqa: Y015
 
 @_typing.final
+class NewReviewer(_message.Message):
+    """Asks another student to review this work, also after the date for reviews. The nodes choose who. The result is the review's id."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBMISSION_ID_FIELD_NUMBER: _builtins.int
+    submission_id: _builtins.str
+    def __init__(
+        self,
+        *,
+        submission_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["submission_id", b"submission_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewReviewer: _TypeAlias = NewReviewer  # noqa: Y015
+
+@_typing.final
 class NewReviewGrades(_message.Message):
-    """Makes draft grades. Those that staff have entered stay."""
+    """Makes draft grades, which follow the reviews from then on. Those that staff have entered stay."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -5238,6 +5263,7 @@ class PeerReview(_message.Message):
     FILES_FIELD_NUMBER: _builtins.int
     REPLACED_FIELD_NUMBER: _builtins.int
     BY_TEAMMATE_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
     assignment_id: _builtins.str
     own: _builtins.bool
     """The caller is its reviewer."""
@@ -5265,6 +5291,10 @@ class PeerReview(_message.Message):
     def scores(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReviewScore]: ...
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp:
+        """For staff and the reviewer, if staff have asked for this review."""
+
     def __init__(
         self,
         *,
@@ -5284,10 +5314,11 @@ class PeerReview(_message.Message):
         files: _abc.Iterable[Global___File] | None = ...,
         replaced: _builtins.bool = ...,
         by_teammate: _builtins.bool = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "author_names", b"author_names", "by_teammate", b"by_teammate", "earned", b"earned", "editable", b"editable", "feedback", b"feedback", "files", b"files", "hidden", b"hidden", "maximum", b"maximum", "own", b"own", "replaced", b"replaced", "reviewer_name", b"reviewer_name", "scores", b"scores", "sent", b"sent", "submission_id", b"submission_id", "text", b"text"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "author_names", b"author_names", "by_teammate", b"by_teammate", "due", b"due", "earned", b"earned", "editable", b"editable", "feedback", b"feedback", "files", b"files", "hidden", b"hidden", "maximum", b"maximum", "own", b"own", "replaced", b"replaced", "reviewer_name", b"reviewer_name", "scores", b"scores", "sent", b"sent", "submission_id", b"submission_id", "text", b"text"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5303,11 +5334,14 @@ class ReviewedWork(_message.Message):
     MEDIAN_FIELD_NUMBER: _builtins.int
     DISPUTED_FIELD_NUMBER: _builtins.int
     TOO_FEW_FIELD_NUMBER: _builtins.int
+    HAS_REVIEWER_FIELD_NUMBER: _builtins.int
     submission_id: _builtins.str
     median: _builtins.int
     disputed: _builtins.bool
     """They differ by more than a quarter of the maximum."""
     too_few: _builtins.bool
+    has_reviewer: _builtins.bool
+    """Staff have asked for a review that is not sent yet, and there is still time for it."""
     @_builtins.property
     def author_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     @_builtins.property
@@ -5323,10 +5357,11 @@ class ReviewedWork(_message.Message):
         median: _builtins.int = ...,
         disputed: _builtins.bool = ...,
         too_few: _builtins.bool = ...,
+        has_reviewer: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author_names", b"author_names", "disputed", b"disputed", "earned", b"earned", "median", b"median", "submission_id", b"submission_id", "too_few", b"too_few"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author_names", b"author_names", "disputed", b"disputed", "earned", b"earned", "has_reviewer", b"has_reviewer", "median", b"median", "submission_id", b"submission_id", "too_few", b"too_few"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -5647,6 +5682,7 @@ class Grade(_message.Message):
     ENDED_FIELD_NUMBER: _builtins.int
     ESSAY_ATTEMPT_FIELD_NUMBER: _builtins.int
     BY_TESTS_FIELD_NUMBER: _builtins.int
+    RATING_ADJUSTMENT_FIELD_NUMBER: _builtins.int
     MARKS_FIELD_NUMBER: _builtins.int
     ADJUSTMENT_FIELD_NUMBER: _builtins.int
     OWN_FEEDBACK_FIELD_NUMBER: _builtins.int
@@ -5696,6 +5732,8 @@ class Grade(_message.Message):
     """The points, or those of the autograder's criterion, come from the tests and follow a rerun. `grader` of a grade that no person
     has given is who set the tests.
     """
+    rating_adjustment: _builtins.int
+    """The hundredths of a point that the ratings of teammates have added to the team's grade. The points include them."""
     adjustment: _builtins.int
     """With `marks`: the points minus those that follow from the marks, in hundredths of a point."""
     own_feedback: _builtins.str
@@ -5771,6 +5809,7 @@ class Grade(_message.Message):
         ended: _builtins.bool = ...,
         essay_attempt: Global___EssayAttempt | None = ...,
         by_tests: _builtins.bool = ...,
+        rating_adjustment: _builtins.int = ...,
         marks: _abc.Iterable[Global___Mark] | None = ...,
         adjustment: _builtins.int = ...,
         own_feedback: _builtins.str = ...,
@@ -5785,7 +5824,7 @@ class Grade(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "essay_attempt", b"essay_attempt", "graded_at", b"graded_at", "previous_score", b"previous_score", "regrade_until", b"regrade_until", "released_at", b"released_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "pass_percent", b"pass_percent", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "recorded", b"recorded", "regrade_closed", b"regrade_closed", "regrade_until", b"regrade_until", "released", b"released", "released_at", b"released_at", "rounding", b"rounding", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score", "adjustment", b"adjustment", "assignment_id", b"assignment_id", "assignment_title", b"assignment_title", "by_tests", b"by_tests", "deducted_hundredths", b"deducted_hundredths", "ended", b"ended", "essay_attempt", b"essay_attempt", "excused", b"excused", "feedback", b"feedback", "files", b"files", "graded_at", b"graded_at", "grader", b"grader", "hundredths", b"hundredths", "hundredths_max", b"hundredths_max", "late_days", b"late_days", "late_percent", b"late_percent", "marks", b"marks", "missed", b"missed", "other_graders", b"other_graders", "outdone", b"outdone", "own_feedback", b"own_feedback", "pass_percent", b"pass_percent", "points", b"points", "points_max", b"points_max", "previous_score", b"previous_score", "rating_adjustment", b"rating_adjustment", "recorded", b"recorded", "regrade_closed", b"regrade_closed", "regrade_until", b"regrade_until", "released", b"released", "released_at", b"released_at", "rounding", b"rounding", "rubric", b"rubric", "student", b"student", "student_name", b"student_name", "submission_id", b"submission_id", "version", b"version", "waived", b"waived", "withdrawn", b"withdrawn"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__previous_score: _TypeAlias = _typing.Literal["previous_score"]  # noqa: Y015
     _WhichOneofArgType__previous_score: _TypeAlias = _typing.Literal["_previous_score", b"_previous_score"]  # noqa: Y015
@@ -10288,7 +10327,7 @@ class RatedMember(_message.Message):
     is_disputed: _builtins.bool
     """Two raters differ about this member by half of an equal share, or more."""
     is_outdated: _builtins.bool
-    """NewRatingGrades with its last settings would change this member's grade."""
+    """No NewRatingGrades was posted yet, and it would change this member's grade."""
     @_builtins.property
     def given(self) -> _containers.RepeatedCompositeFieldContainer[Global___TeammateScore]: ...
     def __init__(
@@ -10317,7 +10356,7 @@ Global___RatedMember: _TypeAlias = RatedMember  # noqa: Y015
 
 @_typing.final
 class NewRatingGrades(_message.Message):
-    """Makes draft grades from the factors. A repetition starts from the points before the factor. PostResponse.changed counts the students."""
+    """Makes draft grades, which follow the factors and the teams' grades from then on. PostResponse.changed counts the students."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -14802,6 +14841,7 @@ class PostRequest(_message.Message):
     PEER_REVIEW_FIELD_NUMBER: _builtins.int
     REVIEW_HIDING_FIELD_NUMBER: _builtins.int
     REVIEW_GRADES_FIELD_NUMBER: _builtins.int
+    REVIEWER_FIELD_NUMBER: _builtins.int
     PAPERS_FIELD_NUMBER: _builtins.int
     PAPER_CHANGE_FIELD_NUMBER: _builtins.int
     PAPER_MATCH_FIELD_NUMBER: _builtins.int
@@ -15112,6 +15152,8 @@ class PostRequest(_message.Message):
     @_builtins.property
     def review_grades(self) -> Global___NewReviewGrades: ...
     @_builtins.property
+    def reviewer(self) -> Global___NewReviewer: ...
+    @_builtins.property
     def papers(self) -> Global___NewPapers: ...
     @_builtins.property
     def paper_change(self) -> Global___NewPaperChange: ...
@@ -15276,6 +15318,7 @@ class PostRequest(_message.Message):
         peer_review: Global___NewPeerReview | None = ...,
         review_hiding: Global___NewReviewHiding | None = ...,
         review_grades: Global___NewReviewGrades | None = ...,
+        reviewer: Global___NewReviewer | None = ...,
         papers: Global___NewPapers | None = ...,
         paper_change: Global___NewPaperChange | None = ...,
         paper_match: Global___NewPaperMatch | None = ...,
@@ -15298,13 +15341,13 @@ class PostRequest(_message.Message):
         check_solutions: _builtins.bool = ...,
         then_read: _abc.Iterable[Global___GetRequest] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "course_details", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "course_details", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "reviewer", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

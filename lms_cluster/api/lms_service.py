@@ -29,6 +29,7 @@ from lms_cluster.api.writes import Writes
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.course.support_contact import support_contact
+from lms_cluster.classroom.gradebook.calculations import has_outdated_grades
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import checked_search, get
@@ -36,10 +37,11 @@ from lms_cluster.classroom.questions.gaps import open_questions
 from lms_cluster.classroom.questions.questions import searched_questions
 from lms_cluster.classroom.questions.tutoring import newest_faq
 from lms_cluster.errors import LmsError, invalid_field
-from lms_cluster.node.replication import Reader
+from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2 as lms
+from protos.command_pb2 import Command, UpdateCalculatedGrades
 from protos.lms_pb2_grpc import LmsServiceServicer
 
 READ_SECONDS = 3.0
@@ -84,6 +86,18 @@ ABOUT_THE_CLASS = frozenset(
 """Even one such item can take the rows of everybody, which is too long for the event loop."""
 WITH_ONE_SMALL_ITEM = frozenset({lms.KIND_ACCOUNT, lms.KIND_TUTORING})
 """Their list is as quick as one item, so it does not wait behind long reads."""
+WITH_DRAFT_GRADES = frozenset(
+    {
+        lms.KIND_BEHIND,
+        lms.KIND_GRADE,
+        lms.KIND_GRADE_GRID,
+        lms.KIND_GRADED_WORK,
+        lms.KIND_PROGRESS,
+        lms.KIND_STATISTICS,
+        lms.KIND_STUDENT_LIST,
+    }
+)
+"""Staff read these only after the calculated grades are updated."""
 SEARCHED_BY_MEANING = frozenset(
     {lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_FAQ, lms.KIND_QUERY, lms.KIND_SEARCH_HIT}
 )
@@ -293,8 +307,14 @@ def _transfer_deadline(context: Context) -> Deadline:
 
 class Reads:
     def __init__(
-        self, reader: Reader, search: MeaningSearch, passages: Passages, student_files: StudentFiles
+        self,
+        reader: Reader,
+        proposer: Proposer,
+        search: MeaningSearch,
+        passages: Passages,
+        student_files: StudentFiles,
     ) -> None:
+        self._proposer = proposer
         self._passages = passages
         self._reader = reader
         self._search = search
@@ -304,6 +324,9 @@ class Reads:
     async def get(self, request: lms.GetRequest, token_sha256: bytes, deadline: Deadline) -> lms.GetResponse:
         """Raises LmsError. Without a quorum, only linearizable reads fail."""
         stale = await self._may_be_stale(request, deadline)
+        if not stale and self._would_be_outdated(request, token_sha256):
+            update = Command(update_calculated_grades=UpdateCalculatedGrades())
+            await self._proposer.propose_own(update, deadline=deadline)
         if request.kind == lms.KIND_SEARCH_HIT:
             response = await self._search_hits(request, token_sha256, deadline)
         else:
@@ -311,6 +334,12 @@ class Reads:
             response = await self._items(request, token_sha256, deadline, meaning)
         response.stale = stale
         return response
+
+    def _would_be_outdated(self, request: lms.GetRequest, token_sha256: bytes) -> bool:
+        """Whether the response could have a draft grade whose source has changed."""
+        return request.kind in WITH_DRAFT_GRADES and self._reader.read_now(
+            lambda: has_outdated_grades(self._reader.now_ms()) and principal_of(token_sha256).is_staff
+        )
 
     async def after_post(
         self, requests: Iterable[lms.GetRequest], token_sha256: bytes, deadline: Deadline

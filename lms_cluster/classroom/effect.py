@@ -47,6 +47,8 @@ FindEffects = Callable[[Any, ApplyContext], Iterable[Effect]]
 
 EFFECTS: dict[str, FindEffects] = {}
 """By the field of Command."""
+EARLIER_EFFECTS: dict[str, tuple[int, FindEffects]] = {}
+"""For a handler in `old_logs/`: the version of the rules that replaced it, and its effects."""
 
 
 def effects_of[Find: FindEffects](*commands: str) -> Callable[[Find], Find]:
@@ -78,8 +80,10 @@ def find_effects(command: str, data: Message, context: ApplyContext) -> list[Eff
     """An invalid request has no effects. The command itself says why it is refused."""
     if not COMMANDS[command].has_effects:
         return []
+    replaced_in, earlier = EARLIER_EFFECTS.get(command, (0, EFFECTS[command]))
+    find = earlier if context.version < replaced_in else EFFECTS[command]
     try:
-        return list(EFFECTS[command](data, context))
+        return list(find(data, context))
     except LmsError:
         return []
 

@@ -230,3 +230,5 @@ SCORED_AS_ANSWERED_VERSION: Final = 16
 GROUP_CHOICE_VERSION: Final = 16
 """Graded work has a group, or the choice that it does not count, and keeps that while it is withdrawn. A
 resit leaves the group of its first try."""
+CALCULATIONS_VERSION: Final = 16
+"""Grades from attendance, peer reviews and ratings follow their sources. Staff can give work a reviewer."""

@@ -14,6 +14,11 @@ from lms_cluster.classroom.autograding.points import follow_persons_grades
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, find_effects, preview_message
+from lms_cluster.classroom.gradebook.calculations import (
+    follow_changes,
+    has_outdated_grades,
+    update_outdated_grades,
+)
 from lms_cluster.classroom.grading.draft_guard import require_no_draft
 from lms_cluster.classroom.grading.effects import score_effect
 from lms_cluster.classroom.names import names_by_rules
@@ -25,6 +30,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.notifications import keep_preparation_silent
 from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
 from lms_cluster.classroom.rules_versions import (
+    CALCULATIONS_VERSION,
     EXERCISES_VERSION,
     FIXED_UNICODE_VERSION,
     LARGE_FILES_VERSION,
@@ -154,6 +160,8 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
         if context.version < STANDING_VERSION:
             accepted = run_by_earlier_rules(declared, data, context)
         else:
+            if declared.is_for_staff or command.HasField("update_calculated_grades"):
+                _update_calculated_grades(context)
             accepted = _run_as_shown(command, declared, data, context)
             ignores_held_work = command.check_held_work and context.released_despite_held_work
             if command.keep_scores and (accepted.HasField("score_changes") or ignores_held_work):
@@ -166,6 +174,14 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
     elif declared.audit is not AuditPolicy.NOT:
         record_action(context, context.action or declared.name, accepted.item.id)
     return Outcome(accepted=accepted)
+
+
+def _update_calculated_grades(context: ApplyContext) -> None:
+    """It is no part of the command, so neither its effects nor its undo include it."""
+    if context.version >= CALCULATIONS_VERSION and has_outdated_grades(context.now_ms):
+        with recording() as touched:
+            update_outdated_grades(context)
+        recalculate_grades(touched, PostResponse(), context)
 
 
 def _run_as_shown(
@@ -225,6 +241,8 @@ def _run_handler(
     disclosures = quiz_disclosures(context.now_ms) if is_by_staff else {}
     with recording() as touched:
         accepted = handler_for(declared, context.version)(data, context)
+        if touched.sources and context.version >= CALCULATIONS_VERSION:
+            follow_changes(touched, accepted, context)
     if is_by_staff and context.version >= PUBLICATION_VERSION:
         keep_preparation_silent(context)
     if touched.to_test:

@@ -443,7 +443,9 @@ class Services:
             Sessions(proposer, self.reader, check),
             self._writes,
             AnonymousFiles(self.reader, files, secret),
-            Reads(self.reader, search, Passages(self.reader.read, tutor, search), self._student_files),
+            Reads(
+                self.reader, proposer, search, Passages(self.reader.read, tutor, search), self._student_files
+            ),
             files,
             EventStreams(self.reader, self._feed, self._student_files),
             Spelling(self.reader, tutor),

@@ -7,3 +7,9 @@ LISTED = {
 DESCRIBED = {
     "CRITERION_OUT_OF": "The criterion “{text}” is worth {points_max} points.",
 }
+RESTORED = {
+    "REMOVES_REVIEWER": "The student is no longer asked for this review.",
+}
+VALUES = {
+    "review_request": "the review",
+}

@@ -36,6 +36,19 @@ ERRORS = {
         "{file} is damaged or protected, so its author's name cannot be removed. Review the rest of the "
         "work, or tell the instructors.",
     ),
+    "WORK_NOT_REVIEWED": (
+        Code.FAILED_PRECONDITION,
+        "Only the newest work that a student of the class has handed in can get a reviewer.",
+    ),
+    "AUTHOR_HAS_TIME": (
+        Code.FAILED_PRECONDITION,
+        "Its author can still replace this work. Add a reviewer after their due date.",
+    ),
+    "NO_REVIEWER": (
+        Code.FAILED_PRECONDITION,
+        "No other student can review this work now. Grade it yourself, or try again when more have begun "
+        "their reviews.",
+    ),
     "REVIEW_NOT_SENT": (Code.FAILED_PRECONDITION, "This review is not written yet."),
     "NO_REVIEWS": (Code.FAILED_PRECONDITION, "Nobody has written a review for {assignment} yet."),
 }

@@ -16,6 +16,7 @@ from peewee import SqliteDatabase
 
 from protos.shared.context_values import ContextValue
 from storage.state.models.assignments import Assignment
+from storage.state.models.calculated_grades import Source
 
 
 @dataclass(slots=True)
@@ -36,6 +37,8 @@ class Touched:
     """The same for each draft with points from the tests, or for a new maximum."""
     scoring: dict[int, tuple[int, bool]] = field(default_factory=dict)
     """For each changed assignment or quiz: its earlier maximum, and whether the best attempt counted."""
+    sources: dict[int, set[str | None]] = field(default_factory=dict)
+    """By the target of a Calculation: the students whose source has changed. None stands for all."""
 
 
 class _Watch(NamedTuple):
@@ -183,6 +186,92 @@ _WATCHES: Final = (
     ),
 )
 
+_HAS_CALCULATIONS: Final = "EXISTS (SELECT 1 FROM calculation)"
+_FROM_REGISTER: Final = f"c.source = {Source.ATTENDANCE} AND c.origin"
+_FROM_ASSIGNMENT: Final = f"c.source <> {Source.ATTENDANCE} AND c.origin"
+_FROM_REVIEWS: Final = f"c.source = {Source.REVIEWS} AND c.origin"
+_FROM_RATINGS: Final = f"c.source = {Source.RATINGS} AND c.origin"
+
+
+def _source(
+    table: str,
+    condition: str,
+    student: str = "NULL",
+    *,
+    joined: str = "",
+    events: tuple[str, ...] = _ANY,
+    when: str = "1",
+) -> _Watch:
+    """Watches a table that calculated grades depend on. `condition` selects the calculations, as `c`. Without
+    `student`, a change concerns the whole class."""
+    tables = f"calculation c, {joined}" if joined else "calculation c"
+    statement = f"SELECT touch_source(c.target, {student}) FROM {tables} WHERE {condition};"  # noqa: S608
+    return _Watch(table, events, statement, when=f"{_HAS_CALCULATIONS} AND ({when})")
+
+
+_OF_GRADE: Final = (
+    f"s.number = {{row}}.submission AND (c.target = s.assignment OR {_FROM_ASSIGNMENT} = s.assignment)"
+)
+_SOURCES: Final = (
+    _source("calculation", "c.target = NEW.target", events=("INSERT",)),
+    _source("assignment", f"c.target = NEW.number OR {_FROM_ASSIGNMENT} = NEW.number", events=("UPDATE",)),
+    _source("user", "1", events=("INSERT",)),
+    _source(
+        "user",
+        "1",
+        events=("UPDATE OF role, disabled, left_term",),
+        when="(OLD.role, OLD.disabled, OLD.left_term) IS NOT (NEW.role, NEW.disabled, NEW.left_term)",
+    ),
+    _source("section_member", "1"),
+    _source(
+        "grade_version",
+        _OF_GRADE,
+        "s.student",
+        joined="submission s",
+        events=("INSERT", "UPDATE OF released_ms", "DELETE"),
+    ),
+    _source("regrade", _OF_GRADE, "s.student", joined="submission s", events=("UPDATE",)),
+    # Attendance
+    _source("register", f"{_FROM_REGISTER} = {{row}}.number"),
+    _source("lecture", f"{_FROM_REGISTER} = {{row}}.register"),
+    _source(
+        "attendance",
+        f"l.number = {{row}}.lecture AND {_FROM_REGISTER} = l.register",
+        "{row}.student",
+        joined="lecture l",
+    ),
+    _source(
+        "entry",
+        f"a.number = {{row}}.attempt AND l.number = a.lecture AND {_FROM_REGISTER} = l.register",
+        "a.student",
+        joined="attempt a, lecture l",
+    ),
+    _source(
+        "poll",
+        f"l.number = NEW.lecture AND {_FROM_REGISTER} = l.register",
+        joined="lecture l",
+        events=("UPDATE OF content, is_graded",),
+        when="(OLD.content, OLD.is_graded) IS NOT (NEW.content, NEW.is_graded)",
+    ),
+    # Peer reviews and ratings
+    _source(
+        "submission",
+        f"{_FROM_ASSIGNMENT} = {{row}}.assignment AND {{row}}.attempt > 0",
+        events=("INSERT", "UPDATE OF attempt, team_submission", "DELETE"),
+    ),
+    _source("team_member", f"t.number = {{row}}.team AND {_FROM_ASSIGNMENT} = t.assignment", joined="team t"),
+    _source("extension", f"{_FROM_ASSIGNMENT} = {{row}}.assignment"),
+    _source("section_due", f"{_FROM_ASSIGNMENT} = {{row}}.assignment"),
+    _source("peer_review", f"{_FROM_REVIEWS} = {{row}}.assignment", "{row}.reviewer"),
+    _source(
+        "peer_review",
+        f"{_FROM_REVIEWS} = {{row}}.assignment AND (s.number = {{row}}.piece OR s.team_submission = {{row}}.piece)",
+        "s.student",
+        joined="submission s",
+    ),
+    _source("teammate_score", f"{_FROM_RATINGS} = {{row}}.assignment", "{row}.rater"),
+)
+
 _touched: ContextVar[Touched | None] = ContextVar("touched", default=None)
 
 
@@ -214,6 +303,7 @@ def _touch_scoring(touched: Touched, assignment: int, maximum: int, best_attempt
 _FUNCTIONS: Final[Mapping[str, Callable[..., None]]] = {
     "touch": _touch,
     "touch_scoring": _touch_scoring,
+    "touch_source": lambda touched, target, student: touched.sources.setdefault(target, set()).add(student),
     "touch_recorded": lambda touched, submission: touched.recorded.add(submission),
     "touch_to_test": lambda touched, submission: touched.to_test.add(submission),
     "touch_overruled": lambda touched, submission: touched.overruled.add(submission),
@@ -231,7 +321,7 @@ def watch_tables(database: SqliteDatabase) -> None:
     """Call it once for the writing connection, when the schema is up to date."""
     for name, function in _FUNCTIONS.items():
         database.connection().create_function(name, -1, partial(_while_recording, function))
-    for place, (table, events, statements, when) in enumerate(_WATCHES):
+    for place, (table, events, statements, when) in enumerate((*_WATCHES, *_SOURCES)):
         for event in events:
             kind = event.split()[0]
             body = "".join(dict.fromkeys(statements.format(row=row) for row in _ROWS[kind]))

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from peewee import fn
-
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.times import DAY_MS, instant_ms, utc
 from lms_cluster.classroom.validation import Fields
@@ -17,9 +15,9 @@ from storage.state.models.peer_review import PeerReview
 DEFAULT_PERIOD_MS = REVIEW_DAYS * DAY_MS
 _LATEST_MS = 253_402_000_000_000
 """A Timestamp ends with the year 9999."""
-_sent_count = CompiledSelect(
-    PeerReview.select(fn.COUNT(PeerReview.number)).where(
-        PeerReview.assignment == PARAMETER, PeerReview.reviewer == PARAMETER, PeerReview.is_sent
+_own_reviews = CompiledSelect(
+    PeerReview.select(PeerReview.is_sent, PeerReview.due_ms).where(
+        PeerReview.assignment == PARAMETER, PeerReview.reviewer == PARAMETER
     )
 )
 
@@ -55,7 +53,14 @@ def describe_reviewing(
     end_ms = reviews_end_ms(row, dates.due_ms)
     item.reviews_end.FromMilliseconds(end_ms)
     has_begun = item.past_due or item.closed_by_review
-    has_ended = item.withdrawn or item.past_term or has_passed_ms(end_ms, now_ms)
-    if student and item.submissions and has_begun and not has_ended:
-        ((sent,),) = _sent_count.tuples(row.number, student)
-        item.reviews_left = max(0, row.reviews - sent)
+    if not (student and item.submissions and has_begun) or item.withdrawn or item.past_term:
+        return
+    own = _own_reviews.tuples(row.number, student).fetchall()
+    if not has_passed_ms(end_ms, now_ms):
+        item.reviews_left = max(0, row.reviews - sum(is_sent for is_sent, _ in own))
+    requested = [
+        due_ms for is_sent, due_ms in own if due_ms and not (is_sent or has_passed_ms(due_ms, now_ms))
+    ]
+    if len(requested) > item.reviews_left:
+        item.reviews_left = len(requested)
+        item.reviews_end.FromMilliseconds(max(end_ms, min(requested)))

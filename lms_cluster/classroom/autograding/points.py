@@ -221,7 +221,7 @@ def _write_drafts(
         scoring = Scoring(earned, autograder.author_id, context.now_ms, *penalty, by_tests=not waived)
         if grade is None:
             drafts.append(NewVersion(number, 1, scoring))
-        elif earned != grade.earned:
+        elif earned != grade.before_ratings:
             scoring = scoring._replace(grader=grade.grader, for_student=grade.for_student)
             draft = NewVersion(number, grade.version + 1, scoring, grade.feedback, sorted(lines.items()))
             drafts.append(draft._replace(files_from=grade.version, missed=missed))

@@ -108,6 +108,7 @@ def _earlier_versions(
         if old is None:
             yield NewVersion(number, version, scoring, marks=())
             continue
+        scoring = scoring._replace(calculated=old.calculated, rating_adjustment=old.rating_adjustment)
         row = NewVersion(
             number, version, scoring, old.feedback, scores_from=old.version, files_from=old.version
         )

@@ -203,6 +203,8 @@ class _Column:
                     graded_ms=old.graded_ms,
                     for_student=old.for_student,
                     by_tests=old.by_tests,
+                    calculated=old.calculated,
+                    rating_adjustment=old.rating_adjustment,
                 )
         return scoring
 

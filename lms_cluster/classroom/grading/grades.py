@@ -620,6 +620,7 @@ def _grade_item(
         excused=row.excused,
         pass_percent=assignment.pass_percent,
         by_tests=row.by_tests,
+        rating_adjustment=row.rating_adjustment or 0,
         recorded=submission.is_recorded,
         ended=submission.is_ended_zero,
         version=row.version,

@@ -27,7 +27,7 @@ from storage.state.models.log import Event
 from storage.state.models.submissions import Submission
 from storage.state.sets import among, grouped, tuples, values
 
-_GRADE_EVENTS = lms.EVENT_KIND_GRADE_RELEASED, lms.EVENT_KIND_GRADE_RECALCULATED
+GRADE_EVENTS = lms.EVENT_KIND_GRADE_RELEASED, lms.EVENT_KIND_GRADE_RECALCULATED
 
 
 @command(
@@ -46,7 +46,7 @@ def hide_grades(data: lms.NewGradeHiding, context: ApplyContext) -> lms.PostResp
     students, seen_by = {each.student for each in released}, notified_students(released)
     hidden_for = HiddenFor.STUDENT if data.students or data.sections else HiddenFor.CLASS
     take_back(released, hidden_for, seen_by, context)
-    drop_events(_ids_of(released), _GRADE_EVENTS)
+    drop_events(_ids_of(released), GRADE_EVENTS)
     context.takes_back = True
     context.object, context.detail = ids.ASSIGNMENT.id(assignment.number), f"{len(students)} hidden"
     return context.accepted(hidden_grades=lms.HiddenGrades(students=len(students), seen=len(seen_by)))

@@ -429,6 +429,8 @@ class Rescoring:
         scores = list(enumerate(points.parts.values())) if scores else []
         if scores and sum(points.parts.values()) == points.earned:
             earned = points.earned
+        if grade.rating_adjustment and self.method == lms.RESCORING_SCALE:
+            grade = grade._replace(rating_adjustment=scale.of(grade.rating_adjustment, WHOLE))
         return stored._replace(grade=grade._replace(earned=earned)), scores
 
     def _sheet(self, old: Marking, new: Start) -> GradingSheet:

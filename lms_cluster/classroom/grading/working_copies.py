@@ -10,7 +10,9 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.grading.comments import comment_messages
 from lms_cluster.classroom.standing.mark_lines import whole_feedback
+from lms_cluster.classroom.standing.markings import markings
 from lms_cluster.classroom.standing.sheets import WHOLE, GradingSheet, joined_feedback, part_for
+from lms_cluster.classroom.standing.stored_grades import StoredGrade
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SheetEntry, StoredSheets
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
@@ -62,6 +64,19 @@ def store_copies(copies: Mapping[int, StoredSheets | None]) -> None:
         delete_rows([table.submission], [(number,) for number in sorted(copies)])
     insert_rows([WorkingCopy.submission, WorkingCopy.content], rows)
     insert_rows([ChosenComment.submission, ChosenComment.comment], sorted(chosen))
+
+
+def keep_as_unsaved(grades: Collection[StoredGrade]) -> None:
+    """For grades that are about to be deleted: their feedback and comments wait for the next grader."""
+    marked = markings((each.submission, each.version) for each in grades)
+    edited, copies = with_unsaved_changes([each.submission for each in grades]), {}
+    for grade in grades:
+        marking = marked.get((grade.submission, grade.version))
+        entries = [SheetEntry(mark=mark) for mark in marking.marks] if marking else []
+        entries += [SheetEntry(feedback=grade.feedback)] if grade.feedback else []
+        if entries and grade.submission not in edited:
+            copies[grade.submission] = StoredSheets(current=entries)
+    store_copies(copies)
 
 
 def current_sheets(parts: Collection[str], *stored: Iterable[SheetEntry]) -> list[GradingSheet]:

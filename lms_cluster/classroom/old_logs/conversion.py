@@ -7,12 +7,14 @@ from peewee import fn
 from lms_cluster.classroom.assignments.assignment_versions import count_changes
 from lms_cluster.classroom.assignments.total_groups import keep_graded_work_uncounted
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.old_logs.copied_grades import link_copied_grades
 from lms_cluster.classroom.old_logs.held_answers import held_work
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_message, quiz_of
 from lms_cluster.classroom.quizzes.attempt_rows import attempt_for_late_answer
 from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
 from lms_cluster.classroom.rules_versions import (
     ATTEMPTS_VERSION,
+    CALCULATIONS_VERSION,
     GROUP_CHOICE_VERSION,
     QUIZ_DRAFTS_VERSION,
     RELEASED_ZEROS_VERSION,
@@ -34,6 +36,8 @@ def convert_state(reviewed: int, context: ApplyContext) -> None:
         Quiz.update(zeros_given_ms=context.now_ms).execute()
     if reviewed < GROUP_CHOICE_VERSION <= context.version:
         keep_graded_work_uncounted()
+    if reviewed < CALCULATIONS_VERSION <= context.version:
+        link_copied_grades()
 
 
 def _convert_held_answers(context: ApplyContext) -> None:

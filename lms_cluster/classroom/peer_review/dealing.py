@@ -29,8 +29,11 @@ RESERVED_MS = 2 * 3_600_000
 def plan_claim(data: lms.NewReviewClaim, context: ApplyContext) -> tuple[Pool, int | None]:
     """Only reads. Also returns the number of the author's unfinished review. Raises LmsError."""
     pool, student = Pool(changeable_assignment(data.assignment_id), context.now_ms), context.author.username
-    pool.require_reviewer(student)
     own = pool.by_reviewer[student]
+    if requested := [review for review in own if pool.is_awaited(review)]:
+        pool.require_reviewer(student, requested[0].due_ms)
+        return pool, requested[0].number
+    pool.require_reviewer(student)
     if unfinished := [review.number for review in own if not review.is_sent]:
         return pool, unfinished[0]
     if len(own) >= pool.assignment.reviews:

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Collection, Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, changeable_assignment, check_task
 from lms_cluster.classroom.assignments.review_settings import reviews_end_ms
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.gradebook.grade_import import import_rows
+from lms_cluster.classroom.gradebook.calculated_drafts import CalculatedDrafts
+from lms_cluster.classroom.gradebook.calculations import (
+    Calculator,
+    Updated,
+    declare_calculator,
+    follow_source,
+    is_in_use,
+)
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.peer_review.pool import Pool
 from lms_cluster.classroom.peer_review.report import (
@@ -22,60 +28,25 @@ from lms_cluster.classroom.peer_review.report import (
 )
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION
 from lms_cluster.classroom.standing.expectations import exempt_from
-from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
+from storage.state.models.calculated_grades import Calculation, Source
 from storage.state.models.peer_review import ReviewGrading
-from storage.state.models.submissions import Submission
 from storage.state.sets import values
 
 
-class Plan(NamedTuple):
-    reviewed: Assignment
-    target: Assignment | None
-    """None if the column does not exist yet."""
-    grades: list[lms.ImportedGrade]
-    """Those that change, without the assignment's id."""
-    kept: list[str]
-    """The students whose grade staff have entered."""
-
-
-def plan_grades(data: lms.NewReviewGrades, context: ApplyContext) -> Plan:
-    """Only reads. Raises LmsError."""
+def checked_request(data: lms.NewReviewGrades, context: ApplyContext) -> tuple[Pool, Assignment | None]:
+    """Also returns the assignment that gets the grades, or None for a new column. Raises LmsError."""
     pool = Pool(changeable_assignment(data.assignment_id), context.now_ms)
     if not pool.assignment.reviews:
         raise lms_error("NO_PEER_REVIEW", assignment=pool.id)
     if not any(review.is_sent for review in pool.reviews):
         raise lms_error("NO_REVIEWS", assignment=pool.id)
-    target = _column(pool.assignment, data) if data.points else pool.assignment
-    stored = _grades_of(target) if target else {}
-    own_times = set(values(ReviewGrading.select(ReviewGrading.graded_ms)))
-    plan = Plan(pool.assignment, target, [], [])
-    results = _for_reviewing(pool, 100 * data.points, context.version) if data.points else _medians(pool)
-    for grade, earned in results:
-        old = stored.get(grade.student)
-        replaced = old if old and grade.submission_id in {"", ids.SUBMISSION.id(old.submission)} else None
-        if replaced and (replaced.earned, replaced.excused) == (earned, grade.excused):
-            continue
-        if old and old.graded_ms not in own_times:
-            plan.kept.append(grade.student)
-            continue
-        grade.points, grade.hundredths = divmod(earned, 100)
-        grade.version = replaced.version if replaced else 0
-        grade.recorded = not (old or grade.submission_id)
-        plan.grades.append(grade)
-    return plan
-
-
-def _grades_of(assignment: Assignment) -> dict[str, StoredGrade]:
-    """Returns the grade of each student's last graded attempt."""
-    grades = newest_grades((Submission.assignment == assignment.number) & (Submission.attempt >= 0))
-    return {grade.student: grade for _, grade in sorted(grades.items())}
+    return pool, _column(pool.assignment, data) if data.points else pool.assignment
 
 
 def _column(reviewed: Assignment, data: lms.NewReviewGrades) -> Assignment | None:
@@ -97,27 +68,54 @@ def _column(reviewed: Assignment, data: lms.NewReviewGrades) -> Assignment | Non
     return column
 
 
-def _medians(pool: Pool) -> Iterator[tuple[lms.ImportedGrade, int]]:
-    points = points_by_piece(pool)
-    for student, work in sorted(pool.newest.items()):
-        if earned := points[work.piece]:
-            id_ = ids.SUBMISSION.id(work.submission)
-            yield lms.ImportedGrade(student=student, submission_id=id_), median(earned)
+def _medians(pool: Pool, students: Collection[str]) -> CalculatedDrafts:
+    """An earlier attempt gets no first grade, but the one that it has follows its reviews."""
+    drafts, points = CalculatedDrafts(pool.assignment, students), points_by_piece(pool)
+    for student in students:
+        for work in pool.attempts[student]:
+            old = drafts.grade_of(work.submission)
+            if not (earned := points[work.piece]):
+                drafts.remove(student, work.submission)
+            elif work == pool.newest[student] or (old and old.calculated):
+                drafts.give(student, median(earned), submission=work.submission)
+    return drafts
 
 
-def _for_reviewing(pool: Pool, maximum: int, version: int) -> Iterator[tuple[lms.ImportedGrade, int]]:
+def _for_reviewing(
+    pool: Pool, column: Assignment | None, maximum: int, students: Collection[str]
+) -> CalculatedDrafts:
     """Students are excused if there was nothing to review, or if the work itself is not expected of them."""
-    if version >= EXPECTATIONS_VERSION:
-        excused = exempt_from(pool.assignment)
-    else:
-        excused = {student for student, grade in _grades_of(pool.assignment).items() if grade.excused}
-    for student in sorted(values(class_list())):
+    drafts, excused = CalculatedDrafts(column, students), exempt_from(pool.assignment)
+    for student in students:
         record = reviewer_record(pool, student)
         if not record.expected or (student in excused and record.written < record.expected):
-            yield lms.ImportedGrade(student=student, excused=True), 0
+            drafts.give(student, 0, excused=True)
         elif record.written or not pool.is_before_due(student):
-            earned = rounded(maximum * min(record.written, record.expected), record.expected)
-            yield lms.ImportedGrade(student=student), earned
+            drafts.give(student, rounded(maximum * min(record.written, record.expected), record.expected))
+        else:
+            drafts.remove(student)
+    return drafts
+
+
+def _requested_drafts(data: lms.NewReviewGrades, pool: Pool, target: Assignment | None) -> CalculatedDrafts:
+    students = sorted(values(class_list()))
+    if data.points:
+        return _for_reviewing(pool, target, 100 * data.points, students)
+    return _medians(pool, students)
+
+
+def _update(calculation: Calculation, students: Collection[str], context: ApplyContext) -> Updated:
+    target, reviewed = calculation.target, Assignment.get_by_id(calculation.origin)
+    if not (reviewed.reviews and is_in_use(reviewed)):
+        return Updated()
+    pool = Pool(reviewed, context.now_ms)
+    if target == reviewed:
+        return Updated(_medians(pool, students).write(target, target.author_id, context))
+    drafts = _for_reviewing(pool, target, target.maximum, students)
+    return Updated(drafts.write(target, target.author_id, context), pool.next_due_end_ms(students))
+
+
+declare_calculator(Source.REVIEWS, Calculator(_update))
 
 
 @command(
@@ -131,23 +129,20 @@ def _for_reviewing(pool: Pool, maximum: int, version: int) -> Iterator[tuple[lms
     since=14,
 )
 def grade_reviews(data: lms.NewReviewGrades, context: ApplyContext) -> lms.PostResponse:
-    reviewed, target, grades, _ = plan_grades(data, context)
+    pool, target = checked_request(data, context)
+    reviewed, drafts = pool.assignment, _requested_drafts(data, pool, target)
     if target is None:
         due = timestamp(min(context.now_ms, reviews_end_ms(reviewed, reviewed.due_ms)))
         new = lms.NewAssignment(title=data.title, points=data.points, due=due, on_paper=True)
         target = add_assignment(new, (), context)
-    id_ = ids.ASSIGNMENT.id(target.number)
-    for grade in grades:
-        grade.assignment_id = id_
     ReviewGrading.create(assignment=reviewed, target=target, graded_ms=context.now_ms)
-    import_rows(grades, lms.NewGradeImport(), context)
-    return context.accepted(lms.Item(id=id_), changed=len(grades))
+    follow_source(target, Source.REVIEWS, reviewed.number)
+    drafts.write(target, context.author.username, context)
+    return context.accepted(lms.Item(id=ids.ASSIGNMENT.id(target.number)), changed=len(drafts.drafts))
 
 
 @effects_of("grade_reviews")
 def _grade_reviews_effects(data: lms.NewReviewGrades, context: ApplyContext) -> Iterator[Effect]:
-    """The sentences for attendance fit all calculated grades."""
-    plan = plan_grades(data, context)
-    yield Effect("GRADES_ATTENDANCE", plan.grades, count=len(plan.grades))
-    if plan.kept:
-        yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)
+    drafts = _requested_drafts(data, *checked_request(data, context))
+    yield drafts.count_effect()
+    yield from drafts.kept_effects()

@@ -99,6 +99,8 @@ def _message(row: PeerReview, pool: Pool, search: Search) -> lms.PeerReview:
     if not search.own:
         review.submission_id = ids.SUBMISSION.id(row.piece_id)
         review.by_teammate = bool(authors) and not pool.may_review(row.reviewer_id, row.piece_id)
+    if row.due_ms and (review.own or not search.own):
+        review.due.FromMilliseconds(row.due_ms)
     review.replaced = not review.own and bool(authors) and row.piece_id not in pool.current
     review.editable = review.own and _is_editable(row, pool)
     if review.editable and search.keys is not None:

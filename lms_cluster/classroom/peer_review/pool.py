@@ -5,7 +5,7 @@ All of it is derived on each use, so late work, a changed team or an erasure nee
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from functools import cached_property
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import utc
 from lms_cluster.errors import lms_error
-from protos.shared.deadlines import has_passed_ms
+from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.peer_review import PeerReview
 from storage.state.models.submissions import Submission
@@ -43,6 +43,7 @@ class Review(NamedTuple):
     is_hidden: bool
     earned: int
     maximum: int
+    due_ms: int
 
 
 class Pool:
@@ -60,7 +61,7 @@ class Pool:
         """By piece, also for earlier attempts."""
         self.current = dict(grouped((work.piece, work.student) for work in self.newest.values()))
         """By piece: the students whose newest work it is."""
-        self._pieces = grouped((work.student, work.piece) for work in works)
+        self.attempts = grouped((work.student, work) for work in works)
         self._extensions = Extensions([assignment.number])
 
     @cached_property
@@ -95,7 +96,7 @@ class Pool:
 
     def _partners(self, student: str) -> set[str]:
         """Returns the student's team, and all with whom they have ever shared an attempt."""
-        earlier = (author for piece in self._pieces[student] for author in self.authors[piece])
+        earlier = (author for work in self.attempts[student] for author in self.authors[work.piece])
         return {*self.team_of(student), *earlier}
 
     def may_review(self, student: str, piece: int) -> bool:
@@ -104,7 +105,7 @@ class Pool:
     def barred(self, student: str) -> set[int]:
         """Returns the pieces of the student's partners, and of those whom they have reviewed."""
         reviewed = {author for review in self.by_reviewer[student] for author in self.authors[review.piece]}
-        return {piece for author in self._partners(student) | reviewed for piece in self._pieces[author]}
+        return {work.piece for author in self._partners(student) | reviewed for work in self.attempts[author]}
 
     def counts(self, review: Review) -> bool:
         """Whether it is, or will be, one of its work's reviews."""
@@ -121,19 +122,36 @@ class Pool:
     def is_before_due(self, student: str) -> bool:
         return not has_passed_ms(self._extensions.due_ms(self.assignment, student), self.now_ms)
 
+    def next_due_end_ms(self, students: Iterable[str]) -> int | None:
+        """Returns the next time at which the due date of one of the students has passed."""
+        ends = (last_ms(self._extensions.due_ms(self.assignment, each)) + 1 for each in students)
+        return min((each for each in ends if each > self.now_ms), default=None)
+
     def has_time(self, student: str) -> bool:
         """Whether the student's due date is still to come, and reviewing has not ended their attempts."""
         return self.is_before_due(student) and (
             self.can_change(student) or not self._dates(student).is_reviewing
         )
 
-    def require_reviewer(self, student: str) -> None:
-        """Raises LmsError unless it is the student's time for reviews."""
+    def end_of_reviews_ms(self, student: str) -> int:
+        return reviews_end_ms(self.assignment, self._dates(student).due_ms)
+
+    def is_awaited(self, review: Review) -> bool:
+        """Whether staff have asked for the review, and its reviewer can still send it."""
+        is_open = bool(review.due_ms) and not review.is_sent and not has_passed_ms(review.due_ms, self.now_ms)
+        return is_open and review.reviewer in self.newest and self.counts(review)
+
+    def can_review_now(self, student: str) -> bool:
+        """Whether a student who has handed in may see other work without losing an attempt."""
+        return not self.has_time(student) and not any(map(self.can_change, self.team_of(student)))
+
+    def require_reviewer(self, student: str, until_ms: int = 0) -> None:
+        """Raises LmsError unless it is the student's time for reviews. It lasts at least until `until_ms`."""
         require_changeable(self.assignment)
         if not self.assignment.reviews:
             raise lms_error("NO_PEER_REVIEW", assignment=self.id)
         due_ms = self._dates(student).due_ms
-        if has_passed_ms(end_ms := reviews_end_ms(self.assignment, due_ms), self.now_ms):
+        if has_passed_ms(end_ms := max(until_ms, self.end_of_reviews_ms(student)), self.now_ms):
             raise lms_error("REVIEWS_ENDED", due=utc(end_ms))
         if student not in self.newest:
             raise lms_error("REVIEW_NEEDS_WORK", assignment=self.id)
@@ -144,7 +162,7 @@ class Pool:
 
     def require_editable(self, review: PeerReview) -> None:
         """Raises LmsError unless its reviewer may read the work and send the review now."""
-        self.require_reviewer(review.reviewer_id)
+        self.require_reviewer(review.reviewer_id, review.due_ms)
         if any(map(self.can_change, self.team_of(review.reviewer_id))):
             raise lms_error("REVIEW_PAUSED", assignment=self.id)
         if not self.may_review(review.reviewer_id, review.piece_id):

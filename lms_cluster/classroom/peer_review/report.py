@@ -67,7 +67,7 @@ def find_reports(search: Search) -> list[lms.Item]:
 
 def _report(pool: Pool) -> lms.ReviewReport:
     assignment, points, names = pool.assignment, points_by_piece(pool), shown_names(pool.newest)
-    ranked = []
+    ranked, awaited = [], {review.piece for review in pool.reviews if pool.is_awaited(review)}
     for piece, authors in pool.current.items():
         earned = points[piece]
         spread = earned[-1] - earned[0] if earned else 0
@@ -78,6 +78,7 @@ def _report(pool: Pool) -> lms.ReviewReport:
             median=median(earned) if earned else 0,
             disputed=100 * spread > DISPUTED_PERCENT * assignment.maximum,
             too_few=len(earned) < assignment.reviews,
+            has_reviewer=piece in awaited,
         )
         ranked.append((-spread if work.disputed else 0, min(len(earned), assignment.reviews), piece, work))
     report = lms.ReviewReport(works=[work for *_, work in sorted(ranked)])
@@ -85,7 +86,7 @@ def _report(pool: Pool) -> lms.ReviewReport:
     for student in pool.newest:
         record = reviewer_record(pool, student)
         record.student_name = names[student]
-        if student in exempt:
+        if student in exempt or record.written > record.expected:
             record.expected = record.written
         report.reviewers.append(record)
     if column := points_column(assignment):

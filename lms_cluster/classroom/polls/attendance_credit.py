@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Collection
 from dataclasses import dataclass, field
 from math import lcm
 
@@ -35,10 +36,12 @@ class Record:
         return (2 * maximum * best + possible) // (2 * possible)
 
 
-def records_at(lectures: list[int], polls_percent: int, right_percent: int) -> defaultdict[str, Record]:
-    """Returns the records by username."""
+def records_at(
+    lectures: list[int], polls_percent: int, right_percent: int, students: Collection[str]
+) -> defaultdict[str, Record]:
+    """Returns the records of these students by username."""
     polls = _graded_polls(lectures) if right_percent else {}
-    asked, right = Counter(poll.lecture_id for poll in polls.values()), _right_answers(polls)
+    asked, right = Counter(poll.lecture_id for poll in polls.values()), _right_answers(polls, students)
     one_percent = lcm(*asked.values())  # so that every credit is a whole number
     has_credit = PRESENCE == lms.PRESENCE_PRESENT
     if polls_percent:
@@ -49,7 +52,7 @@ def records_at(lectures: list[int], polls_percent: int, right_percent: int) -> d
         Attendance.student, Attendance.lecture, Attendance.is_guest, is_expected, has_credit
     )
     records = defaultdict[str, Record](lambda: Record(100 * one_percent))
-    seats = seats.join(Lecture).where(moves.counts)
+    seats = seats.join(Lecture).where(moves.counts, among(Attendance.student, students))
     for student, lecture, is_guest, was_expected, was_present in tuples(seats):
         record = records[student]
         record.expected += was_expected
@@ -71,13 +74,13 @@ def _graded_polls(lectures: list[int]) -> dict[int, Poll]:
     return {poll.number: poll for poll in last.values() if has_right_answer(poll.question)}
 
 
-def _right_answers(polls: dict[int, Poll]) -> Counter[tuple[str, int | None]]:
+def _right_answers(polls: dict[int, Poll], students: Collection[str]) -> Counter[tuple[str, int | None]]:
     """Counts the right answers by student and lecture."""
     votes = Entry.select(Entry.poll, Entry.answer.concat(Entry.text), Attempt.student).join(Attempt)
-    rows = tuples(votes.where(among(Entry.poll, polls)))
+    rows = tuples(votes.where(among(Entry.poll, polls), among(Attempt.student, students)))
     voters = grouped(((number, answer), student) for number, answer, student in rows)
     right = Counter[tuple[str, int | None]]()
-    for (number, answer), students in voters.items():
+    for (number, answer), names in voters.items():
         if is_right(polls[number].question, answer, polls[number].marking_rules):
-            right.update((student, polls[number].lecture_id) for student in students)
+            right.update((student, polls[number].lecture_id) for student in names)
     return right

@@ -1,42 +1,47 @@
-"""Writes attendance as the draft grades of an ordinary assignment on paper."""
+"""Calculates the draft grades of an assignment on paper from a register of attendance."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import json
+from collections.abc import Collection, Iterator
 from typing import NamedTuple
+
+from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.gradebook.grade_import import import_rows
+from lms_cluster.classroom.gradebook.calculated_drafts import CalculatedDrafts
+from lms_cluster.classroom.gradebook.calculations import (
+    Calculator,
+    Updated,
+    declare_calculator,
+    follow_source,
+)
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.polls.attendance_credit import records_at
 from lms_cluster.classroom.polls.lectures import counting_lectures, students_of
-from lms_cluster.classroom.polls.registers import existing_register
-from lms_cluster.classroom.rules_versions import REGISTERS_VERSION
-from lms_cluster.classroom.standing.stored_grades import newest_grades
+from lms_cluster.classroom.polls.registers import all_registers, existing_register
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import FREE_ABSENCES_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
-from storage.state.models.polls import AttendanceGrading, Lecture
-from storage.state.models.submissions import Submission
-from storage.state.sets import values
+from storage.state.models.attempts import Entry
+from storage.state.models.calculated_grades import Calculation, Source
+from storage.state.models.polls import AttendanceGrading, Lecture, Poll, Register
+from storage.state.sets import among, values
 
 
-class Plan(NamedTuple):
-    register: int
-    assignment: Assignment | None
+class Settings(NamedTuple):
+    register: Register
+    column: Assignment | None
+    """None if it does not exist yet."""
     free_absences: int
     polls_percent: int
-    grades: list[lms.ImportedGrade]
-    """Those that change, without the assignment's id."""
-    kept: list[str]
-    """The students whose grade staff have entered."""
 
 
 def _last_grading(register: int) -> AttendanceGrading | None:
@@ -78,15 +83,15 @@ def column_message(register: int) -> lms.AttendanceColumn | None:
     )
 
 
-def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
-    """Only reads. Raises LmsError."""
+def checked_request(data: lms.NewAttendanceGrades) -> Settings:
+    """Completes the request with the last settings. Raises LmsError."""
     register = existing_register(data.register_id)
     fields, last = Fields(), _last_grading(register.number)
     check_task(lms.NewAssignment(title=data.title, points=data.points), fields)
     fields.points("free_absences", data.free_absences, FREE_ABSENCES_MAX)
     fields.between("polls_percent", data.polls_percent, 0, 100)
     fields.done()
-    if not (lectures := counting_lectures(register=register.number)):
+    if not counting_lectures(register=register.number):
         raise lms_error("NO_ATTENDANCE")
     assignment = _column(register.number, last, data.title)
     number = assignment.number if assignment else 0
@@ -94,23 +99,41 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
         raise lms_error("ATTENDANCE_POINTS", assignment=ids.ASSIGNMENT.id(number), points=assignment.points)
     free = last.free_absences if last and not data.HasField("free_absences") else data.free_absences
     percent = last.polls_percent if last and not data.HasField("polls_percent") else data.polls_percent
-    records = records_at(lectures, percent, register.right_percent)
-    stored = {each.student: each for each in newest_grades(Submission.assignment == number).values()}
-    own_times = set(values(AttendanceGrading.select(AttendanceGrading.graded_ms)))
-    plan = Plan(register.number, assignment, free, percent, [], [])
-    for student in students_of(""):
-        expected, old = records[student].expected, stored.get(student)
-        earned = records[student].earned(100 * data.points, free) if expected else 0
-        if old and (old.earned, old.excused) == (earned, not expected):
-            continue
-        if old and old.graded_ms not in own_times:
-            plan.kept.append(student)
-            continue
-        grade = lms.ImportedGrade(student=student, excused=not expected, recorded=not old)
-        grade.points, grade.hundredths = divmod(earned, 100)
-        grade.version = old.version if old else 0
-        plan.grades.append(grade)
-    return plan
+    return Settings(register, assignment, free, percent)
+
+
+def _drafts(settings: Settings, maximum: int, students: Collection[str]) -> CalculatedDrafts:
+    """A student who was expected at no meeting is excused."""
+    drafts = CalculatedDrafts(settings.column, students)
+    lectures = counting_lectures(register=settings.register.number)
+    records = records_at(lectures, settings.polls_percent, settings.register.right_percent, students)
+    for student in students:
+        if not lectures:
+            drafts.remove(student)
+        elif records[student].expected:
+            drafts.give(student, records[student].earned(maximum, settings.free_absences))
+        else:
+            drafts.give(student, 0, excused=True)
+    return drafts
+
+
+def _update(calculation: Calculation, students: Collection[str], context: ApplyContext) -> Updated:
+    column = calculation.target
+    gradings = AttendanceGrading.select().where(AttendanceGrading.assignment == column.number)
+    last = gradings.order_by(AttendanceGrading.number.desc()).get()
+    settings = Settings(all_registers()[calculation.origin], column, last.free_absences, last.polls_percent)
+    return Updated(_drafts(settings, column.maximum, students).write(column, column.author_id, context))
+
+
+def _meetings_and_polls(calculation: Calculation) -> str:
+    """A meeting counts from its first visitor, and a poll from its first vote."""
+    lectures = counting_lectures(register=calculation.origin)
+    has_votes = fn.EXISTS(Entry.select(Entry.poll).where(Entry.poll == Poll.number))
+    polls = Poll.select(Poll.number).where(among(Poll.lecture, lectures), has_votes)
+    return json.dumps([lectures, sorted(values(polls))])
+
+
+declare_calculator(Source.ATTENDANCE, Calculator(_update, _meetings_and_polls))
 
 
 @command(
@@ -125,32 +148,29 @@ def plan_grades(data: lms.NewAttendanceGrades) -> Plan:
     new_fields={"NewAttendanceGrades.register_id": 14},
 )
 def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lms.PostResponse:
-    plan = plan_grades(data)
-    began_ms = Lecture.get_by_id(counting_lectures(register=plan.register)[0]).started_ms
+    settings = checked_request(data)
+    register, drafts = settings.register.number, _drafts(settings, 100 * data.points, students_of(""))
+    began_ms = Lecture.get_by_id(counting_lectures(register=register)[0]).started_ms
     new = lms.NewAssignment(title=data.title, points=data.points, due=timestamp(began_ms), on_paper=True)
-    assignment = plan.assignment or add_assignment(new, (), context)
+    assignment = settings.column or add_assignment(new, (), context)
     context.object = ids.ASSIGNMENT.id(assignment.number)
-    for grade in plan.grades:
-        grade.assignment_id = context.object
     AttendanceGrading.create(
-        register=plan.register,
+        register=register,
         assignment=assignment,
-        free_absences=plan.free_absences,
-        polls_percent=plan.polls_percent,
+        free_absences=settings.free_absences,
+        polls_percent=settings.polls_percent,
         graded_ms=context.now_ms,
     )
-    import_rows(plan.grades, lms.NewGradeImport(), context)
-    return context.accepted(changed=len(plan.grades))
+    follow_source(assignment, Source.ATTENDANCE, register)
+    drafts.write(assignment, context.author.username, context)
+    return context.accepted(changed=len(drafts.drafts))
 
 
 @effects_of("grade_attendance")
 def _grade_attendance_effects(data: lms.NewAttendanceGrades, context: ApplyContext) -> Iterator[Effect]:
-    plan = plan_grades(data)
-    yield Effect(
-        "GRADES_ATTENDANCE", plan.grades, plan.free_absences, plan.polls_percent, count=len(plan.grades)
-    )
-    excused = sum(grade.excused for grade in plan.grades)
-    if excused and context.version >= REGISTERS_VERSION:
+    settings = checked_request(data)
+    drafts = _drafts(settings, 100 * data.points, students_of(""))
+    yield drafts.count_effect(settings.free_absences, settings.polls_percent)
+    if excused := sum(each.excused for each in drafts.drafts):
         yield Effect("EXCUSES_ATTENDANCE", count=excused)
-    if plan.kept:
-        yield Effect("KEEPS_ATTENDANCE_GRADES", students=plan.kept)
+    yield from drafts.kept_effects()

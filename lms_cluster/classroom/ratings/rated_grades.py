@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from fractions import Fraction
 from itertools import zip_longest
 from typing import NamedTuple
@@ -11,12 +11,21 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import add_assignment, check_task
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.gradebook.grade_import import import_rows
+from lms_cluster.classroom.gradebook.calculated_drafts import CalculatedDrafts
+from lms_cluster.classroom.gradebook.calculations import (
+    Calculator,
+    Updated,
+    declare_calculator,
+    follow_source,
+    is_in_use,
+)
 from lms_cluster.classroom.grading.effects import release_warning
 from lms_cluster.classroom.operations import command
+from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
-from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
+from lms_cluster.classroom.ratings.rated_teams import rated_assignment, rated_teams
+from lms_cluster.classroom.ratings.released_factors import record_factors, released_factors
+from lms_cluster.classroom.rules_versions import CALCULATIONS_VERSION
 from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.standing.mark_points import nearest
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, newest_grades
@@ -26,123 +35,126 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.shared.team_ratings import CAP_PERCENT_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
-from storage.state.models.grading import FormerRelease, GradeVersion
+from storage.state.models.calculated_grades import Calculation, Source
 from storage.state.models.submissions import Submission
-from storage.state.models.team_ratings import RatedGrade, RatingGrading
-from storage.state.sets import among, delete_rows, grouped, insert_rows, records, tuples, values
+from storage.state.models.team_ratings import RatingGrading
+from storage.state.sets import among, values
 
 DEFAULT_CAP_PERCENT = 110
 
 
-class Result(NamedTuple):
-    student: str
-    old: StoredGrade | None
-    base: int
-    earned: int
-    has_factor: bool
-    excused: bool = False
+class Settings(NamedTuple):
+    assignment: Assignment
+    """The rated one."""
+    target: Assignment | None
+    """None for a column that does not exist yet."""
+    column_maximum: int | None
+    """None if the factors multiply the grades of the rated assignment."""
+    cap_percent: int = DEFAULT_CAP_PERCENT
+    weight_percent: int = 100
 
-    @property
-    def changes(self) -> bool:
-        return self.old is None or (self.old.earned, self.old.excused) != (self.earned, self.excused)
+    def points(self, base: int, percent: int | None) -> int:
+        """Multiplies `base` by a factor. None counts as 1."""
+        weighted = 100 if percent is None else 100 + Fraction(self.weight_percent * (percent - 100), 100)
+        most = max(base, self.assignment.maximum) if self.column_maximum is None else base
+        return min(most, nearest(Fraction(base, 100) * min(weighted, self.cap_percent)))
 
 
 class Plan:
-    """The grades that a request would give. It only reads. Points are in hundredths."""
+    """The grades of some students and of their teammates. Only `write` changes rows. Points are hundredths."""
 
-    def __init__(
-        self, data: lms.NewRatingGrades, assignment: Assignment, teams: Sequence[RatedTeam], version: int
-    ) -> None:
-        self.assignment = assignment
-        self.target = column_of(assignment, data.title) if data.column_points else assignment
-        """None for a column that does not exist yet."""
-        number = self.target.number if self.target else 0
-        last = RatingGrading.get_or_none(RatingGrading.target == number)
-        self.cap_percent: int = data.cap_percent or (last.cap_percent if last else DEFAULT_CAP_PERCENT)
-        self.weight_percent: int = data.weight_percent or (last.weight_percent if last else 100)
-        self.results: list[Result] = []
+    def __init__(self, settings: Settings, students: Collection[str]) -> None:
+        self.settings = settings
+        teams = rated_teams(settings.assignment, students)
+        members = {each for team in teams for each in team.members}
+        self._students = sorted({*students, *members})
+        self.drafts = CalculatedDrafts(settings.target, self._students)
         self.ungraded: list[str] = []
-        self.kept: list[str] = []
-        """The students whose grade staff have changed since it got its factor."""
-        of_target = Submission.assignment == number
-        self.earlier = {
-            row.submission_id: row for row in records(RatedGrade.select().join(Submission).where(of_target))
-        }
-        self._grades = newest_grades(of_target)
-        attempts = Submission.select(Submission.student, Submission.number).where(
-            of_target, Submission.attempt >= 0
-        )
-        self._attempts = grouped(sorted(tuples(attempts), reverse=True))
-        excused = self._excuse_from_column() if data.column_points and version >= EXPECTATIONS_VERSION else ()
+        self._released = released_factors(settings.assignment, self._students)
+        self._percents = {each: team.counting_percent(each) for team in teams for each in team.members}
+        # After a change of teams, the difference between two factors could reveal a single rating.
+        self._percents |= dict(self._released.values())
+        if settings.column_maximum is not None:
+            self._fill_column(settings.column_maximum)
+            return
         for team in teams:
-            if data.column_points:
-                members = [each for each in team.members if each not in excused]
-                self._fill_column(team, members, 100 * data.column_points)
-            else:
-                self._multiply(team)
-
-    @property
-    def changes(self) -> list[Result]:
-        return [result for result in self.results if result.changes]
+            self._multiply(team.members)
+        for student in sorted(set(students) - members):
+            for grade in self._grades_of(student):
+                if grade.rating_adjustment is not None:
+                    self._apply_factor(grade)
 
     def _grades_of(self, student: str) -> list[StoredGrade]:
         """The grades that can count, the newest first."""
-        attempts = self._attempts[student][: None if self.target and self.target.best_attempt else 1]
-        return [self._grades[number] for number in attempts if number in self._grades]
+        attempts = self.drafts.attempts_of(student)[::-1]
+        counting = attempts if self.settings.assignment.best_attempt else attempts[:1]
+        return [grade for grade in map(self.drafts.grade_of, counting) if grade]
 
-    def _was_changed(self, grade: StoredGrade) -> bool:
-        return grade.submission in self.earlier and self.earlier[grade.submission].earned != grade.earned
+    def _apply_factor(self, grade: StoredGrade) -> None:
+        earned = self.settings.points(grade.before_ratings, self._percents.get(grade.student))
+        self.drafts.apply_ratings(grade, earned)
 
-    def _is_new_team_grade(self, grades: Sequence[StoredGrade]) -> bool:
-        """Equal points are not enough: staff may have raised one member to the others' multiplied points."""
-        if len(grades) < 2 or len({grade.earned for grade in grades}) > 1:
-            return False
-        changed = [*map(self._was_changed, grades)]
-        return all(changed) or (any(changed) and len({grade.graded_ms for grade in grades}) == 1)
-
-    def _multiply(self, team: RatedTeam) -> None:
-        by_member = {member: self._grades_of(member) for member in team.members}
+    def _multiply(self, members: Sequence[str]) -> None:
+        by_member = {member: self._grades_of(member) for member in members}
         self.ungraded += [member for member, own in by_member.items() if not own]
         for attempt in zip_longest(*by_member.values()):
             grades = [grade for grade in attempt if grade and not grade.excused]
-            is_new_team_grade = self._is_new_team_grade(grades)
+            of_team = _new_team_grade(grades)
             for grade in grades:
-                earlier = None if is_new_team_grade else self.earlier.get(grade.submission)
-                if earlier and self._was_changed(grade):
-                    self.kept.append(grade.student)
+                follows = grade.rating_adjustment is not None or grade.calculated or grade.by_tests
+                if follows or grade in of_team or not self.drafts.was_rated(grade.submission):
+                    self._apply_factor(grade)
                 else:
-                    base = earlier.base if earlier else grade.earned
-                    self._add(team, grade.student, grade, base, most=max(base, self.assignment.maximum))
+                    self.drafts.kept.append(grade.student)
 
-    def _is_by_staff(self, grade: StoredGrade) -> bool:
-        """For a grade in the column. The excuses that ratings have written there have no base."""
-        earlier = self.earlier.get(grade.submission)
-        return earlier is None or self._was_changed(grade) or bool(grade.excused) != (earlier.base == 0)
-
-    def _excuse_from_column(self) -> list[str]:
-        """Excuses the students of whom the rated work is not expected, and returns their usernames."""
-        excused = sorted(exempt_from(self.assignment))
-        for student in excused:
-            old = next(iter(self._grades_of(student)), None)
-            if not (old and self._is_by_staff(old)):
-                self.results.append(Result(student, old, 0, 0, has_factor=False, excused=True))
-            elif not old.excused:
-                self.kept.append(student)
-        return excused
-
-    def _fill_column(self, team: RatedTeam, members: Sequence[str], maximum: int) -> None:
-        for member in members:
-            old = next(iter(self._grades_of(member)), None)
-            if old and self._is_by_staff(old):
-                self.kept.append(member)
+    def _fill_column(self, maximum: int) -> None:
+        excused = exempt_from(self.settings.assignment)
+        for student in self._students:
+            if student in excused:
+                self.drafts.give(student, 0, excused=True)
+            elif student in self._percents:
+                self.drafts.give(student, self.settings.points(maximum, self._percents[student]))
             else:
-                self._add(team, member, old, maximum, most=maximum)
+                self.drafts.remove(student)
 
-    def _add(self, team: RatedTeam, student: str, old: StoredGrade | None, base: int, *, most: int) -> None:
-        percent = team.counting_percent(student)
-        weighted = 100 if percent is None else 100 + Fraction(self.weight_percent * (percent - 100), 100)
-        earned = min(most, nearest(Fraction(base, 100) * min(weighted, self.cap_percent)))
-        self.results.append(Result(student, old, base, earned, has_factor=percent is not None))
+    def write(self, target: Assignment, grader: str, context: ApplyContext) -> set[int]:
+        """Returns the numbers of the submissions whose grade has changed."""
+        changed = self.drafts.write(target, grader, context)
+        is_own = (Submission.assignment == target.number) & among(Submission.student, self._students)
+        grades = [each for each in newest_grades(is_own).values() if each.submission not in self._released]
+        if self.settings.column_maximum is None:
+            grades = [each for each in grades if each.rating_adjustment is not None]
+        else:
+            grades = [each for each in grades if each.calculated]
+        percents = {
+            each.student: None if each.excused else self._percents.get(each.student) for each in grades
+        }
+        record_factors(grades, percents)
+        return changed
+
+    def message(self) -> lms.RatingGrades:
+        described = lms.RatingGrades(
+            ungraded=self.ungraded,
+            kept=sorted(set(self.drafts.kept)),
+            cap_percent=self.settings.cap_percent,
+            weight_percent=self.settings.weight_percent,
+        )
+        for student, _, earned, excused, adjustment in self.drafts.drafts:
+            base = self.settings.column_maximum if adjustment is None else earned - adjustment
+            described.changes.add(
+                student=student, base=0 if excused else base, earned=earned, excused=excused
+            )
+        return described
+
+
+def _new_team_grade(grades: Sequence[StoredGrade]) -> list[StoredGrade]:
+    """Returns the grades that one write has set to the same points, if it has left no member a multiplied
+    grade. Points for single members are decisions about these, and stay."""
+    if not grades or any(each.rating_adjustment is not None for each in grades):
+        return []
+    last_ms = max(each.graded_ms for each in grades)
+    written = [each for each in grades if each.graded_ms == last_ms]
+    return written if len(written) > 1 and len({each.earned for each in written}) == 1 else []
 
 
 def column_of(assignment: Assignment, title: str = "") -> Assignment | None:
@@ -165,60 +177,57 @@ def column_of(assignment: Assignment, title: str = "") -> Assignment | None:
     return column
 
 
-def plan_for(data: lms.NewRatingGrades, version: int) -> Plan:
-    """Raises LmsError."""
+def checked_request(data: lms.NewRatingGrades) -> Settings:
+    """Completes the request with the last settings. Raises LmsError."""
     assignment, fields = rated_assignment(data.assignment_id), Fields()
     fields.between("cap_percent", data.cap_percent or 100, 100, CAP_PERCENT_MAX)
     fields.between("weight_percent", data.weight_percent, 0, 100)
     if data.column_points:
         check_task(lms.NewAssignment(title=data.title, points=data.column_points), fields)
     fields.done()
-    plan = Plan(data, assignment, rated_teams(assignment, version=version), version)
-    if data.column_points and plan.target and plan.target.points != data.column_points:
-        id_ = ids.ASSIGNMENT.id(plan.target.number)
-        raise lms_error("RATING_COLUMN_POINTS", assignment=id_, points=plan.target.points)
-    return plan
+    target = column_of(assignment, data.title) if data.column_points else assignment
+    if data.column_points and target and target.points != data.column_points:
+        id_ = ids.ASSIGNMENT.id(target.number)
+        raise lms_error("RATING_COLUMN_POINTS", assignment=id_, points=target.points)
+    last = RatingGrading.get_or_none(RatingGrading.target == (target.number if target else 0))
+    return Settings(
+        assignment,
+        target,
+        100 * data.column_points or None,
+        data.cap_percent or (last.cap_percent if last else DEFAULT_CAP_PERCENT),
+        data.weight_percent or (last.weight_percent if last else 100),
+    )
+
+
+def stored_settings(grading: RatingGrading) -> Settings:
+    maximum = None if grading.target == grading.assignment else grading.target.maximum
+    return Settings(grading.assignment, grading.target, maximum, grading.cap_percent, grading.weight_percent)
+
+
+def _plan_for(data: lms.NewRatingGrades) -> Plan:
+    return Plan(checked_request(data), values(class_list()))
+
+
+def _update(calculation: Calculation, students: Collection[str], context: ApplyContext) -> Updated:
+    target = calculation.target
+    settings = stored_settings(RatingGrading.get_by_id(target.number))
+    if settings.assignment.ratings_due_ms is None or not is_in_use(settings.assignment):
+        return Updated()
+    return Updated(Plan(settings, students).write(target, target.author_id, context))
+
+
+declare_calculator(Source.RATINGS, Calculator(_update))
 
 
 def is_multiplied(assignment: Assignment) -> bool:
     return RatingGrading.get_or_none(RatingGrading.target == assignment.number) is not None
 
 
-def outdated_students(
-    assignment: Assignment, target: Assignment, teams: Sequence[RatedTeam], version: int = RULES_VERSION
-) -> set[str]:
-    """The students whose grade in `target` differs from what the ratings give now."""
-    request = lms.NewRatingGrades(column_points=0 if target == assignment else target.points)
-    return {result.student for result in Plan(request, assignment, teams, version).changes}
-
-
-def lacking_factors(target: Assignment, version: int) -> set[str]:
-    """Like `outdated_students`, for any assignment. If ratings have a column, they need not multiply too."""
-    grading = RatingGrading.get_or_none(RatingGrading.target == target.number)
-    assignment = grading.assignment if grading else target
-    if assignment.ratings_due_ms is None or (grading is None and column_of(assignment)):
+def with_unused_ratings(assignment: Assignment, students: Collection[str]) -> set[str]:
+    """Returns the students whose grade the factors would change, while staff have not said how to use them."""
+    if assignment.ratings_due_ms is None or is_multiplied(assignment) or column_of(assignment):
         return set()
-    return outdated_students(assignment, target, rated_teams(assignment, version=version), version)
-
-
-def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> set[str]:
-    """The members of the teams in which somebody has got a grade with a factor, also if it is hidden now."""
-    targets = RatingGrading.select(RatingGrading.target).where(RatingGrading.assignment == assignment.number)
-    students: set[str] = set()
-    for table in (GradeVersion, FormerRelease):
-        released = (
-            RatedGrade.select(Submission.student)
-            .join(Submission)
-            .join(table)
-            .where(
-                Submission.assignment.in_(targets),
-                among(Submission.student, (each for team in teams for each in team.everybody)),
-                RatedGrade.first_version.between(1, table.version),
-                table.released_ms.is_null(False),
-            )
-        )
-        students.update(values(released))
-    return {each for team in teams if students.intersection(team.everybody) for each in team.members}
+    return Plan(Settings(assignment, assignment, None), students).drafts.changed_students & set(students)
 
 
 @command(
@@ -232,80 +241,36 @@ def with_released_factor(assignment: Assignment, teams: Sequence[RatedTeam]) -> 
     since=14,
 )
 def grade_ratings(data: lms.NewRatingGrades, context: ApplyContext) -> lms.PostResponse:
-    """A repetition starts from the points before the factor, so it never multiplies twice."""
-    plan = plan_for(data, context.version)
-    context.object = ids.ASSIGNMENT.id(plan.assignment.number)
-    response = context.accepted(changed=len({result.student for result in plan.changes}))
+    plan = _plan_for(data)
+    assignment, target, _, cap_percent, weight_percent = plan.settings
+    context.object = ids.ASSIGNMENT.id(assignment.number)
+    response = context.accepted(changed=len(plan.drafts.changed_students))
     if data.dry_run:
-        response.rating_grades.CopyFrom(_described(plan))
-    if plan.changes:
-        due = timestamp(plan.assignment.due_ms)
+        response.rating_grades.CopyFrom(plan.message())
+    if target is None:
+        due = timestamp(assignment.due_ms)
         column = lms.NewAssignment(title=data.title, points=data.column_points, due=due, on_paper=True)
-        target = plan.target or add_assignment(column, (), context)
-        by_student = grouped((result.student, _imported(result, target)) for result in plan.changes)
-        for rows in zip_longest(*by_student.values()):  # an import takes one attempt of each student
-            import_rows([row for row in rows if row], lms.NewGradeImport(keep_scores=True), context)
-        _record(plan, target)
+        target = add_assignment(column, (), context)
+    RatingGrading.insert(
+        assignment=assignment, target=target, cap_percent=cap_percent, weight_percent=weight_percent
+    ).on_conflict_replace().execute()
+    follow_source(target, Source.RATINGS, assignment.number)
+    plan.write(target, context.author.username, context)
     return response
 
 
 @effects_of("grade_ratings")
 def _grade_ratings_effects(data: lms.NewRatingGrades, context: ApplyContext) -> Iterator[Effect]:
-    plan = plan_for(data, context.version)
-    if points := [(each.student, each.base, each.earned) for each in plan.changes]:
-        count = len({student for student, *_ in points})
-        yield Effect("GRADES_RATINGS", points, plan.cap_percent, plan.weight_percent, count=count)
+    plan = _plan_for(data)
+    if count := len(plan.drafts.changed_students):
+        yield Effect("GRADES_RATINGS", plan.message(), count=count)
 
 
-def _imported(result: Result, target: Assignment) -> lms.ImportedGrade:
-    row = lms.ImportedGrade(assignment_id=ids.ASSIGNMENT.id(target.number), student=result.student)
-    row.points, row.hundredths = divmod(result.earned, 100)
-    row.bonus, row.recorded = result.earned > target.maximum, result.old is None
-    row.excused = result.excused
-    if result.old:
-        row.submission_id, row.version = ids.SUBMISSION.id(result.old.submission), result.old.version
-    return row
-
-
-def _record(plan: Plan, target: Assignment) -> None:
-    RatingGrading.insert(
-        assignment=plan.assignment,
-        target=target,
-        cap_percent=plan.cap_percent,
-        weight_percent=plan.weight_percent,
-    ).on_conflict_replace().execute()
-    grades = newest_grades(Submission.assignment == target.number)
-    newest = {grade.student: grade for grade in grades.values()}
-    former = FormerRelease.select(FormerRelease.submission, FormerRelease.version)
-    rows, taken_back = [], set(tuples(former.where(FormerRelease.assignment == target.number)))
-    for result in plan.results:
-        grade = grades[result.old.submission] if result.old else newest[result.student]
-        earlier = plan.earlier.get(grade.submission)
-        first = earlier.first_version if earlier else 0
-        if result.has_factor and not first:
-            is_unseen = grade.released_ms is None and (grade.submission, grade.version) not in taken_back
-            first = grade.version if is_unseen else grade.version + 1
-        rows.append((grade.submission, result.base, result.earned, first))
-    delete_rows([RatedGrade.submission], [row[:1] for row in rows])
-    insert_rows(RatedGrade._meta.sorted_fields, rows)
-
-
-def _described(plan: Plan) -> lms.RatingGrades:
-    return lms.RatingGrades(
-        changes=[
-            lms.RatedPoints(student=each.student, base=each.base, earned=each.earned, excused=each.excused)
-            for each in plan.changes
-        ],
-        ungraded=plan.ungraded,
-        kept=sorted(set(plan.kept)),
-        cap_percent=plan.cap_percent,
-        weight_percent=plan.weight_percent,
-    )
-
-
-@release_warning("outdated_ratings")
+@release_warning("unused_ratings")
 def _left_out_ratings(
     assignment: Assignment, drafts: Mapping[int, str], context: ApplyContext
 ) -> Iterator[Effect]:
-    if count := len(set(drafts.values()) & lacking_factors(assignment, context.version)):
+    if context.version < CALCULATIONS_VERSION:
+        return
+    if count := len(with_unused_ratings(assignment, set(drafts.values()))):
         yield Effect("LEAVES_OUT_RATINGS", count=count)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 
@@ -68,9 +68,12 @@ def rated_assignment(assignment_id: str) -> Assignment:
     return assignment
 
 
-def rated_teams(assignment: Assignment, student: str = "", version: int = RULES_VERSION) -> list[RatedTeam]:
-    """Returns all teams with their scores, or only that of the student."""
-    groups = [group for group in _groups(assignment) if not student or student in group]
+def rated_teams(
+    assignment: Assignment, students: Collection[str] | None = None, version: int = RULES_VERSION
+) -> list[RatedTeam]:
+    """Returns all teams with their scores, or only those of the students."""
+    wanted = set(students or ())
+    groups = [group for group in _groups(assignment) if students is None or not wanted.isdisjoint(group)]
     people = [each for group in groups for each in group]
     in_class = set(values(class_list(assignment.past_term).where(among(User.username, people))))
     exempt: set[str] = set()

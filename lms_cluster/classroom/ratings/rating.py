@@ -8,8 +8,8 @@ from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER, STUDENT
-from lms_cluster.classroom.ratings.rated_grades import with_released_factor
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_assignment, rated_teams
+from lms_cluster.classroom.ratings.released_factors import with_released_factor
 from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.standing.expectations import exempt_from
@@ -58,7 +58,7 @@ def rate_team(data: lms.NewTeamRating, context: ApplyContext) -> lms.PostRespons
     """A released factor closes its team's ratings: a second grade would reveal the one that has changed."""
     assignment, rater = rated_assignment(data.assignment_id), context.author.username
     context.object = ids.ASSIGNMENT.id(assignment.number)
-    team = next(iter(rated_teams(assignment, rater, context.version)), None)
+    team = next(iter(rated_teams(assignment, [rater], context.version)), None)
     if team is None or rater not in team.members:
         raise lms_error("NO_TEAMMATES", assignment=context.object)
     if not accepts_ratings(assignment, context.now_ms) or with_released_factor(assignment, [team]):

@@ -14,11 +14,11 @@ from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.ratings.rated_grades import (
     column_of,
     is_multiplied,
-    outdated_students,
-    with_released_factor,
+    with_unused_ratings,
 )
 from lms_cluster.classroom.ratings.rated_teams import RatedTeam, rated_teams
 from lms_cluster.classroom.ratings.rating import accepts_ratings, last_request_ms
+from lms_cluster.classroom.ratings.released_factors import with_released_factor
 from lms_cluster.classroom.standing.expectations import exempt_from
 from lms_cluster.classroom.submissions.submissions import newest_submission
 from lms_cluster.classroom.times import timestamp
@@ -65,7 +65,7 @@ def find_ratings(search: Search) -> list[lms.Item]:
 
 def _add_for_student(data: lms.TeamRatings, assignment: Assignment, search: Search) -> None:
     student = search.principal.username
-    teams = [team for team in rated_teams(assignment, student) if student in team.members]
+    teams = [team for team in rated_teams(assignment, [student]) if student in team.members]
     for team, shown in zip(teams, _add_teams(data, assignment, teams), strict=True):
         own = next(member for member in shown.members if member.username == student)
         own.has_rated, own.comment = (
@@ -79,15 +79,13 @@ def _add_for_student(data: lms.TeamRatings, assignment: Assignment, search: Sear
 
 
 def _add_for_staff(data: lms.TeamRatings, assignment: Assignment, search: Search) -> None:
-    teams = rated_teams(assignment, search.filter.student)
+    teams = rated_teams(assignment, [search.filter.student] if search.filter.student else None)
     students = [member for team in teams for member in team.members]
     comments = _comments(assignment, students)
     data.is_multiplied = is_multiplied(assignment)
-    column = column_of(assignment)
-    outdated = outdated_students(assignment, assignment, teams) if data.is_multiplied or not column else set()
-    if column:
+    outdated = with_unused_ratings(assignment, students)
+    if column := column_of(assignment):
         data.column_id, data.column_points = ids.ASSIGNMENT.id(column.number), column.points
-        outdated |= outdated_students(assignment, column, teams)
     if not search.filter.student:
         others = set(values(class_list(assignment.past_term))).difference(students)
         data.without_team = len(others - exempt_from(assignment))

@@ -36,6 +36,8 @@ class Scoring(NamedTuple):
     """There are neither points nor a penalty."""
     for_student: bool = False
     by_tests: bool = False
+    calculated: bool = False
+    rating_adjustment: int | None = None
 
 
 class StoredGrade(NamedTuple):
@@ -50,6 +52,8 @@ class StoredGrade(NamedTuple):
     excused: bool
     for_student: bool
     by_tests: bool
+    calculated: bool
+    rating_adjustment: int | None
     submission: int
     version: int
     feedback: str
@@ -61,6 +65,11 @@ class StoredGrade(NamedTuple):
     @property
     def scoring(self) -> Scoring:
         return Scoring._make(self[: len(Scoring._fields)])
+
+    @property
+    def before_ratings(self) -> int:
+        """The points of the student's team, in hundredths."""
+        return self.earned - (self.rating_adjustment or 0)
 
     @property
     def score(self) -> int:
@@ -102,6 +111,8 @@ _SCORING = (
     GradeVersion.excused,
     GradeVersion.for_student,
     GradeVersion.by_tests,
+    GradeVersion.calculated,
+    GradeVersion.rating_adjustment,
 )
 """The columns for the fields of Scoring, except `earned`."""
 _VERSION = (GradeVersion.submission, GradeVersion.version, GradeVersion.feedback, GradeVersion.released_ms)

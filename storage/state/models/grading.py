@@ -52,6 +52,10 @@ class GradeVersion(BaseModel):
     """Given to the student, not to an attempt: the grades of earlier attempts no longer count."""
     by_tests = since(10, BooleanField(default=False))
     """The points, or those of the autograder's criterion, are the tests' and follow them."""
+    calculated = since(15, BooleanField(default=False))
+    """The points come from the source of the assignment's Calculation, and follow it."""
+    rating_adjustment = since(15, IntegerField(null=True))
+    """The hundredths of a point that the ratings of teammates have added. Null if the grade follows none."""
 
     @property
     def earned(self) -> int:

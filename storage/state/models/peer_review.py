@@ -2,9 +2,17 @@
 
 from __future__ import annotations
 
-from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
+from peewee import (
+    AutoField,
+    BigIntegerField,
+    BooleanField,
+    CompositeKey,
+    ForeignKeyField,
+    IntegerField,
+    TextField,
+)
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
@@ -30,6 +38,8 @@ class PeerReview(BaseModel):
     maximum = IntegerField(default=0)
     """The assignment's when the review was written. Both are in hundredths of a point."""
     feedback = written(TextField(default=""))
+    due_ms = since(15, BigIntegerField(default=0))
+    """If staff have asked for this review, it can be sent until then. Otherwise 0."""
 
     class Meta:
         since = 13
@@ -66,7 +76,7 @@ class ReviewerLimit(BaseModel):
 
 
 class ReviewGrading(BaseModel):
-    """Reviews became grades. A grade with another time was entered by staff."""
+    """Each time that staff have made grades from reviews."""
 
     number = AutoField()
     assignment = ForeignKeyField(Assignment, column_name="assignment")

@@ -149,7 +149,7 @@ class AdvanceExcuse(BaseModel):
 
 
 class AttendanceGrading(BaseModel):
-    """Each time that attendance was written as grades. These grades have its time."""
+    """Each time that staff have made grades from attendance. The last settings apply."""
 
     number = AutoField()
     assignment = ForeignKeyField(Assignment, column_name="assignment")

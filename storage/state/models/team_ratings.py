@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from peewee import BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
-from storage.state.columns import PastTimeField
+from storage.state.columns import PastTimeField, since
 from storage.state.connection import BaseModel
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
@@ -79,6 +79,8 @@ class RatedGrade(BaseModel):
     """The points after the factor, in hundredths."""
     first_version = IntegerField()
     """The release of this or a later version tells the student their factor. 0 if no factor has counted."""
+    factor_percent = since(15, IntegerField(null=True))
+    """It stays once the student has got it. Null if no factor has counted."""
 
     class Meta:
         since = 13
