@@ -110,6 +110,15 @@ def _peer_review(course: LocalCourse, size: Size) -> None:
     course.send(student, write_review=lms.NewPeerReview(id=id_, earned=1_500, feedback="Clear."))
     grades = lms.NewReviewGrades(assignment_id=essay, points=5, title="Reviews")
     column = course.send(INSTRUCTOR, grade_reviews=grades).item.id
+    course.send(
+        student, "with a column", write_review=lms.NewPeerReview(id=id_, earned=1_600, feedback="Good.")
+    )
+    course.send(CLUSTER, update_calculated_grades=log.UpdateCalculatedGrades())
+    late = course.send(
+        size.usernames[0], None, submit=lms.NewSubmission(assignment_id=essay, text="Late.")
+    ).item.id
+    course.send(CLUSTER, "the whole class", update_calculated_grades=log.UpdateCalculatedGrades())
+    course.send(INSTRUCTOR, add_reviewer=lms.NewReviewer(submission_id=late))
     course.send(INSTRUCTOR, hide_review=lms.NewReviewHiding(id=id_, hidden=True))
     for each in (essay, column):
         course.send(INSTRUCTOR, None, withdraw_assignment=lms.NewAssignmentWithdrawal(assignment_id=each))

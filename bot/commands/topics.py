@@ -46,7 +46,17 @@ SUBMISSIONS = Topic(
 PEER_REVIEW = Topic(
     "reviews",
     N_("Peer review"),
-    ("reviews", "review", "writereview", "hidereview", "reviewgrades", "rateteam", "ratings", "ratinggrades"),
+    (
+        "reviews",
+        "review",
+        "writereview",
+        "hidereview",
+        "addreviewer",
+        "reviewgrades",
+        "rateteam",
+        "ratings",
+        "ratinggrades",
+    ),
 )
 STUDENTS = Topic("students", N_("Students"), ("students", "behind", "message", "exportstudents"))
 LIMITS = Topic("limits", N_("Time limits"), ("addtime", "extratime", "regradewindow"))

@@ -128,7 +128,11 @@ def _beyond_scores(grade: Grade) -> int:
     if not grade.rubric or is_only_rounded:
         return 0
     of_whole = [amount for mark in grade.marks for part, amount in amounts(mark.comment) if not part]
-    return grade.earned - max(0, sum(score.earned for score in grade.rubric) + sum(of_whole))
+    return (
+        grade.earned
+        - grade.rating_adjustment
+        - max(0, sum(score.earned for score in grade.rubric) + sum(of_whole))
+    )
 
 
 def _adjustment_label(amount: int) -> str:
@@ -137,7 +141,7 @@ def _adjustment_label(amount: int) -> str:
 
 def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, str]]:
     """With the points of the marks, these lead from the maximum to the points before the late penalty."""
-    unexplained = grade.adjustment - grade.rounding
+    unexplained = grade.adjustment - grade.rounding - grade.rating_adjustment if grade.marks else 0
     adjustment = _beyond_scores(grade) if grade.rubric else unexplained
     in_scores = unexplained - adjustment
     others = (
@@ -148,20 +152,24 @@ def other_points(grade: Grade, *, has_table: bool = False) -> list[tuple[str, st
         (_("Other deductions in the criteria"), 0 if has_table else min(0, in_scores)),
         (_adjustment_label(adjustment), adjustment),
     )
-    return [(label, signed(amount)) for label, amount in others if amount]
+    return [*((label, signed(amount)) for label, amount in others if amount), *_from_ratings(grade)]
+
+
+def _from_ratings(grade: Grade) -> list[tuple[str, str]]:
+    return [(_("Ratings of teammates"), signed(grade.rating_adjustment))] if grade.rating_adjustment else []
 
 
 def _beside_scores(grade: Grade) -> list[tuple[str, str]]:
     """The table of scores has the points that were typed for a criterion, so they are not listed again."""
     if rest := _beyond_scores(grade):
-        return [(_adjustment_label(rest), signed(rest))]
+        return [(_adjustment_label(rest), signed(rest)), *_from_ratings(grade)]
     return _beside_comments(grade, has_table=True)
 
 
 def _beside_comments(grade: Grade, *, has_table: bool = False) -> list[tuple[str, str]]:
     """Comments without points begin no sum. The grader has then typed the points, and adjusted nothing."""
     has_sum = grade.missed or any(amounts(mark.comment) for mark in grade.marks)
-    return other_points(grade, has_table=has_table) if has_sum else []
+    return other_points(grade, has_table=has_table) if has_sum else _from_ratings(grade)
 
 
 def whole_feedback(grade: Grade) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from bot.client import Assignment
 from bot.core.blocks import Listing, Row
@@ -16,6 +17,17 @@ from documents.reviewed_files import may_keep_metadata
 
 def reviews_button(item_id: str) -> Button:
     return button(_("Peer reviews"), "reviews", item_id)
+
+
+def add_reviewer_button(submission_id: str) -> Button:
+    return button(_("Add a reviewer"), "addreviewer", submission_id)
+
+
+def with_add_reviewer(row: Row, submission_id: str) -> Row:
+    """Adds the button to a row whose title names the authors."""
+    label = _("Add a reviewer")
+    action = button(f"{label}: {row.title}", "addreviewer", submission_id)
+    return replace(row, actions=[action], action_label=label)
 
 
 def review_buttons(assignment: Assignment) -> list[Button]:

@@ -265,7 +265,8 @@ _SOURCES: Final = (
     _source("peer_review", f"{_FROM_REVIEWS} = {{row}}.assignment", "{row}.reviewer"),
     _source(
         "peer_review",
-        f"{_FROM_REVIEWS} = {{row}}.assignment AND (s.number = {{row}}.piece OR s.team_submission = {{row}}.piece)",
+        f"{_FROM_REVIEWS} = {{row}}.assignment "
+        "AND (s.number = {row}.piece OR s.team_submission = {row}.piece)",
         "s.student",
         joined="submission s",
     ),

@@ -94,3 +94,18 @@ def grade_reviews(story: Story) -> None:
         story.send("grade_reviews", assignment_id=review.task.id, points=2, title=title)
         with _own_task(story):
             pass
+
+
+@move()
+def add_reviewer(story: Story) -> None:
+    """The reviewer gets the late work of a third student."""
+    with _dealt(story) as review:
+        others = [each for each in story.students if each not in (review.author, review.reviewer)]
+        late = story.pick(others)
+        text = story.mark(
+            is_staff, lambda reader: reader is late or (reader is review.reviewer and review.task.is_running)
+        )
+        work = story.send("submit", late, assignment_id=review.task.id, text=text).item.id
+        requested = story.send("add_reviewer", submission_id=work).item.id
+        for reader in story.people:
+            reads.read_items(story, reader, [requested, work])

@@ -224,11 +224,11 @@ async def test_the_column_of_ratings_follows_an_excuse_in_both_directions(room):
     await room.hand_in("Sheet", "ada")
     await room.rate("ada ben cem")
     for command, excused in (
-        ("/grade Sheet ada 8", ""),
+        ("/grade Sheet ada 8\n/ratinggrades Sheet column=10", ""),
         ("/excuse Sheet cem", "cem"),
         ("/grade Sheet cem 7 replaces=v1", ""),
     ):
-        await room.staff(f"{command}\n/ratinggrades Sheet column=10")
+        await room.staff(command)
         column = await room.id_of("Teamwork: Sheet")
         assert await selected(room, assignment_id=column, states=(CellState.EXCUSED,)) == excused
 

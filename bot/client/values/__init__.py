@@ -181,6 +181,7 @@ __all__ = [
     "NewReviewClaim",
     "NewReviewGrades",
     "NewReviewHiding",
+    "NewReviewer",
     "NewScheduleChange",
     "NewScheduledAnnouncement",
     "NewScheduledMaterial",

@@ -80,6 +80,7 @@ class GradeFields:
     ended: bool = False
     essay_attempt: EssayAttempt | None = None
     by_tests: bool = False
+    rating_adjustment: int = 0
     marks: tuple[Mark, ...] = ()
     adjustment: int = 0
     own_feedback: str = ""

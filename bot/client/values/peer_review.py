@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from datetime import datetime
 from typing import TYPE_CHECKING
 from bot.client.contract import Post
 
@@ -29,6 +30,11 @@ class NewReviewHiding(Post["None"]):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class NewReviewer(Post["str"]):
+    submission_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class PeerReview:
     id: str = ""
     assignment_id: str = ""
@@ -47,6 +53,7 @@ class PeerReview:
     files: tuple[File, ...] = ()
     replaced: bool = False
     by_teammate: bool = False
+    due: datetime | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -72,6 +79,7 @@ class ReviewedWork:
     median: int = 0
     disputed: bool = False
     too_few: bool = False
+    has_reviewer: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

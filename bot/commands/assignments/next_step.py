@@ -129,7 +129,7 @@ async def _rating(chat: Chat, assignment: Assignment) -> Step | None:
     ):
         return None
     if any(member.is_outdated for team in ratings.teams for member in team.members):
-        reason = _("The grades do not include the current ratings")
+        reason = _("The grades do not include the ratings")
         return Step(reason, button(_("Ratings of teammates"), "ratings", assignment.id))
     return None
 

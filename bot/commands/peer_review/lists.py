@@ -23,7 +23,13 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import PAGE, button, paginate
-from bot.replies.review_lines import review_row, reviews_button, reviews_left
+from bot.replies.review_lines import (
+    add_reviewer_button,
+    review_row,
+    reviews_button,
+    reviews_left,
+    with_add_reviewer,
+)
 from protos.shared.name_order import by_family_name, name_list
 
 HeadedRow = tuple[str, Row]
@@ -215,6 +221,8 @@ def _work_row(work: ReviewedWork, assignment: Assignment) -> HeadedRow:
         median = out_of(work.median, assignment.maximum)
         details = [f"{count}: {points}", _("median {points}", points=median)]
     badge = Badge(_("Too few reviews"), Tone.WARNING) if work.disputed and work.too_few else None
+    if work.has_reviewer:
+        badge = Badge(_("Reviewer asked"))
     row = Row(
         names,
         details,
@@ -223,6 +231,8 @@ def _work_row(work: ReviewedWork, assignment: Assignment) -> HeadedRow:
         cells=[Cell(count, badge=badge), Cell(points), Cell(median)],
         picture="people" if len(work.author_names) > 1 else "avatar",
     )
+    if not (work.earned or work.has_reviewer):
+        row = with_add_reviewer(row, work.submission_id)
     if work.disputed:
         return _("Reviewers disagree"), row
     return _("Too few reviews") if work.too_few else _("Enough reviews"), row
@@ -247,7 +257,7 @@ async def _of_work(chat: Chat, work: Submission) -> ReviewList:
         _("Peer reviews: {assignment}", assignment=submission_label(work, for_staff=True)),
         [] if received else [_("This work has no review yet.")],
         [*received, *written],
-        [button(_("Open the work"), "submissions", work.id)],
+        [add_reviewer_button(work.id), button(_("Open the work"), "submissions", work.id)],
         reviews_button(work.assignment_id),
         _review_columns(),
     )

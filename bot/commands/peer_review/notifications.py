@@ -5,9 +5,11 @@ from __future__ import annotations
 from bot.client import Event, PeerReview
 from bot.commands.peer_review import router
 from bot.commands.routing import Notice
+from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import item_label
+from bot.replies import button
 from bot.replies.review_lines import reviews_button
 from protos import lms_pb2 as lms
 
@@ -19,3 +21,12 @@ def review_received(event: Event, review: PeerReview, calendar: Calendar) -> Not
         "Your work for {assignment} has a new peer review", assignment=item_label(review.assignment_id)
     )
     return Notice(headline, buttons=reviews_button(review.assignment_id))
+
+
+@router.notification(PeerReview, lms.EVENT_KIND_REVIEW_REQUESTED)
+def review_requested(event: Event, review: PeerReview, calendar: Calendar) -> Notice:
+    return Notice(
+        _("Please write one more peer review for {assignment}", assignment=item_label(review.assignment_id)),
+        facts((_("Due"), calendar.deadline(review.due) if review.due else None)),
+        buttons=button(_("Review a work"), "review", review.id),
+    )

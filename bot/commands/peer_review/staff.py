@@ -1,4 +1,4 @@
-"""Staff hide reviews, and make draft grades from them."""
+"""Staff hide reviews, ask for further ones, and make draft grades from them."""
 
 from __future__ import annotations
 
@@ -8,23 +8,33 @@ from typing import TypedDict
 
 from bot import arguments
 from bot.chat import Chat
-from bot.client import Assignment, NewReviewGrades, NewReviewHiding, PeerReview, ReviewedWork, ReviewReport
+from bot.client import (
+    Assignment,
+    NewReviewer,
+    NewReviewGrades,
+    NewReviewHiding,
+    PeerReview,
+    ReviewedWork,
+    ReviewReport,
+)
 from bot.commands.assignments.assignments import ASSIGNMENT, find_changeable
 from bot.commands.peer_review import router
 from bot.commands.peer_review.reviewing import reviewed_assignments
 from bot.commands.peer_review.scores import out_of
 from bot.core import phrases
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Table, facts
+from bot.core.blocks import Listing, Row, Table, facts
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
+from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card, total_group
-from bot.replies.review_lines import reviews_button
+from bot.replies.review_lines import add_reviewer_button, reviews_button, with_add_reviewer
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
+from protos.shared.name_order import name_list
 
 MEDIAN, REVIEWING = "median", "reviewing"
 NAMES_SHOWN = 10
@@ -61,8 +71,36 @@ async def hide_review(chat: Chat, values: HideReviewArgs) -> Reply:
         headline = _("The review by {name} is hidden, and no longer counts.", name=review.reviewer_name)
     else:
         headline = _("The review by {name} is shown and counts again.", name=review.reviewer_name)
-    advice = _("If you have made grades from the reviews, repeat that to update them.")
-    return saved_card(receipt, headline, advice, buttons=[reviews_button(review.submission_id)])
+    buttons = [add_reviewer_button(review.submission_id)] if hidden and not review.replaced else []
+    return saved_card(receipt, headline, buttons=[*buttons, reviews_button(review.submission_id)])
+
+
+class AddReviewerArgs(TypedDict):
+    submission: str
+
+
+@router.command(
+    "addreviewer",
+    N_("ask a student to review a submission"),
+    "/addreviewer S1",
+    STAFF,
+    Arg("submission", N_("Which submission?"), arguments.item_id("S"), other_ways=_to_reviews),
+    lists=("reviews",),
+    label=N_("Add a reviewer"),
+)
+async def add_reviewer(chat: Chat, values: AddReviewerArgs) -> Reply:
+    receipt = await chat.lms.post(chat.request_id, NewReviewer(submission_id=values["submission"]))
+    review = await chat.lms.get(PeerReview, receipt.item)
+    return saved_card(
+        receipt,
+        _(
+            "Asked {reviewer} to review the work of {names}",
+            reviewer=review.reviewer_name,
+            names=name_list(review.author_names),
+        ),
+        facts((_("Due"), chat.calendar.deadline(review.due) if review.due else None)),
+        buttons=[reviews_button(review.assignment_id)],
+    )
 
 
 class GradesSoFar(TypedDict):
@@ -123,7 +161,7 @@ async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply:
             (_("Reviewers disagree"), "; ".join(phrases.first_lines(disputed, NAMES_SHOWN))),
             (_("Too few reviews"), "; ".join(phrases.first_lines(too_few, NAMES_SHOWN))),
         ),
-        _("Late penalties apply. Work without a review gets no grade."),
+        _("Late penalties apply. The grades follow later reviews."),
         *notes,
     )
 
@@ -137,6 +175,16 @@ def _medians(works: Sequence[ReviewedWork], maximum: int) -> list[Content]:
     ]
     table = Table([_("Student"), _("Median")], rows[:NAMES_SHOWN])
     return [table, *phrases.and_more(len(rows) - NAMES_SHOWN)] if rows and maximum else []
+
+
+async def _without_reviewer(chat: Chat, assignment_id: str) -> list[Listing]:
+    report = await unless_failed(chat.lms.get(ReviewReport, assignment_id))
+    works = [work for work in (report.works if report else ()) if not (work.earned or work.has_reviewer)]
+    rows = [
+        with_add_reviewer(Row(name_list(work.author_names)), work.submission_id)
+        for work in works[:NAMES_SHOWN]
+    ]
+    return [Listing(rows, _("Work without a review"))] if rows else []
 
 
 @router.command(
@@ -164,6 +212,7 @@ async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
     receipt = await chat.lms.post(chat.request_id, await _request(chat, values))
     column_id, count = receipt.item, receipt.changed
     notes = [_("Students see them when you release them.")] if count else []
+    unreviewed = await _without_reviewer(chat, column_id) if values["kind"] == MEDIAN else []
     in_total, to_group = await total_group.place_column(chat, column_id)
     return saved_card(
         receipt,
@@ -171,6 +220,7 @@ async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
             "Saved {count} draft grade from the reviews", "Saved {count} draft grades from the reviews", count
         ),
         *notes,
+        *unreviewed,
         *in_total,
         buttons=[
             button(_("Gradebook"), "gradebook"),

@@ -97,7 +97,7 @@ async def ratings(chat: Chat, request: PlaceRequest) -> PlaceView:
             _("Due {when}", when=chat.calendar.deadline(given.due)),
             _("A factor of 1 is an equal share of the work."),
         ],
-        details=details(*rated.without_team(given), *rated.outdated(given), *rated.withheld_among(members)),
+        details=details(*rated.without_team(given), *rated.unused(given), *rated.withheld_among(members)),
         buttons=rated.next_steps(chat, given),
         search=_("Search by name") if len(given.teams) > PAGE_ITEMS else "",
         groups=[_rated_team(given, team) for team in shown[part.skip : part.skip + part.size]],

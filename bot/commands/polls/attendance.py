@@ -99,15 +99,6 @@ def _row(chat: Chat, title: str, lecture: Lecture, attendee: Attendee) -> Row:
     )
 
 
-def _graded_note(chat: Chat, register: Register) -> str:
-    if not (register.column and register.column.graded_at):
-        return ""
-    return _(
-        "The gradebook has the attendance as of {when}.",
-        when=chat.calendar.absolute(register.column.graded_at),
-    )
-
-
 def _register_row(chat: Chat, register: Register, has_meetings: bool) -> Row:
     name, option = register_name(register), f"register={register.id}"
     actions = [menu_button("takeattendance", option)]
@@ -115,7 +106,7 @@ def _register_row(chat: Chat, register: Register, has_meetings: bool) -> Row:
         actions.append(menu_button("gradeattendance", option))
     return Row(
         name,
-        [_("by section") if register.by_section else "", _graded_note(chat, register)],
+        [_("by section") if register.by_section else ""],
         button=button(name, "changeregister", register.id),
         actions=actions
         if chat.incoming.draws_blocks
@@ -158,7 +149,7 @@ async def of_term(chat: Chat) -> AttendanceList:
     ]
     return AttendanceList(
         _("Attendance"),
-        [_graded_note(chat, registers[0]) or summary, *excuses],
+        [summary, *excuses],
         rows,
         [*buttons, *settings],
         columns=columns,

@@ -104,7 +104,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     if not await is_unused_poll_share(chat, str(percent)):
         required_polls = percentage(percent) if percent else _("at least one")
     return card(
-        _("Add the attendance so far to the gradebook?"),
+        _("Add the attendance to the gradebook?"),
         facts(
             (
                 _("Column"),
@@ -170,8 +170,8 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     notes, to_group = await total_group.place_column(chat, column.assignment_id if column else "")
     return saved_card(
         receipt,
-        _("The attendance in the gradebook is up to date."),
-        _("Students see the grades when you release them. Repeat this after further meetings."),
+        _("The grades follow the attendance from now on."),
+        _("Students see the grades when you release them."),
         *notes,
         buttons=[
             button(_("Gradebook"), "gradebook"),

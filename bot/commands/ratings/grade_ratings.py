@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import TypedDict
+
 from bot import arguments
 from bot.chat import Chat
 from bot.client import NewRatingGrades, RatingGrades, TeamRatings
@@ -22,7 +24,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
 from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Option
-from bot.core.declarations.confirmation import PREPARED, Confirmation, NoCard, Prepared
+from bot.core.declarations.confirmation import Confirmation, NoCard
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
@@ -33,8 +35,6 @@ from bot.replies import button, card, saved_card, total_group
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
 from protos.shared.team_ratings import CAP_PERCENT_MAX
 
-_NO_DRAFTS = "no_drafts"
-
 
 def _percent(least: int, most: int) -> Parser[int]:
     def parse(word: str) -> int:
@@ -43,7 +43,7 @@ def _percent(least: int, most: int) -> Parser[int]:
     return Parser(parse, Input(Kind.NUMBER))
 
 
-class GradeRatingsArgs(Prepared):
+class GradeRatingsArgs(TypedDict):
     assignment: str
     column: int | None
     cap: int | None
@@ -68,8 +68,9 @@ async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, NewR
 async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
     ratings, request = await _read(chat, values)
     plan = (await chat.lms.previewing.post(chat.request_id, request)).item
-    if not plan.changes:
-        return NoCard(_NO_DRAFTS)
+    is_set_up = ratings.column_id if request.column_points else ratings.is_multiplied
+    if is_set_up and not plan.changes:
+        return NoCard("")
     title = phrases.item_label(ratings.id, ratings.assignment_title)
     if request.column_points:
         headline = _("Add the ratings of {assignment} as a separate grade?", assignment=title)
@@ -83,14 +84,6 @@ async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
     warnings = []
     if ratings.is_open and not all(member.has_rated for member in members_of(ratings)):
         warnings.append(_("Some have not rated yet. Releasing these grades closes their team's ratings."))
-    changing = {change.student for change in plan.changes}
-    if any(each.username in changing for team in ratings.teams if team.is_final for each in team.members):
-        warnings.append(
-            _(
-                "Some already have a grade with their factor. If a member has moved to another team since, "
-                "the difference can reveal that member's rating."
-            )
-        )
     return card(
         headline,
         rule,
@@ -166,7 +159,9 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
         is_prominent=True,
     ),
     confirm=Confirmation(
-        _preview, when=N_("Asks for confirmation if a grade changes."), label=N_("Save as draft grades")
+        _preview,
+        when=N_("Asks for confirmation the first time, and if a grade changes."),
+        label=N_("Save as draft grades"),
     ),
     submit_label=N_("Continue"),
     label=N_("Grades from ratings"),
@@ -174,14 +169,6 @@ def _left_out(ratings: TeamRatings, plan: RatingGrades) -> list[Content]:
 async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     ratings, request = await _read(chat, values)
     back = menu_button("ratings", ratings.id)
-    if values.get(PREPARED) == _NO_DRAFTS:
-        plan = (await chat.lms.previewing.post(chat.request_id, request)).item
-        grade = [menu_button("pending", ratings.id).primary] if plan.ungraded else []
-        is_done = ratings.column_id if request.column_points else ratings.is_multiplied
-        headline = (
-            _("No other grades are affected.") if is_done else _("The ratings do not affect any grade.")
-        )
-        return card(headline, *_left_out(ratings, plan), buttons=[*grade, back])
     receipt = await chat.lms.post(chat.request_id, request)
     target = ratings.id
     if request.column_points:
@@ -193,6 +180,7 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
     return saved_card(
         receipt,
         ngettext("Saved {count} draft grade", "Saved {count} draft grades", receipt.changed),
+        _("The grades follow the ratings from now on."),
         _("Students see the grades when you release them."),
         *notes,
         buttons=[*(to_group or release), button(_("Gradebook"), "gradebook"), back],

@@ -107,7 +107,7 @@ async def show_ratings(chat: Chat, values: RatingsArgs) -> Reply:
             (_("Have not rated"), names_of(owing)),
         ),
         *without_team(ratings),
-        *outdated(ratings),
+        *unused(ratings),
         _("A factor of 1 is an equal share of the work."),
         Listing([_team_row(ratings, team) for team in shown.items]),
         *withheld_among(members),
@@ -169,19 +169,16 @@ def withheld_factors(members: Sequence[RatedMember]) -> list[str]:
     ]
 
 
-def outdated(ratings: TeamRatings) -> list[Content]:
-    names = names_of([member for member in members_of(ratings) if member.is_outdated])
-    if names and not (ratings.is_multiplied or ratings.column_id):
-        return [_("No grade includes the ratings yet.")]
-    return [bold(_("These grades do not include the current ratings: {names}", names=names))] if names else []
+def unused(ratings: TeamRatings) -> list[Content]:
+    is_unused = any(member.is_outdated for member in members_of(ratings))
+    return [_("No grade includes the ratings yet.")] if is_unused else []
 
 
 def _grading_buttons(ratings: TeamRatings) -> list[Button]:
-    label = _("Update the column") if ratings.column_id else _("Add as a separate grade")
-    return [
-        button(_("Adjust the team grades"), "ratinggrades", ratings.id),
-        button(label, "ratinggrades", ratings.id, f"column={ratings.column_points or COLUMN_POINTS}"),
-    ]
+    """Grades that follow the ratings need no further step."""
+    multiply = button(_("Adjust the team grades"), "ratinggrades", ratings.id)
+    add_column = button(_("Add as a separate grade"), "ratinggrades", ratings.id, f"column={COLUMN_POINTS}")
+    return [*([] if ratings.is_multiplied else [multiply]), *([] if ratings.column_id else [add_column])]
 
 
 def _disagrees(team: RatedTeam) -> bool:

@@ -61,7 +61,7 @@ class Settings(NamedTuple):
 
 
 class Plan:
-    """The grades of some students and of their teammates. Only `write` changes rows. Points are hundredths."""
+    """The grades of some students and their teammates, in hundredths. Only `write` changes rows."""
 
     def __init__(self, settings: Settings, students: Collection[str]) -> None:
         self.settings = settings
@@ -224,7 +224,7 @@ def is_multiplied(assignment: Assignment) -> bool:
 
 
 def with_unused_ratings(assignment: Assignment, students: Collection[str]) -> set[str]:
-    """Returns the students whose grade the factors would change, while staff have not said how to use them."""
+    """Returns the students whose grade the factors would change, if no grades follow the ratings yet."""
     if assignment.ratings_due_ms is None or is_multiplied(assignment) or column_of(assignment):
         return set()
     return Plan(Settings(assignment, assignment, None), students).drafts.changed_students & set(students)

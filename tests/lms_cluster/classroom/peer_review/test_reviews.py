@@ -145,7 +145,6 @@ def test_medians_follow_hidden_reviews_and_leave_the_grades_of_staff(course: Cou
     assert essay.grades() == {"ann": 16, "bob": 7, "cem": 15, "dan": 15}
     course.accepted("grace", hide_review={"id": ids["ann", "cem"], "hidden": True})
     assert ids["ann", "cem"] not in course.ids("cem", lms.KIND_PEER_REVIEW)
-    assert course.accepted("grace", grade_reviews=A1).changed == 1
     assert essay.grades()["cem"] == 16.5
     course.accepted("grace", grade_reviews={**A1, "points": 5, "title": "Reviews"})
     assert essay.grades("A2") == {"ann": 3.33, "bob": 5, "cem": 5, "dan": 5}
@@ -182,3 +181,37 @@ def test_only_the_author_is_notified_and_only_once(course: Course) -> None:
         if event.kind == lms.EVENT_KIND_REVIEW_RECEIVED
     ]
     assert notified == [("bob", "Ann")]
+
+
+def test_late_work_gets_a_reviewer_also_after_the_date_for_reviews(course: Course) -> None:
+    essay = Essay(course, "ann bob", reviews=1)
+    essay.review("ann")
+    essay.review("bob")
+    course.accepted("grace", grade_reviews=A1)
+    course.now_ms += 10 * DAY_MS
+    late = {"submission_id": course.submission("cem", "A1", "cem")}
+    id_ = course.accepted("grace", add_reviewer=late).item.id
+    reviewer = essay.read("grace", id_).reviewer_name.lower()
+    assert course.events(reviewer)[-1].kind == lms.EVENT_KIND_REVIEW_REQUESTED
+    assert course.one(reviewer, lms.KIND_ASSIGNMENT, "A1").assignment.reviews_left == 1
+    assert [work.has_reviewer for work in essay.report().works] == [True, False, False]
+    assert (essay.read(reviewer, id_).text, essay.review(reviewer, 12)) == ("cem", id_)
+    assert not essay.read("cem", id_).reviewer_name and not essay.read("cem", id_).HasField("due")
+    course.accepted("", update_calculated_grades={})
+    assert essay.grades() == {"ann": 15, "bob": 15, "cem": 12}
+    assert essay.why_not(reviewer) == "REVIEWS_ENDED"
+    second = course.accepted("grace", add_reviewer=late).item.id
+    assert course.refused("grace", add_reviewer=late).reason == "NO_REVIEWER"
+    course.now_ms += 4 * DAY_MS
+    other = essay.read("grace", second).reviewer_name.lower()
+    assert course.refused(other, write_review={"id": second, "feedback": "Late."}).reason == "REVIEWS_ENDED"
+
+
+def test_a_request_for_a_review_costs_nobody_an_attempt(course: Course) -> None:
+    essay = Essay(course, "ann bob cem")
+    essay.extend("cem", 1)
+    assert course.refused("grace", add_reviewer={"submission_id": "S1"}).reason == "NO_REVIEWER"
+    assert course.refused("grace", add_reviewer={"submission_id": "S3"}).reason == "AUTHOR_HAS_TIME"
+    assert essay.can_hand_in("bob")
+    assert course.refused("grace", add_reviewer={"submission_id": "S2"}).reason == "WORK_NOT_REVIEWED"
+    assert course.refused("ann", add_reviewer={"submission_id": "S1"}).reason == "WRONG_ROLE"

@@ -18,6 +18,7 @@ from storage.state.classroom import Classroom
 from storage.state.connection import BaseModel
 from storage.state.models import MODELS
 from storage.state.models.autograding import Trial, TrialFile
+from storage.state.models.calculated_grades import ChangedSource
 from storage.state.models.course import TermStudent
 from storage.state.models.grading import KeptPenalty, MissingWorkZero
 from storage.state.models.grading_queue import Claim, EvenGrader, GraderPosition
@@ -84,6 +85,7 @@ def test_the_marked_student_has_a_row_in_every_table_that_people_own(marked: Cou
         Paper,
         TermStudent,
         RatedGrade,  # teams/test_ratings.py erases a student who has one
+        ChangedSource,  # gradebook/test_calculated_grades.py does the same
         Claim,
         EvenGrader,
         GraderPosition,

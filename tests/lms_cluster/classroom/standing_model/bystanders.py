@@ -17,14 +17,17 @@ WITHOUT_EXAMPLE = {
     "report_outage": "The model has no time limits. quizzes/test_time_limits.py covers it.",
     "add_time": "The same.",
     **dict.fromkeys(
-        ("claim_review", "write_review", "hide_review", "grade_reviews"),
-        "The model has no peer review, whose grades are an import. See peer_review/test_reviews.py.",
+        ("claim_review", "write_review", "hide_review", "add_reviewer", "grade_reviews"),
+        "The model has no peer review. See peer_review/test_reviews.py.",
     ),
     **dict.fromkeys(
         ("rate_team", "request_ratings", "grade_ratings"),
         "The model has no ratings. See teams/test_ratings.py.",
     ),
-    "grade_attendance": "It is an import of grades, which the model has. test_polls.py checks its rows.",
+    **dict.fromkeys(
+        ("grade_attendance", "update_calculated_grades"),
+        "The model has no calculated grades. See gradebook/test_calculated_grades.py.",
+    ),
     **dict.fromkeys(
         ("add_papers", "change_papers", "match_paper"), "The model has no scans. See test_papers.py."
     ),

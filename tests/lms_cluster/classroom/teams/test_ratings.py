@@ -156,9 +156,8 @@ def test_a_repetition_starts_from_the_teams_grade_and_keeps_a_grade_by_hand(rate
     assert not rated.ids("cem", lms.KIND_GRADE)
     regrade(rated, "bob", 95)
     rate(rated, ann=(3, 3, 3), bob=(3, 3, 3))
-    assert [name for name, each in members(rated).items() if each.is_outdated] == ["ann", "cem"]
     assert multiply(rated, dry_run=True).rating_grades.kept == ["bob"]
-    multiply(rated)
+    assert multiply(rated).changed == 0
     assert points(rated) == [85.6, 95, 69.6]
 
 
@@ -170,13 +169,13 @@ def test_a_new_grade_of_the_whole_team_is_multiplied_once(rated: Course) -> None
         for each in rated.get("grace", lms.KIND_GRADE).items
     ]
     rated.accepted("grace", grade_team={"grade": {"submission_id": "S1", "points": 88}, "replaces": replaces})
-    assert [multiply(rated).changed for _press in range(2)] == [3, 0]
     assert points(rated) == [96.8, 96.8, 52.8]
+    assert multiply(rated).changed == 0
     for name in THREE:
         rated.now_ms += 1
         regrade(rated, name, 50)
     multiply(rated)
-    assert points(rated) == [55, 55, 30]
+    assert points(rated) == [50, 50, 50]
 
 
 @pytest.mark.parametrize(("team_points", "raised_to"), [(80, 88), (100, 100)])
@@ -213,7 +212,7 @@ def test_members_without_a_grade_are_named(rated: Course) -> None:
 def test_a_column_is_made_once_and_leaves_the_teams_grade_alone(rated: Course) -> None:
     multiply(rated, column_points=10, title="Teamwork")
     rate(rated, ann=(3, 3, 3))
-    assert multiply(rated, column_points=10, title="Teamarbeit").changed == 1
+    assert multiply(rated, column_points=10, title="Teamarbeit").changed == 0
     assert (points(rated), points(rated, "A2")) == ([80] * 3, [10, 10, 7.3])
     rated.release("A2")
     assert rated.refused("ann", rate_team=rating((1,))).reason == "RATINGS_CLOSED"
