@@ -5,7 +5,6 @@ from __future__ import annotations
 from bot.client import Event, PeerReview
 from bot.commands.peer_review import router
 from bot.commands.routing import Notice
-from bot.core.blocks import facts
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.phrases import item_label
@@ -27,6 +26,6 @@ def review_received(event: Event, review: PeerReview, calendar: Calendar) -> Not
 def review_requested(event: Event, review: PeerReview, calendar: Calendar) -> Notice:
     return Notice(
         _("Please write one more peer review for {assignment}", assignment=item_label(review.assignment_id)),
-        facts((_("Due"), calendar.deadline(review.due) if review.due else None)),
+        _("Due {when}", when=calendar.deadline(review.due)) if review.due else "",
         buttons=button(_("Review a work"), "review", review.id),
     )

@@ -71,8 +71,14 @@ async def hide_review(chat: Chat, values: HideReviewArgs) -> Reply:
         headline = _("The review by {name} is hidden, and no longer counts.", name=review.reviewer_name)
     else:
         headline = _("The review by {name} is shown and counts again.", name=review.reviewer_name)
-    buttons = [add_reviewer_button(review.submission_id)] if hidden and not review.replaced else []
-    return saved_card(receipt, headline, buttons=[*buttons, reviews_button(review.submission_id)])
+    back = reviews_button(review.submission_id)
+    report = await unless_failed(chat.lms.get(ReviewReport, review.assignment_id))
+    if report and any(
+        each.submission_id == review.submission_id and not each.earned for each in report.works
+    ):
+        note = _("This work has no other review, so it has no median.")
+        return saved_card(receipt, headline, note, buttons=[add_reviewer_button(review.submission_id), back])
+    return saved_card(receipt, headline, buttons=[back])
 
 
 class AddReviewerArgs(TypedDict):

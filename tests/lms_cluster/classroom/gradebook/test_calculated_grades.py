@@ -79,7 +79,8 @@ def grade_team(course: Course, **grade: object) -> lms.PostResponse:
 
 def test_a_hidden_review_decides_nothing(course: Course, essay: Essay) -> None:
     hide(course, "B1")
-    assert (course.release("A1").released, points(course, reader="bob")) == (0, {})
+    course.release("A1")
+    assert points(course, reader="bob") == {}
     assert "bob" not in points(course)
     hide(course, "B1", hidden=False)
     assert points(course)["bob"] == 4
@@ -99,7 +100,7 @@ def test_a_median_without_a_review_waits_for_the_answer_to_a_regrade_request(
     course: Course, essay: Essay
 ) -> None:
     course.release("A1")
-    request = course.accepted("bob", request_regrade={"submission_id": "S2", "text": "Unfair."}).item.id
+    request = course.accepted("bob", request_regrade={**A1, "reason": "Unfair."}).item.id
     hide(course, "B1")
     assert points(course, reader="bob") == {"bob": 4}
     course.accepted("grace", reply_regrade={"regrade_id": request, "text": "Right.", "resolve": True})
@@ -164,7 +165,8 @@ def test_attendance_follows_meetings_corrections_and_excuses(course: Course) -> 
 
 
 def test_a_vote_writes_no_grade_and_survives_an_erasure_and_a_new_name(course: Course) -> None:
-    lecture(course, "ann")
+    course.add("cem", lms.ROLE_STUDENT)
+    lecture(course, "cem")
     course.accepted("grace", grade_attendance=ATTENDANCE)
     before = grades(course)
     lecture(course, "ann", "bob")
