@@ -152,11 +152,9 @@ def grade_ratings(story: Story) -> None:
     rated = story.pick([task for task in running(story) if task.partners])
     column = Task(f"A{len(story.tasks) + 1}", story.term, Content(is_quiz=False), 0, 0, is_running=False)
     title = story.mark(runs_course, lambda each: learns_in(each, column.term))
-    if story.send("grade_ratings", assignment_id=rated.id, title=title, column_points=10).changed:
-        story.tasks.append(column)
-        story.course.accepted(
-            story.accepted[-1][0].username, withdraw_assignment={"assignment_id": column.id}
-        )
+    story.send("grade_ratings", assignment_id=rated.id, title=title, column_points=10)
+    story.tasks.append(column)
+    story.course.accepted(story.accepted[-1][0].username, withdraw_assignment={"assignment_id": column.id})
 
 
 @move(2)

@@ -18,7 +18,7 @@ WITHOUT_TEXT = (
     "delete_uploads", "divide_grading", "expire_join_requests",
     "grant_extension", "grant_late_days", "hand_in_quiz", "start_quiz", "add_time", "set_extra_time",
     "report_outage", "grant_extensions",
-    "mark_uptime", "follow_configuration", "request_ratings", "give_quiz_zeros",
+    "mark_uptime", "follow_configuration", "request_ratings", "give_quiz_zeros", "update_calculated_grades",
     "put_chunk", "put_file", "read_material", "record_backup", "record_transfer", "remind_of_due",
     "report_tutor_delay", "reset_administrator", "reset_password", "reset_time", "resolve", "review_totals",
     "set_disabled", "set_invitation", "set_section_due", "set_tutoring", "withdraw_join_request",

@@ -164,8 +164,9 @@ def recipients_in(team: Sequence[MemberGrade], grade: Grade) -> Recipients:
 
 async def _same_points_button(chat: Chat, team: Sequence[MemberGrade], grade: Grade) -> list[Button]:
     ungraded = [each for each in team if each.is_newest and each.grade is None]
-    if ungraded and not grade.excused and grade.earned <= grade.maximum:
-        label, points = _("Give the whole team these points"), phrases.plain_points(grade.earned)
+    before_ratings = grade.earned - grade.rating_adjustment
+    if ungraded and not grade.excused and before_ratings <= grade.maximum:
+        label, points = _("Give the whole team these points"), phrases.plain_points(before_ratings)
         if len(ungraded) < len(team) - 1:
             label = _("The same points for {names}", names=_names(ungraded))
         work = [each.member.submission_id for each in ungraded]

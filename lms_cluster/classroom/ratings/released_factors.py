@@ -22,7 +22,7 @@ class ReleasedFactor(NamedTuple):
 def released_factors(assignment: Assignment, students: Collection[str]) -> dict[int, ReleasedFactor]:
     """Returns them by submission, also if its grade is hidden now."""
     targets = RatingGrading.select(RatingGrading.target).where(RatingGrading.assignment == assignment.number)
-    factors = {}
+    factors: dict[int, ReleasedFactor] = {}
     for table in (GradeVersion, FormerRelease):
         released = (
             RatedGrade.select(Submission.number, Submission.student, RatedGrade.factor_percent)
