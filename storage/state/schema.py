@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="9cfb60da5c7ccc3a49aaf81b2f185eeec052e32740ab3cced253c2962d410127",
+    digest="998165ebec9d1227d0431129c8507ef71df4a5a4fe9d82e3a2d5b70090fdfe1b",
 )
