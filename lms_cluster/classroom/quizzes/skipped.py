@@ -21,6 +21,7 @@ from protos.command_pb2 import GiveQuizZeros
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.quizzes import Quiz
 from storage.state.models.sections import SectionDue
+from storage.state.sets import tuples
 
 
 def _newly_closed(now_ms: int) -> list[Assignment]:
@@ -35,7 +36,7 @@ def _newly_closed(now_ms: int) -> list[Assignment]:
         fn.COALESCE(SectionDue.cutoff_ms, SectionDue.due_ms) > since_ms,
     )
     candidates = (
-        Assignment.select(Assignment, since_ms.alias("since_ms"))
+        Assignment.select(Assignment.number, since_ms)
         .join(Quiz)
         .where(Assignment.past_term == 0, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED)
         .where(Assignment.cutoff_ms < now_ms)
@@ -43,9 +44,10 @@ def _newly_closed(now_ms: int) -> list[Assignment]:
         .order_by(Assignment.number)
     )
     closed = []
-    for row in list(candidates):
-        dates = Extensions([row.number]).of_class(row)
-        if max(each.cutoff_ms or 0 for each in dates) > row.since_ms and has_closed(row, dates, now_ms):
+    for number, given_ms in tuples(candidates):
+        row = Assignment.get_by_id(number)
+        dates = Extensions([number]).of_class(row)
+        if max(each.cutoff_ms or 0 for each in dates) > given_ms and has_closed(row, dates, now_ms):
             closed.append(row)
     return closed
 
