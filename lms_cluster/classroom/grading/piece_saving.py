@@ -10,7 +10,11 @@ from lms_cluster.classroom.grading import comments
 from lms_cluster.classroom.grading.grades import find_grades, grade_with_marks
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.piece_changes import check_size, checked_comment, put_mark
-from lms_cluster.classroom.grading.team_changes import changes_of_teammates, is_alone_by_default
+from lms_cluster.classroom.grading.team_changes import (
+    changes_of_teammates,
+    is_alone_by_default,
+    keep_following_ratings,
+)
 from lms_cluster.classroom.points import hundredths_of, points_text
 from lms_cluster.classroom.rules_versions import KEPT_CRITERIA_VERSION, KEPT_PARTS_VERSION
 from lms_cluster.classroom.standing.mark_points import amounts
@@ -38,6 +42,8 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
         teammate.current = rebased(teammate.saved, teammate.current, own)
         own_typed = typed if own == sheet or data.grade.excused else None
         items += _save(teammate, own, own_typed, context, has_criteria=has_criteria)
+    if teammates:
+        keep_following_ratings(piece)
     return items
 
 

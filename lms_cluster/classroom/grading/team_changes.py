@@ -14,10 +14,16 @@ from lms_cluster.classroom.rules_versions import TEAM_CORRECTIONS_VERSION
 from lms_cluster.classroom.standing.grade_versions import LINE_SCORE
 from lms_cluster.classroom.standing.mark_points import Start
 from lms_cluster.classroom.standing.sheets import GradingSheet
-from lms_cluster.classroom.standing.stored_grades import StoredGrade, parts_by_version, stored_marks
+from lms_cluster.classroom.standing.stored_grades import (
+    StoredGrade,
+    newest_grades,
+    parts_by_version,
+    stored_marks,
+)
 from protos import lms_pb2 as lms
-from storage.state.models.grading import RubricScore
+from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.submissions import Submission
+from storage.state.sets import among, update_rows
 
 
 def graded_piece(submission: Submission, part: str, context: ApplyContext) -> OpenPiece | None:
@@ -62,6 +68,23 @@ def changes_of_teammates(
     return [
         (each, _with_change(each.saved, piece.saved, sheet, each.start)) for each in piece.pieces_of_teammates
     ]
+
+
+def keep_following_ratings(piece: OpenPiece) -> None:
+    """Call it after a change was saved for the whole team. That changes the points before the ratings, which
+    the factors then multiply again."""
+    named = piece.grade
+    rated = [each for each in (named, *piece.teammates) if each and each.rating_adjustment is not None]
+    if named is None or not rated:
+        return
+    saved = newest_grades(among(Submission.number, piece.team))
+    given, rows = saved[named.submission].earned, []
+    for old in rated:
+        if not (new := saved[old.submission]).excused:
+            most = max(piece.assignment.maximum, old.before_ratings, given)
+            of_team = min(max(0, old.before_ratings + given - named.earned), most)
+            rows.append((new.earned - of_team, new.submission, new.version))
+    update_rows([GradeVersion.rating_adjustment], [GradeVersion.submission, GradeVersion.version], rows)
 
 
 def _with_change(own: GradingSheet, before: GradingSheet, after: GradingSheet, start: Start) -> GradingSheet:

@@ -209,6 +209,15 @@ def test_an_undone_team_grade_follows_the_ratings_as_before(team: Course) -> Non
     assert points(team)["cem"] == 69.6
 
 
+@pytest.mark.parametrize(("alone", "expected"), [(False, [99, 99, 54]), (True, [88, 88, 58])])
+def test_a_change_at_the_desk_is_multiplied_if_it_is_for_the_team(
+    team: Course, alone: bool, expected: list[int]
+) -> None:
+    change = {"submission_id": "S3", "version": 2, "grade": {"points": 58}, "alone": alone}
+    team.accepted("grace", grade_piece=change)
+    assert list(points(team).values()) == expected
+
+
 def test_a_scaled_maximum_scales_the_teams_grade(team: Course) -> None:
     change = {**A1, "assignment": ratings.PROJECT | {"points": 50}, "rescoring": lms.RESCORING_SCALE}
     team.accepted("grace", change_assignment=change)
