@@ -79,6 +79,7 @@ ACTIONS = {
     "correct": "correct answers",
     "correct_attendance": "correct attendance",
     "correct_grades": "correct the late penalties of earlier releases",
+    "count_attempt": "choose the attempt that counts",
     "create_assignment": "set assignments",
     "create_link_codes": "make sign-in links",
     "create_own_link": "make a sign-in link for another chat of their own",

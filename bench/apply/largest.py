@@ -97,6 +97,8 @@ def _large_team(course: Course, size: Size) -> None:
     course.send(INSTRUCTOR, case, accept_sent_time=lms.NewSentTimeAcceptance(submission_id=id_))
     extension = lms.NewExtension(assignment_id=PROJECT, student=members[0], due=on_day(31))
     course.send(INSTRUCTOR, case, grant_extension=extension)
+    course.send(members[0], None, submit=work)
+    course.send(INSTRUCTOR, case, count_attempt=lms.NewCountedAttempt(submission_id=id_))
     attempt = lms.NewExtraAttempt(assignment_id=PROJECT, student=members[0], due=on_day(32))
     course.send(INSTRUCTOR, case, allow_attempt=attempt)
     mailed = lms.NewStaffSubmission(assignment_id=PROJECT, student=members[0], text="By mail.")

@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from bot.client import Assignment, AssignmentContent, Autograder, Grade, LmsClient, Material, Submission
+from bot.client import Assignment, AssignmentContent, Autograder, LmsClient, Material
 from bot.core import phrases
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 
 SOLUTIONS_NAMED = 3
-WORKS_NAMED = 20
 
 
 async def published_solutions(lms: LmsClient, assignment: Assignment) -> list[str]:
@@ -31,35 +30,6 @@ async def solutions_before_new_end(
     before, after = old.rules.cutoff, new.rules.cutoff
     closes_later = before is not None and (after is None or after > before)
     return await published_solutions(lms, old) if closes_later or new.due > old.due else []
-
-
-async def work_after_solution(lms: LmsClient, assignment_id: str, submission_id: str = "") -> list[str]:
-    """Without a cut-off, late work never ends, so a solution cannot wait for it. A replaced solution is
-    older than its date. Of a whole assignment, only work with a draft grade is named."""
-    solutions = await unless_failed(lms.get_all(Material, assignment_id=assignment_id))
-    if not solutions:
-        return []
-    works = (
-        [await lms.get(Submission, submission_id)]
-        if submission_id
-        else await lms.get_all(Submission, assignment_id=assignment_id)
-    )
-    ids = [
-        work.id
-        for work in works
-        if work.late
-        and any(each.earlier_versions or each.published_at <= work.submitted_at for each in solutions)
-    ]
-    if ids and not submission_id:
-        drafts = {
-            grade.id for grade in await lms.get_all(Grade, assignment_id=assignment_id) if not grade.released
-        }
-        ids = [each for each in ids if each in drafts]
-    line = _(
-        "This late work may have come after its solution, so check it first: {work}",
-        work=" ".join([phrases.item_labels(ids[:WORKS_NAMED]), *phrases.and_more(len(ids) - WORKS_NAMED)]),
-    )
-    return [line] if ids else []
 
 
 def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:

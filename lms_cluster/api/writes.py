@@ -28,11 +28,16 @@ from lms_cluster.api.student_files import files_in
 from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom.course.details import add_configuration, course_zone, stored_details
+from lms_cluster.classroom.materials.materials import is_late_after_solution
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
-from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, STANDING_VERSION
-from lms_cluster.classroom.submissions.submissions import has_unlimited_attempts, submission_times
+from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, LATE_HOLD_VERSION, STANDING_VERSION
+from lms_cluster.classroom.submissions.submissions import (
+    has_unlimited_attempts,
+    is_past_due,
+    submission_times,
+)
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.weeks.publication import with_solutions
 from lms_cluster.classroom.write_reports import add_finality, restored_by
@@ -55,7 +60,8 @@ HOUR_MS = 3_600_000
 NOTHING_EXTRACTED = Extracted([], [], 0)
 _WITH_TESTS = ("autograder", "trial")
 _OF_QUIZ = ("quiz_answer", "quiz_hand_in")
-_WITH_HOURLY_LIMIT = ("submission", "team_submission", *_OF_QUIZ)
+_HAND_INS = ("submission", "team_submission")
+_WITH_HOURLY_LIMIT = (*_HAND_INS, *_OF_QUIZ)
 
 
 @dataclass(eq=False, repr=False)
@@ -138,8 +144,13 @@ class Writes:
         token_sha256 = command.token_sha256
         if staged := getattr(getattr(request, kind), "staged_sha256", ""):
             await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
+        if kind in _HAND_INS:
+            assignment_id = getattr(request, kind).assignment_id
+            command.follows_solution = await self._follows_solution(assignment_id, token_sha256, deadline)
         if mode is PostMode.FIND_EFFECTS:
-            return await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
+            bare = self._bare_command(kind, request, token_sha256)
+            bare.follows_solution = command.follows_solution
+            return await self.previews.effects(bare, deadline)
         if kind in ACCOUNT_POSTS:
             return await self.accounts.post(kind, request, token_sha256, deadline)
         if kind in MATERIAL_POSTS:
@@ -163,6 +174,19 @@ class Writes:
         response = await self.reader.read(lambda: prepare(data, course_zone(configured)))
         response.MergeFrom(await self._propose(kind, mode, request, command, deadline))
         return response
+
+    async def _follows_solution(self, assignment_id: str, token_sha256: bytes, deadline: Deadline) -> bool:
+        """Whether the work is late and comes after its solution. Before the due date, this takes no wait."""
+        if not self.reader.read_now(partial(is_past_due, assignment_id, self.reader.now_ms())):
+            return False
+        await self._require_session(token_sha256, deadline)
+        await self.reader.barrier(deadline)
+        if self.proposer.rules_version() < LATE_HOLD_VERSION:
+            return False
+        now_ms = self.reader.now_ms()
+        return await self.reader.read(
+            lambda: is_late_after_solution(assignment_id, principal_of(token_sha256).username, now_ms)
+        )
 
     def _bare_command(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Command:
         """The command without texts, hashes and codes, on which no effect depends."""

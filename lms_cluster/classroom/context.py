@@ -53,6 +53,8 @@ class ApplyContext:
     """When a node got the request; 0 if unknown. It is before `now_ms` if others have overtaken it."""
     agreed_dates: tuple[int, ...] = ()
     """The digests of the due dates despite which the author schedules a solution."""
+    follows_solution: bool = False
+    """Whether a solution of the submission's assignment has been published."""
     pressed_ms: int = 0
     """The time of the same request that was refused because its effects had changed; 0 if there is none."""
     is_last_press: bool = False
@@ -67,6 +69,8 @@ class ApplyContext:
     """Whether the author has asked for the release of grades, and has the permission."""
     released_despite_held_work: tuple[tuple[str, str], ...] = ()
     """An effect's reason and a student, for each grade that is released while delayed work waits."""
+    identical_work: tuple[tuple[str, ...], ...] = ()
+    """The groups of students who have handed in the same as somebody whose grade is released."""
     grades_missing_work: bool = False
     """Whether the author has said that the new grades are for missing work."""
     counts_as_change: bool = False
@@ -80,6 +84,11 @@ class ApplyContext:
         """Whether audit records name neither points nor the student of an extension: administrators read
         them, but may not see grades and extensions."""
         return self.version >= PRIVATE_AUDIT_VERSION
+
+    @property
+    def has_doubtful_release(self) -> bool:
+        """Whether staff must see the effects of the release first, whichever command makes it."""
+        return bool(self.released_despite_held_work or self.identical_work)
 
     @property
     def has_notified(self) -> bool:

@@ -232,3 +232,10 @@ GROUP_CHOICE_VERSION: Final = 16
 resit leaves the group of its first try."""
 CALCULATIONS_VERSION: Final = 16
 """Grades from attendance, peer reviews and ratings follow their sources. Staff can give work a reviewer."""
+LATE_HOLD_VERSION: Final = 16
+"""Late work is held after a solution, and after a released grade of its student or their team. Staff can
+allow a late attempt although the student has attempts left."""
+COUNTED_ATTEMPT_VERSION: Final = 16
+"""Staff can let an earlier attempt count."""
+IDENTICAL_WORK_VERSION: Final = 16
+"""Identical work of different students is an effect of releasing its grade."""

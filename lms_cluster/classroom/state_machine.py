@@ -87,6 +87,7 @@ def _in_context(
     context.accepted_ms = command.accepted_ms
     context.work_arrived_ms, context.work_shown_ms = command.work_arrived_ms, command.work_shown_ms
     context.agreed_dates = tuple(command.agreed_dates)
+    context.follows_solution = command.follows_solution
     if command.refused_request_id and kind == "submit":
         context.pressed_ms, context.is_last_press = refused_press(command, context)
     with (
@@ -163,8 +164,8 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
             if declared.is_for_staff or command.HasField("update_calculated_grades"):
                 _update_calculated_grades(context)
             accepted = _run_as_shown(command, declared, data, context)
-            ignores_held_work = command.check_held_work and context.released_despite_held_work
-            if command.keep_scores and (accepted.HasField("score_changes") or ignores_held_work):
+            needs_look = command.check_held_work and context.has_doubtful_release
+            if command.keep_scores and (accepted.HasField("score_changes") or needs_look):
                 raise lms_error("SCORES_WOULD_CHANGE")
     except LmsError:
         undo_entry_changes()
@@ -203,7 +204,8 @@ def _run_as_shown(
     if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores
         # A card lists only the first effects.
         held = [Effect(reason, student=each) for reason, each in context.released_despite_held_work]
-        effects = [*held, *effects, *map(score_effect, scores)]
+        same = [Effect("IDENTICAL_WORK", students=each) for each in dict.fromkeys(context.identical_work)]
+        effects = [*same, *held, *effects, *map(score_effect, scores)]
     if command.preview_effects:
         accepted.preview.CopyFrom(preview_message(effects))
         if accepted.report.undo_id:  # the accepting node could not read it after the rollback

@@ -19,9 +19,10 @@ LISTED = {
         "To save them, open the submission and choose “Change the grade”."
     ),
     "IGNORES_HELD_WORK": (
-        "{student} has work that nobody has accepted yet, under “Sent earlier” in /pending. This "
+        "{student} has work that nobody has accepted yet, under “To accept” in /pending. This "
         "grade is not for that work."
     ),
+    "IDENTICAL_WORK": "These students have handed in the same file or text, byte for byte: {students}.",
     "IGNORES_DELAYED_ANSWER": (
         "{student} has a delayed answer to this quiz in a message to the instructors. "
         "Check that this grade includes it."

@@ -11,6 +11,8 @@ DESCRIBED = {
     "FOR_TEAM": "It is for {students}.",
     "HANDS_IN_LATE": "The work is late now. Penalty: {percent} %. Late days: {late_days}.",
     "HANDS_IN_AFTER_CUTOFF": "The work counts only if an instructor accepts it.",
+    "HELD_AFTER_SOLUTION": "The solution has been published, so the work has to wait for an instructor.",
+    "HELD_AFTER_GRADE": "A grade has been released, so the work has to wait for an instructor.",
     "SPENDS_LAST_ATTEMPT": "It is your last attempt.",
     "REPLACES_ATTEMPT": "{student} has handed in attempt {attempt}.",
     "REPLACES_GRADED_ATTEMPT": "Attempt {attempt} has a grade.",

@@ -26,11 +26,24 @@ ERRORS = {
     ),
     "HELD_WORK_REPLACED": (
         Code.FAILED_PRECONDITION,
-        "More of this attempt has arrived since {submission}. All of it is under “Sent earlier” in /pending.",
+        "Newer work has arrived since {submission}, and replaces it. It is under “To accept” in /pending.",
     ),
     "SUBMISSION_HELD": (
         Code.FAILED_PRECONDITION,
-        "{submission} arrived after the cut-off. It can be graded when its time of sending is accepted.",
+        "{submission} does not count yet. Open it, and accept it first.",
+    ),
+    "NO_ATTEMPT_TO_COUNT": (
+        Code.FAILED_PRECONDITION,
+        "{submission} was not handed in here. Choose an attempt that the student has handed in.",
+    ),
+    "BEST_ATTEMPT_COUNTS": (
+        Code.FAILED_PRECONDITION,
+        "The best attempt at {assignment} counts, so you can grade any of them.",
+    ),
+    "ATTEMPT_OUTDATED": (
+        Code.FAILED_PRECONDITION,
+        "The points or questions have changed since {submission} last counted, so its grade no longer fits. "
+        "Change the grade of the attempt that counts instead.",
     ),
     "ZERO_ENDED": (
         Code.FAILED_PRECONDITION,
@@ -150,7 +163,8 @@ ERRORS = {
     ),
     "EARLIER_ATTEMPT": (
         Code.FAILED_PRECONDITION,
-        "{submission} is an earlier attempt. Grade the newest one instead: {newest}.",
+        "{submission} does not count: {newest} replaces it. Grade that one, or open {submission} and choose "
+        "“Count this attempt”.",
     ),
     "GRADE_SUPERSEDED": (
         Code.FAILED_PRECONDITION,

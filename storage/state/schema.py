@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="998165ebec9d1227d0431129c8507ef71df4a5a4fe9d82e3a2d5b70090fdfe1b",
+    digest="c0be8ac07e1b82c0b8f16642c387a028e0a24187955e7b8b94b100accb45c546",
 )

@@ -113,33 +113,6 @@ async def test_a_grade_in_a_sentence_is_shown_together_with_the_hidden_parts_of_
         assert all(each in card for each in ("Ada", "5", "1 solution")), card
 
 
-async def test_a_release_names_only_the_late_work_that_came_after_the_solution():
-    async with mid_term() as course:
-        await course.play(f"""
-clock: 14400
-linus: /submit A2 Late. | [Hand in]
-clock: 60
-grace: {SOLVED}
-ada: /submit A2 Copied. | [Hand in]
-grace: /grade S6 clarity:5,proof:5
-""")
-        ungraded = (await course.play("grace: /release A2"))[-1].text.plain
-        await course.play("grace: /cancel | /grade S7 clarity:10,proof:10")
-        for item in ("A2", "S7", "A2 count=2"):
-            card = (await course.play(f"grace: /cancel | /release {item}"))[-1].text.plain
-            assert "after its solution, so check it first: Ada · Proofs (attempt 2)\n" in f"{card}\n"
-            assert "last saved" not in card
-        released = (await course.play("grace: /cancel | /release S7 | [Release] | /release A2"))[
-            -1
-        ].text.plain
-        for card in (ungraded, released):
-            assert card.startswith("Release ")
-            assert "solution" not in card
-        assert (await course.play("grace: /cancel | /release S6"))[-1].text.plain.startswith("Released")
-        changed = await course.play("grace: /grade S7 clarity:9,proof:9 | yes | /release A2")
-        assert "after its solution" in changed[-1].text.plain
-
-
 @pytest.mark.parametrize("options", ["notify=no", "notify=no at=+1d", ""])
 async def test_each_early_solution_among_several_files_is_named_before_any_is_published(options, monkeypatch):
     for name in ("Proofs-solutions.md", "Diary-solutions.md"):

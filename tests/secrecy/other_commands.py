@@ -13,7 +13,7 @@ from tests.secrecy.story import MINUTE_MS, Story
 
 WITHOUT_TEXT = (
     "accept_sent_time", "add_first_administrator", "allow_attempt", "announce_opening", "change_schedule",
-    "close_quiz", "correct_grades", "enter_scores",
+    "close_quiz", "correct_grades", "count_attempt", "enter_scores",
     "create_link_codes", "create_session", "decide_join_requests",
     "delete_uploads", "divide_grading", "expire_join_requests",
     "grant_extension", "grant_late_days", "hand_in_quiz", "start_quiz", "add_time", "set_extra_time",

@@ -125,7 +125,7 @@ async def test_held_work_waits_for_an_instructor(course: Course) -> None:
     await amara.press("Hand in")
     held = "No. Sockets does not count yet: it waits for an instructor."
     assert await first_line(amara, "did my homework arrive") == held
-    assert "1 submission was sent earlier" in await okonkwo.say("what do i need to do")
+    assert "1 submission waits for an instructor" in await okonkwo.say("what do i need to do")
 
     await okonkwo.say("/extend A7 amara +1d")
     await okonkwo.press("Confirm")

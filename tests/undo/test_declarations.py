@@ -13,8 +13,8 @@ from protos import effects
 
 REVERSIBLE = """
     add_reviewer
-    announce change_assignment change_schedule correct_attendance create_assignment enter_scores grade
-    grade_piece grade_team grant_extension grant_extensions grant_late_days hide_grades import_grades
+    announce change_assignment change_schedule correct_attendance count_attempt create_assignment enter_scores
+    grade grade_piece grade_team grant_extension grant_extensions grant_late_days hide_grades import_grades
     publish_material publish_week release schedule_announcement schedule_material set_course_details
     set_course_rules set_disabled set_extra_time set_final_grade set_forum_mode set_grade_weights
     set_publication set_section_due set_sections set_support_contact set_teams set_tutoring take_attendance

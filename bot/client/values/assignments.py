@@ -152,6 +152,11 @@ class ExtraAttempts:
     attempts_max: int = 0
 
 
+class HeldAfter(Enum):
+    SOLUTION = "solution"
+    GRADE = "grade"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Lateness:
     late: bool = False
@@ -162,6 +167,11 @@ class Lateness:
 @dataclass(frozen=True, slots=True, kw_only=True)
 class NewAssignmentWithdrawal(Post["Assignment"]):
     assignment_id: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class NewCountedAttempt(Post["Submission"]):
+    submission_id: str
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -238,6 +248,9 @@ class Submission:
     sent_declined: bool = False
     if_accepted: Lateness | None = None
     held: bool = False
+    held_after: HeldAfter | None = None
+    replaced_by: str = ""
+    set_aside: bool = False
     held_unfinished: bool = False
     unmatched: bool = False
     overtime_seconds: int = 0

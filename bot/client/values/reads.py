@@ -90,6 +90,7 @@ class Filter(TypedDict, total=False):
     state_of: str
     lacks_zeros: bool
     sent_earlier: bool
+    not_counting: bool
     unused_link: bool
     refused_mail: bool
     not_arrived: bool

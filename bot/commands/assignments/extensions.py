@@ -250,7 +250,8 @@ async def preview_attempt(chat: Chat, values: AllowAttemptArgs) -> Reply:
     title = assignment.label
     if assignment.access in {Access.ON_PAPER, Access.NOT_OPEN}:
         raise BadValue(refusal(assignment, chat.calendar))
-    if assignment.can_hand_in:
+    may_be_held = assignment.past_due and not assignment.questions
+    if assignment.can_hand_in and not may_be_held:
         raise BadValue(
             _(
                 "{student} can still hand in {assignment}. For more time, use /extend.",

@@ -112,10 +112,7 @@ def _missing_button(assignment: Assignment) -> Button:
 
 async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
     if chat.roles & MAY_EXTEND and (held := (await sent_earlier.read_waiting(chat, assignment.id)).total):
-        reason = ngettext(
-            "{count} submission was sent earlier", "{count} submissions were sent earlier", held
-        )
-        return Step(reason, sent_earlier.list_button())
+        return Step(sent_earlier.headline(held), sent_earlier.list_button())
     if regrades := await regrade_tasks(chat, assignment.id):
         return Step(regrades[0].line, regrades[0].button)
     return None

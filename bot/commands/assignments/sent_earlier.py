@@ -1,19 +1,24 @@
-"""Work that was sent before it arrived, for example while the bot was down. The time of sending is only the
-bot's word, so it counts when an instructor accepts it."""
+"""Work that waits for an instructor to accept it: that of late_work.py, and work that was sent before it
+arrived, for example while the bot was down. The time of sending is only the bot's word."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import UTC, datetime
 
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Assignment, ListSlice, Submission, Window
+from bot.commands.assignments import late_work
 from bot.core.dates import Calendar
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _, duration, ngettext, percentage
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button
 from protos.limits import SENT_AGO_MAX
+
+REASONS_READ = 10
+"""So many waiting submissions are read to say why work waits."""
 
 
 def sent_time(seconds: float | None, calendar: Calendar) -> datetime | None:
@@ -52,7 +57,9 @@ def advice(assignment: Assignment, calendar: Calendar, first: datetime | None, l
 
 
 def mark(submission: Submission) -> list[str]:
-    """A short note for lists, if the work was sent earlier than it arrived."""
+    """A short note for lists, if the work is held or was sent earlier than it arrived."""
+    if submission.held_after:
+        return [late_work.short_reason(submission.held_after)]
     if submission.if_accepted is None or submission.sent_declined:
         return [_("arrived later")] if submission.arrived_at else []
     if submission.overtime_seconds:
@@ -62,6 +69,8 @@ def mark(submission: Submission) -> list[str]:
 
 def details(submission: Submission, calendar: Calendar, *, for_staff: bool = False) -> list[str]:
     """The times of the work, if the difference between them matters."""
+    if submission.held_after:
+        return late_work.details(submission, submission.held_after, calendar, for_staff=for_staff)
     found = _acceptance(submission, calendar)
     if submission.arrived_at and not submission.held:
         delay = duration((submission.arrived_at - submission.submitted_at).total_seconds())
@@ -81,9 +90,7 @@ def details(submission: Submission, calendar: Calendar, *, for_staff: bool = Fal
 
 def _acceptance(submission: Submission, calendar: Calendar) -> list[str]:
     if submission.sent_at is None:
-        return (
-            [_("If more of this attempt has arrived, it is under “Sent earlier”.")] if submission.held else []
-        )
+        return [_("If more of this attempt has arrived, it is under “To accept”.")] if submission.held else []
     when, then = calendar.absolute(submission.sent_at), submission.if_accepted
     if submission.sent_accepted:
         return [_("An instructor has accepted the time at which it was sent.")]
@@ -113,7 +120,8 @@ def _state(submission: Submission, calendar: Calendar) -> str:
 
 
 def accept_buttons(submission: Submission) -> list[Button]:
-    if submission.if_accepted is None:
+    """For lists and notifications. Work that may be a copy is accepted only where staff see it."""
+    if submission.if_accepted is None or submission.held_after:
         return []
     if submission.if_accepted.late:
         label = _("Accept the time of {submission}", submission=submission_label(submission, for_staff=True))
@@ -125,9 +133,12 @@ def accept_buttons(submission: Submission) -> list[Button]:
 def decision_buttons(submission: Submission) -> list[Button]:
     if submission.held and submission.sent_at is None:
         return [list_button()]
-    if submission.if_accepted is None or submission.sent_declined:
-        return accept_buttons(submission)
-    return [*accept_buttons(submission), button(_("Turn down"), "submissions", f"decline={submission.id}")]
+    if submission.if_accepted is None:
+        return []
+    accept = [late_work.accept_button(submission)] if submission.held_after else accept_buttons(submission)
+    if submission.sent_declined:
+        return accept
+    return [*accept, button(_("Turn down"), "submissions", f"decline={submission.id}")]
 
 
 def offered_to(roles: frozenset[Role], reply: Reply) -> Reply:
@@ -138,13 +149,21 @@ def offered_to(roles: frozenset[Role], reply: Reply) -> Reply:
 
 
 def list_button() -> Button:
-    return button(_("Sent earlier"), "submissions", "waiting=yes")
+    return button(_("To accept"), "submissions", "waiting=yes")
 
 
 async def waiting(chat: Chat, assignment_id: str = "") -> tuple[list[str], list[Button]]:
-    """A line and a button for other lists, which do not contain work that arrived after the cut-off."""
-    found = await read_waiting(chat, assignment_id)
-    return ([headline(found.total)], [list_button()]) if found.total else ([], [])
+    """A line and a button for other lists, which do not contain held work."""
+    found = await read_waiting(chat, assignment_id, count=REASONS_READ)
+    if not found.total:
+        return [], []
+    line = _("{headline}: {reasons}", headline=headline(found.total), reasons=reasons(found.items))
+    return [line], [list_button()]
+
+
+def reasons(waiting: Sequence[Submission]) -> str:
+    """Names each reason once."""
+    return "; ".join(dict.fromkeys(note for each in waiting for note in mark(each)))
 
 
 async def read_waiting(
@@ -165,7 +184,7 @@ async def waiting_students(chat: Chat, assignment_id: str) -> set[str]:
 
 def headline(count: int) -> str:
     return ngettext(
-        "{count} submission was sent earlier than it arrived, and waits for an instructor to accept that.",
-        "{count} submissions were sent earlier than they arrived, and wait for an instructor to accept that.",
+        "{count} submission waits for an instructor's decision",
+        "{count} submissions wait for an instructor's decision",
         count,
     )

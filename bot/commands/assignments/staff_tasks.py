@@ -15,6 +15,7 @@ from bot.commands.routing import menu_button
 from bot.core.blocks import Listing, Row
 from bot.core.context import SECTIONS
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
+from bot.core.errors import ignoring
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button, total_group
@@ -48,7 +49,7 @@ async def staff_tasks(
     lms, one_per_team = chat.lms, ListSlice(0, 1, one_per_team=True)
     with only_sections(await chosen_sections(chat, None) if sections is None else sections):
         ungraded = await _count(lms.get_part(Submission, one_per_team, pending=True))
-        held = await _count(lms.get_part(Submission, one_per_team, sent_earlier=True))
+        held = await _held_tasks(chat)
         regrades = await regrade_tasks(chat)
         given = (each for each in assignments if chat.roles & MAY_RELEASE and not each.withdrawn)
         releases = [_release(each, await drafts_of(chat, each)) for each in given if not each.scores_held]
@@ -78,12 +79,7 @@ async def staff_tasks(
         ),
         *regrades,
         *await join_tasks(chat),
-        Task(
-            held,
-            ngettext("{count} submission was sent earlier", "{count} submissions were sent earlier", held),
-            sent_earlier.list_button(),
-            _("That time counts if an instructor accepts it."),
-        ),
+        *held,
     ]
     return [task for task in tasks if task.count]
 
@@ -96,6 +92,14 @@ def group_tasks(chat: Chat, assignments: Sequence[Assignment]) -> list[Task]:
     first, count = min(waiting, key=lambda each: each.due), len(waiting)
     line = ngettext("{count} assignment needs a group", "{count} assignments need a group", count)
     return [Task(count, line, total_group.choice_button(first), first.label)]
+
+
+async def _held_tasks(chat: Chat) -> list[Task]:
+    with ignoring("PERMISSION_DENIED"):
+        found = await sent_earlier.read_waiting(chat, "", count=sent_earlier.REASONS_READ)
+        line, reasons = sent_earlier.headline(found.total), sent_earlier.reasons(found.items)
+        return [Task(found.total, line, sent_earlier.list_button(), reasons)]
+    return []
 
 
 async def regrade_tasks(chat: Chat, assignment_id: str = "") -> list[Task]:

@@ -24,7 +24,6 @@ from bot.commands.grading.release import (
     VERSION_TO_RELEASE,
     choices_with_drafts,
     existing_assignments,
-    is_count_enough,
     warnings_about_work,
 )
 from bot.commands.routing import menu_button
@@ -54,11 +53,6 @@ def _assignments_without_drafts_too(arg: Arg) -> Arg:
 @scripts.instead_of(warnings_about_work)
 async def _no_warning_about_one_grade(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
     return []
-
-
-@scripts.instead_of(is_count_enough)
-def _no_card_for_work_after_solution(chat: Chat, *, has_doubt: bool, has_work_after_solution: bool) -> bool:
-    return not has_doubt
 
 
 @scripts.instead_of(regrades_after_release)

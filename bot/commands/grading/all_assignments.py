@@ -31,7 +31,6 @@ from bot.core.previews.effects import (
 )
 from bot.core.richtext import plain
 from bot.replies import button, card, saved_card
-from bot.replies.early_reading import work_after_solution
 from bot.replies.people_lists import users_in_order
 from protos.shared.name_order import name_list
 
@@ -200,7 +199,7 @@ async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[
     if extended := [each for each in missing if each.has_more_time and assignment.past_due]:
         return _("Not due yet, because of an extension: {students}", students=_names(extended))
     if await sent_earlier.waiting_students(chat, assignment.id):
-        return _("Work waits under “Sent earlier” in /pending.")
+        return _("Work waits under “To accept” in /pending.")
     if begun := [each for each in missing if each.has_begun]:
         return _("May have begun the quiz: {students}", students=_names(begun))
     return ""
@@ -218,7 +217,6 @@ async def _why_not_released(chat: Chat, assignment: Assignment, preview: Preview
             if each.reason not in _ORDINARY_EFFECTS
         ),
         *await missing_test_runs(chat, assignment),
-        *await work_after_solution(chat.lms, assignment.id),
     ]
     return warnings[0] if warnings else ""
 

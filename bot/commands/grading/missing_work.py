@@ -209,7 +209,7 @@ def _left_out(waiting: Sequence[str], begun: Sequence[str]) -> list[str]:
         return phrases.excerpt(name_list(sorted(names, key=by_family_name)), 1_000)
 
     sent = _(
-        "Left out, because they sent something before the close: {students}. See “Sent earlier” in /pending.",
+        "Left out, because their work waits for a decision: {students}. See “To accept” in /pending.",
         students=listed(waiting),
     )
     unfinished = _(

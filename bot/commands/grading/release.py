@@ -40,28 +40,18 @@ from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
 from bot.replies import card, previewed, saved_card, total_group
-from bot.replies.early_reading import work_after_solution
 from bot.replies.grade_lines import grade_details, grade_points
 
 VERSION_TO_RELEASE = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
-_UNCHECKED = "RELEASES_UNCHECKED_PAPER"
-
 
 @Replaceable
 async def warnings_about_work(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
-    """Whether the student could have seen the tests or the solution before they handed in."""
-    warnings = []
-    if (await chat.lms.get(Assignment, assignment_id)).autograded:
-        tests = await chat.lms.get(Autograder, assignment_id)
-        warnings = shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
-    return [*warnings, *await work_after_solution(chat.lms, assignment_id, submission_id)]
-
-
-@Replaceable
-def is_count_enough(chat: Chat, *, has_doubt: bool, has_work_after_solution: bool) -> bool:
-    """Whether typing the right number of grades takes the place of the card."""
-    return not (has_doubt or has_work_after_solution)
+    """Whether the student could have seen the tests before they handed in."""
+    if not (await chat.lms.get(Assignment, assignment_id)).autograded:
+        return []
+    tests = await chat.lms.get(Autograder, assignment_id)
+    return shown_tests_lines([each for each in tests.after_shown_ids if each == submission_id])
 
 
 class ReleaseArgs(Prepared):
@@ -83,9 +73,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         shown = await warnings_about_work(chat, one.item.assignment_id, item) if one and one.item else []
         if _unsaved(chat, effects):
             return card(_("Release the grade as it was last saved?"), *map(bold, shown))
-        return (
-            card(_("Release the grade?"), *map(bold, shown)) if shown or effects.effect(_UNCHECKED) else None
-        )
+        return card(_("Release the grade?"), *map(bold, shown)) if shown or _needs_look(effects) else None
     assignment = await find_assignment(chat, item)
     if assignment.needs_group:
         return None
@@ -98,14 +86,12 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
     if not count and (unsaved or chat.began_plainly):
         headline = _("{assignment} has no draft grades; nothing was released", assignment=assignment.label)
         raise BadValue("\n".join([headline, *unsaved]))
-    after_solution = await work_after_solution(chat.lms, assignment.id) if count else []
-    has_doubt = bool(warnings or unsaved or effects.effect(_UNCHECKED))
-    is_enough = is_count_enough(chat, has_doubt=has_doubt, has_work_after_solution=bool(after_solution))
+    has_doubt = bool(warnings or unsaved or _needs_look(effects))
     is_expected = values["count"] is not None and values["count"] in (
         count,
         await drafts_of(chat, assignment),
     )
-    if not count or (is_expected and is_enough):
+    if not count or (is_expected and not has_doubt):
         return None
     if not effects.effect("IGNORES_HELD_WORK"):
         warnings += (await sent_earlier.waiting(chat, assignment.id))[0]
@@ -123,8 +109,11 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         ),
         *partly_graded(assignment.partly_graded),
         *warnings,
-        *map(bold, after_solution),
     )
+
+
+def _needs_look(effects: Preview) -> bool:
+    return any(map(effects.effect, ("RELEASES_UNCHECKED_PAPER", "IDENTICAL_WORK")))
 
 
 async def _with_effects[T](release: Awaitable[T]) -> tuple[T | None, Preview]:

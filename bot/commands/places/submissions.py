@@ -30,7 +30,13 @@ from bot.commands.places.views import (
 )
 from bot.commands.questions.personal import comment_button
 from bot.commands.routing import menu_button
-from bot.commands.submissions.submissions import grade_of, own_with_title, submission_card, submission_list
+from bot.commands.submissions.submissions import (
+    grade_of,
+    not_counting,
+    own_with_title,
+    submission_card,
+    submission_list,
+)
 from bot.content.files.office_pages import convert_ahead
 from bot.core import phrases
 from bot.core.blocks import SEPARATOR, Badge, Cell, Column, Listing, Tone
@@ -63,8 +69,10 @@ async def submissions(chat: Chat, request: PlaceRequest) -> PlaceView:
 
 
 async def _state(chat: Chat, work: Submission) -> Badge | None:
+    if work.set_aside or (work.held and (work.sent_declined or work.sent_at is None)):
+        return Badge(_("Does not count"))
     if work.held:
-        return None
+        return Badge(_("Does not count yet"), Tone.WARNING)
     if grade := await grade_of(chat, work.id):
         return Badge(_("Graded"), Tone.GOOD) if grade.released else Badge(_("Draft grade"), Tone.DRAFT)
     return None if work.recorded else Badge(_("Handed in"), Tone.NEW)
@@ -75,16 +83,17 @@ async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
     found = await own_with_title(chat, request.words, request.item)
     drafts, draft_buttons = await describe_drafts(chat)
     waiting, waiting_buttons = await sent_earlier.waiting(chat, request.item)
+    aside = [] if request.words else await not_counting(chat, request.item)
     return replace(
         view,
         facts=[_counted(len(found))] if found else [],
         details=details(*waiting, *drafts),
         empty=None
-        if found or request.words
+        if found or aside or waiting or request.words
         else Empty(_("No submissions yet"), "", menu_button("assignments")),
         buttons=[*waiting_buttons, *draft_buttons],
         search="" if request.item else _("Search by title"),
-        groups=[await submission_list(chat, found, of_assignment=bool(request.item))],
+        groups=[await submission_list(chat, found, of_assignment=bool(request.item)), *aside],
     )
 
 
@@ -92,11 +101,12 @@ async def _of_student(chat: Chat, request: PlaceRequest) -> PlaceView:
     name = await student_name(chat, request.item)
     part = replace(request.rows(), newest_first=True, by_family_name=False)
     found = await chat.lms.get_part(Submission, part, student=request.item)
+    aside = [] if request.part else await not_counting(chat, "", request.item)
     return PlaceView(
         _("Submissions"),
         facts=[_counted(found.total)],
         parent=button(name, "progress", request.item),
-        groups=[await submission_list(chat, found.items, of_assignment=False)],
+        groups=[await submission_list(chat, found.items, of_assignment=False), *aside],
         has_more=has_more(part, found.total),
     )
 

@@ -115,7 +115,7 @@ class HandedIn:
     lacks_files: bool = False
     """Another process has got the uploads."""
     is_held: bool = False
-    """The work arrived after the cut-off, so it counts only if an instructor accepts it."""
+    """The work counts only if an instructor accepts it."""
     is_incomplete: bool = False
     """Graders cannot see one of its pictures."""
 

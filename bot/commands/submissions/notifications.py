@@ -8,7 +8,7 @@ from bot.client import (
     Event,
     Submission,
 )
-from bot.commands.assignments import sent_earlier
+from bot.commands.assignments import late_work, sent_earlier
 from bot.commands.routing import Notice, menu_button
 from bot.commands.submissions import router
 from bot.commands.submissions.submissions import essays_wait, receipt_line, student_names_of, when_handed_in
@@ -29,6 +29,10 @@ ASSIGNMENTS_MAX = 10
 def received(event: Event, submission: Submission, calendar: Calendar) -> Notice:
     title = phrases.item_label(submission.assignment_id)
     headline = _("{student} handed in {assignment}", student=student_names_of(submission), assignment=title)
+    if submission.held_after and submission.held:
+        reason = late_work.short_reason(submission.held_after)
+        details = _("Does not count yet: {reason}", reason=reason)
+        return Notice(headline, details, open_work_button(submission, for_staff=True))
     if submission.held and submission.sent_at is None:
         # Newer held work includes it, and has no notification of its own.
         return Notice(headline, _("Does not count yet"), sent_earlier.list_button())
@@ -65,7 +69,21 @@ def sent_time_accepted(event: Event, submission: Submission, calendar: Calendar)
         "Your work for {assignment} counts as handed in when it was sent",
         assignment=phrases.item_label(submission.assignment_id),
     )
+    if submission.held_after:
+        title = phrases.item_label(submission.assignment_id)
+        headline = _("An instructor has accepted your work for {assignment}", assignment=title)
     details = calendar.absolute(submission.submitted_at)
+    return Notice(headline, details, open_work_button(submission, for_staff=False))
+
+
+@router.notification(Submission, lms.EVENT_KIND_ATTEMPT_COUNTED)
+def attempt_counted(event: Event, submission: Submission, calendar: Calendar) -> Notice:
+    headline = _(
+        "An instructor has chosen your attempt {attempt} at {assignment} as the one that counts",
+        attempt=submission.attempt,
+        assignment=phrases.item_label(submission.assignment_id),
+    )
+    details = when_handed_in(submission, calendar)
     return Notice(headline, details, open_work_button(submission, for_staff=False))
 
 
@@ -75,6 +93,9 @@ def sent_time_declined(event: Event, submission: Submission, calendar: Calendar)
         "An instructor has decided about your delayed work for {assignment}",
         assignment=phrases.item_label(submission.assignment_id),
     )
+    if submission.held_after:
+        title = phrases.item_label(submission.assignment_id)
+        headline = _("Your late work for {assignment} does not count", assignment=title)
     details = lines(*sent_earlier.details(submission, calendar))
     return Notice(headline, details, open_work_button(submission, for_staff=False))
 

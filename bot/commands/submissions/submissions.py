@@ -1,4 +1,4 @@
-"""/submissions: lists and opens submissions, and accepts the time at which one was sent."""
+"""/submissions: lists and opens submissions, accepts held ones, and lets an earlier attempt count."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import describe_drafts
 from bot.commands.routing import menu_button
-from bot.commands.submissions import arrival, last_answers, router
+from bot.commands.submissions import arrival, counted_attempt, last_answers, router
 from bot.commands.teams.teams import member_names
 from bot.content.autograder import runs
 from bot.content.commented_pdf import commented_pdf
@@ -40,6 +40,7 @@ from bot.replies import (
     FILE_NUMBER,
     NAME_SEARCH,
     PAGE,
+    PAGE_ITEMS,
     attached_files,
     button,
     card,
@@ -89,6 +90,7 @@ class SubmissionsArgs(TypedDict):
     accept: str | None
     acceptupto: str | None
     decline: str | None
+    count: str | None
     about: str | None
     latest: str | None
     comments: bool | None
@@ -106,10 +108,11 @@ class SubmissionsArgs(TypedDict):
     Arg("submission", N_("Which submission?"), parse=_submission_id, required=False),
     FILE_NUMBER,
     replace(ASSIGNMENT, required=False),
-    arguments.yes_no_option("waiting", N_("Only work that was sent earlier than it arrived: yes or no?")),
+    arguments.yes_no_option("waiting", N_("Only work that waits to be accepted: yes or no?")),
     ButtonOption("accept", SUBMISSION_ID),
     ButtonOption("acceptupto", SUBMISSION_ID),
     ButtonOption("decline", SUBMISSION_ID),
+    ButtonOption("count", SUBMISSION_ID),
     Option(
         "about",
         N_("What do you want to know? arrived, time, or tests."),
@@ -124,10 +127,10 @@ class SubmissionsArgs(TypedDict):
     lists=("submissions",),
     label=N_("Submissions"),
 )
-@by_section("submissions", unless=("submission", "student", "accept", "decline"))
+@by_section("submissions", unless=("submission", "student", "accept", "decline", "count"))
 async def list_submissions(chat: Chat, values: SubmissionsArgs) -> Reply:
     wanted, student = values["assignment"] or "", values["student"] or ""
-    if values["accept"] or values["decline"] or values["acceptupto"]:
+    if values["accept"] or values["decline"] or values["acceptupto"] or values["count"]:
         return await _decide(chat, values)
     if values["submission"] and (wanted or student):
         raise BadValue(too_many_words(wanted or student, EXAMPLE))
@@ -187,21 +190,33 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
         return card(nothing, *named, *search, buttons=[menu_button("submissions", *of)])
     drafts, draft_buttons = await describe_drafts(chat)
     waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)
+    aside = await not_counting(chat, wanted, student) if student or not instructor else []
     if not shown.total:
         buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
-        return card(_("No submissions yet."), *named, *waiting, *drafts, buttons=buttons)
+        return card(_("No submissions yet."), *named, *aside, *waiting, *drafts, buttons=buttons)
     reply = card(
         ngettext("{count} submission", "{count} submissions", shown.total),
         *named,
         *search,
         await submission_list(chat, shown.items, of_assignment=bool(wanted)),
         *shown.place,
+        *aside,
         *waiting,
         *drafts,
         buttons=[*waiting_buttons, *draft_buttons],
         pager=shown.pager,
     )
     return reply if wanted and student else reply.at("submissions", wanted or student, words)
+
+
+async def not_counting(chat: Chat, assignment_id: str, student: str = "") -> list[Listing]:
+    """One student's attempts that are set aside, and their work that was turned down, the newest first."""
+    part = ListSlice(0, PAGE_ITEMS, newest_first=True)
+    found = await chat.lms.get_part(
+        Submission, part, assignment_id=assignment_id, student=student, not_counting=True
+    )
+    rows = [_row(chat, each, {}, of_assignment=False) for each in found.items]
+    return [Listing(rows, _("Does not count"))] if rows else []
 
 
 async def own_with_title(chat: Chat, words: str, assignment_id: str = "") -> list[Submission]:
@@ -307,8 +322,10 @@ async def _waiting(chat: Chat, page: int | None, assignment_id: str) -> Reply:
 
 async def _decide(chat: Chat, values: SubmissionsArgs) -> Reply:
     accept, decline = values["accept"], values["decline"]
+    if values["count"]:
+        return await counted_attempt.count_attempt(chat, values["count"])
     if chat.role is not Role.INSTRUCTOR:
-        raise BadValue(_("Only instructors can accept the time at which work was sent."))
+        raise BadValue(_("Only instructors can accept work or turn it down."))
     if values["acceptupto"]:
         return await last_answers.accept_all(chat, values["assignment"] or "", values["acceptupto"])
     if accept and decline:
@@ -347,7 +364,7 @@ async def _open(chat: Chat, submission_id: str) -> Reply:
 async def submission_card(chat: Chat, submission: Submission, *, with_content: bool = True) -> Reply:
     """Without content, only its document has the text and the files."""
     assignment = await chat.lms.get(Assignment, submission.assignment_id)
-    grade = await grade_of(chat, submission.id)
+    grade = None if submission.set_aside else await grade_of(chat, submission.id)
     instructor = chat.role is Role.INSTRUCTOR
     read_work = preview_of if instructor else _as_handed_in
     work = await read_work(chat, submission) if with_content else Preview()
@@ -446,7 +463,12 @@ async def circumstances(
             (_("Late penalty"), await _lateness(chat, submission, assignment)),
             *further,
         ),
-        *([] if submission.held else late_days_spent(submission.late_days)),
+        *([] if submission.held or submission.set_aside else late_days_spent(submission.late_days)),
+        *(
+            [_("It does not count: an instructor has chosen an earlier attempt.")]
+            if submission.set_aside
+            else []
+        ),
         *sent_earlier.details(submission, chat.calendar, for_staff=chat.role is Role.INSTRUCTOR),
         *(await earlier_excuses(chat, submission) if chat.role is Role.INSTRUCTOR else []),
         *essays_wait(submission, for_staff=chat.role is Role.INSTRUCTOR),
@@ -478,7 +500,7 @@ def essays_wait(submission: Submission, *, for_staff: bool) -> list[str]:
     unconfirmed = [
         _(
             "Question {number} was still open at the close. You decide what it earns. If a text arrives "
-            "later, /pending lists it under “Sent earlier”.",
+            "later, /pending lists it under “To accept”.",
             number=place + 1,
         )
         for place in parts.unconfirmed
@@ -609,6 +631,18 @@ def _instructor_buttons(
     decisions = sent_earlier.decision_buttons(submission) if chat.roles & MAY_EXTEND else []
     if submission.held:
         return [*decisions, menu_button("pending")]
+    if submission.replaced_by:
+        is_shown = grade and grade.released and chat.roles & MAY_RELEASE
+        return [
+            *counted_attempt.replaced_buttons(chat, submission),
+            *(
+                [release_one_button(grade, student_names_of(submission))]
+                if grade and not grade.released
+                else []
+            ),
+            menu_button("pending").quiet,
+            *([hide_button(submission.id).quiet] if is_shown else []),
+        ]
     extra = {each.student: each.attempts_max for each in assignment.extra_attempts}
     is_final = assignment.rules.final_grade and grade is not None and grade.released
     attempts_max = extra.get(
@@ -628,6 +662,7 @@ def _instructor_buttons(
             else []
         ),
         *([another] if attempts_max and submission.attempt >= attempts_max else []),
+        *counted_attempt.all_attempts_buttons(submission),
         menu_button("pending").quiet,
         *(
             [hide_button(submission.id).quiet]

@@ -16,7 +16,7 @@ from bot.arguments import assignment_rules, late_penalties
 from bot.arguments.titles import id_or_title_start
 from bot.chat import Chat
 from bot.client import Assignment, LateDays, Lateness, Receipt, Submission, Team
-from bot.commands.assignments import sent_earlier
+from bot.commands.assignments import late_work, sent_earlier
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
 from bot.commands.assignments.submission_drafts import first_sent
 from bot.commands.routing import menu_button
@@ -215,13 +215,19 @@ async def next_attempt(
         advice = _("Your work arrived in time. Hand it in within a minute, and it is not late.")
     members = [] if team is None else [each.username for each in team.joined if not each.closed]
     due = chat.calendar.due(assignment.due)
+    warning = [bold(_("LATE: it was due {due}", due=due))] if lateness.late else []
+    if held_after := late_work.held_after(preview):
+        warning.append(bold(late_work.notice_for_student(held_after)))
+        advice, replaces = "", await _until_accepted(chat, assignment, replaced)
+    else:
+        replaces = await replaced_attempt(chat, replaced, assignment)
     return NextAttempt(
         assignment,
         preview,
         earlier,
         replaced,
         _hand_in_question(assignment, replaced),
-        warning=[bold(_("LATE: it was due {due}", due=due))] if lateness.late else [],
+        warning=warning,
         facts=[
             (_("For"), _recipients(team) if team else None),
             (_("Due"), None if lateness.late else due),
@@ -232,9 +238,18 @@ async def next_attempt(
             *await _late_days(chat, assignment.id, lateness.late_days),
             *_late_for_teammates(assignment, members, lateness),
             *([advice] if advice else []),
-            *await replaced_attempt(chat, replaced, assignment),
+            *replaces,
         ],
     )
+
+
+async def _until_accepted(chat: Chat, assignment: Assignment, replaced: Submission | None) -> list[str]:
+    """What becomes of the student's earlier work while the new work is held."""
+    notes = [_("Until then, attempt {attempt} counts.", attempt=replaced.attempt)] if replaced else []
+    waiting = await chat.lms.get_all(Submission, assignment_id=assignment.id, sent_earlier=True)
+    if any(each.held_after and each.sent_at == each.submitted_at for each in waiting):
+        notes.append(_("This replaces your work that is already waiting."))
+    return notes
 
 
 def _newest(earlier: Sequence[Submission], assignment: Assignment) -> Submission | None:
@@ -560,9 +575,10 @@ def _late_for_teammates(assignment: Assignment, members: Sequence[str], lateness
 
 
 def _hand_in_question(assignment: Assignment, replaced: Submission | None) -> str:
-    """The number follows the replaced attempt, so both agree even if a teammate has just handed in."""
+    """The number follows the replaced attempt, so both agree even if a teammate has just handed in. Attempts
+    that staff have set aside stay used."""
     title = assignment.label
-    attempt = replaced.attempt + 1 if replaced else 1
+    attempt = max(replaced.attempt, assignment.submissions) + 1 if replaced else 1
     if attempts_max := assignment.rules.attempts_max:
         return _(
             "Hand in {assignment}, attempt {attempt} of {attempts_max}?",

@@ -8,6 +8,7 @@ from bot.client import (
     Submission,
     Team,
 )
+from bot.commands.assignments import late_work
 from bot.commands.routing import Notice, menu_button
 from bot.commands.teams import router
 from bot.commands.teams.teams import SEPARATE_WORK, member_names, own_members, team_buttons
@@ -64,4 +65,6 @@ def submitted(event: Event, submission: Submission, calendar: Calendar) -> Notic
         assignment=item_label(submission.assignment_id),
     )
     details = _("It is your attempt {attempt}.", attempt=submission.attempt)
+    if submission.held_after and submission.held:
+        details = late_work.notice_for_student(submission.held_after)
     return Notice(headline, details, open_work_button(submission, for_staff=False))

@@ -19,7 +19,8 @@ from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
-from lms_cluster.classroom.rules_versions import TEAM_RULES_VERSION
+from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
+from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION, TEAM_RULES_VERSION
 from lms_cluster.classroom.submissions.submissions import attempt_count, can_submit
 from lms_cluster.classroom.teams.team_submissions import joined_members, team_of
 from lms_cluster.classroom.times import timestamp, utc
@@ -93,7 +94,8 @@ def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostR
     assignment = assignment_to_prepare(data.assignment_id, context)
     student = existing_student(data.student)
     id_ = ids.ASSIGNMENT.id(assignment.number)
-    if not data.HasField("due") and can_submit(assignment, student.username, context.now_ms):
+    is_open = can_submit(assignment, student.username, context.now_ms)
+    if is_open and not (data.HasField("due") or _may_be_held(assignment, student.username, context)):
         raise lms_error("ATTEMPTS_LEFT", assignment=id_, student=shown_name(student))
     if data.HasField("due"):
         extend_due_date(assignment, student, data.due, context)
@@ -109,6 +111,13 @@ def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostR
     return context.accepted(item)
 
 
+def _may_be_held(assignment: Assignment, student: str, context: ApplyContext) -> bool:
+    """Whether the student's next attempt is late, so that it may wait for staff unless they allow it."""
+    if context.version < LATE_HOLD_VERSION or quizzes_of([assignment.number]):
+        return False
+    return due_dates(assignment, student).is_late(context.now_ms)
+
+
 def _allow(assignment: Assignment, student: str, context: ApplyContext) -> None:
     """Raises LmsError INVALID_FIELD if the cut-off has passed."""
     dates = due_dates(assignment, student)
@@ -119,7 +128,7 @@ def _allow(assignment: Assignment, student: str, context: ApplyContext) -> None:
     if dates.is_reviewing:
         limit = ReviewerLimit.insert(assignment=assignment, student=student, attempts_max=used + 1)
         limit.on_conflict_replace().execute()
-    if dates.attempts_max and used >= dates.attempts_max:
+    if 0 < dates.attempts_max <= used or _may_be_held(assignment, student, context):
         ExtraAttempt.create(
             assignment=assignment,
             student=student,

@@ -1,4 +1,4 @@
-"""An instructor accepts or turns down the time at which a client says that work was sent."""
+"""An instructor accepts or turns down held work, or the time at which a client says that work was sent."""
 
 from __future__ import annotations
 
@@ -63,8 +63,10 @@ def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> 
     named = existing_submission(data.submission_id)
     require_not_withdrawn(named.assignment)
     if named.is_held and not named.arrived_ms:
+        if named.held_after and not named.sent_ms:
+            raise lms_error("HELD_WORK_REPLACED", submission=data.submission_id)
         _require_acceptable_answers(named, context, declines=data.decline)
-    team = [row for row in with_same_work(named) if row.sent_ms and not row.arrived_ms]
+    team = [row for row in with_same_work(named) if row.sent_ms and not (row.arrived_ms or row.is_set_aside)]
     days = load_late_days(named.assignment.past_term, [row.student_id for row in team])
     if named not in team or all(
         if_accepted(row, due_dates(row.assignment, row.student_id), days) is None for row in team

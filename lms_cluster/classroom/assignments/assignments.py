@@ -689,9 +689,10 @@ _handed_in = (
     .group_by(Submission.assignment)
 )
 _own_submissions = CompiledSelect(
-    _handed_in.select(Submission.assignment, fn.COUNT(Submission.number)).where(
-        Submission.student == PARAMETER
-    )
+    Submission.select(Submission.assignment, fn.COUNT(Submission.number))
+    .where((Submission.attempt > 0) | (Submission.set_aside_attempt > 0))
+    .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student == PARAMETER)
+    .group_by(Submission.assignment)
 )
 
 

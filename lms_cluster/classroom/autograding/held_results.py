@@ -37,6 +37,7 @@ def _select_graded_attempts() -> CompiledSelect[SubmissionRun]:
             Submission.student == tested.student,
             Submission.number != tested.number,
             without_index(Submission.submitted_ms) > 0,
+            Submission.set_aside_attempt == 0,
             fn.EXISTS(grade),
         )
     )

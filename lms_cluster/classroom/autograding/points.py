@@ -43,12 +43,12 @@ from storage.state.sets import among, delete_rows, grouped, tuples, update_rows,
 
 
 def can_count() -> Expression:
-    """A condition on Submission joined with Assignment: no later attempt replaces it."""
+    """A condition on Submission joined with Assignment: no other attempt replaces it."""
     later = Submission.alias()
     is_later = (later.assignment == Submission.assignment) & (later.student == Submission.student)
     is_later &= without_index(later.attempt) > Submission.attempt
     condition: Expression = Assignment.best_attempt | ~fn.EXISTS(later.select(later.number).where(is_later))
-    return condition
+    return condition & (Submission.set_aside_attempt == 0)
 
 
 def _is_untouched() -> Expression:

@@ -155,7 +155,7 @@ def run_for_runner(waiting: Waiting) -> Run:
         text=work.text,
         assignment_title=work.assignment.title,
         points=part_of(work.assignment, settings).points,
-        attempt=work.attempt,
+        attempt=work.ordinal,
         submitted_at=timestamp(work.submitted_ms),
         due=timestamp(dates.due_ms),
         cutoff=None if dates.cutoff_ms is None else timestamp(dates.cutoff_ms),

@@ -36,8 +36,9 @@ from storage.state.sets import among
     filters=["assignment_id", "student"],
 )
 def find_test_runs(search: Search) -> list[lms.Item]:
-    work = Submission.number, Submission.assignment, Submission.student, Submission.attempt
-    query = of_students(runs(SubmissionRun, *work, can_count().alias("can_count")), search)
+    work = Submission.number, Submission.assignment, Submission.student
+    ordinal = Submission.attempt, Submission.set_aside_attempt
+    query = of_students(runs(SubmissionRun, *work, *ordinal, can_count().alias("can_count")), search)
     if search.own:
         query = query.where(is_of_published(Submission.assignment))
     if not (rows := list(search.page(query, SubmissionRun.submission))):
@@ -57,7 +58,7 @@ def find_test_runs(search: Search) -> list[lms.Item]:
             assignment_title=autograder.assignment.title,
             student=submission.student_id,
             student_name=names[submission.student_id],
-            attempt=submission.attempt,
+            attempt=submission.ordinal,
             state=_state(row, search),
             finished_at=timestamp(row.finished_ms) if row.finished_ms else None,
         )

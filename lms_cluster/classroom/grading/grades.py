@@ -31,6 +31,7 @@ from lms_cluster.classroom.quiz_content.essays import essay_attempts
 from lms_cluster.classroom.rules_versions import (
     DRAFTS_DIGEST_VERSION,
     EFFECTS_VERSION,
+    IDENTICAL_WORK_VERSION,
     KEPT_CRITERIA_VERSION,
     STANDING_VERSION,
 )
@@ -51,6 +52,7 @@ from lms_cluster.classroom.standing.stored_grades import (
 )
 from lms_cluster.classroom.standing.stored_rules import course_rules, regrade_deadline_ms
 from lms_cluster.classroom.submissions.claims import PIECE
+from lms_cluster.classroom.submissions.identical_work import identical_work
 from lms_cluster.classroom.submissions.submissions import (
     newest_submission,
     of_students,
@@ -248,7 +250,8 @@ def require_newest_attempt(submission: Submission) -> None:
     if submission.is_held:
         raise lms_error("SUBMISSION_HELD", submission=ids.SUBMISSION.id(submission.number))
     newest = newest_submission(submission.assignment, submission.student_id)
-    if newest is not None and newest != submission and not submission.assignment.best_attempt:
+    can_count = submission.assignment.best_attempt and not submission.is_set_aside
+    if newest is not None and newest != submission and not can_count:
         old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest.number)
         raise lms_error("EARLIER_ATTEMPT", submission=old, newest=new)
 
@@ -277,6 +280,8 @@ def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> N
         waiting = waiting_scores([number for number, *_ in drafts])
         early = sorted({student for number, _, student in drafts if number in waiting})
         context.released_despite_held_work += tuple(("RELEASES_HELD_SCORE", each) for each in early)
+    if context.version >= IDENTICAL_WORK_VERSION:
+        context.identical_work += tuple(identical_work([number for number, *_ in drafts]))
     keys = GradeVersion.submission, GradeVersion.version
     # A replaced attempt has no release of its own, so its hidden grade comes back with the one that counts.
     versions = [*(each[:2] for each in drafts), *hidden_replaced_grades([number for number, *_ in drafts])]
@@ -580,8 +585,11 @@ def drafts_of_team(submission: Submission) -> list[tuple[GradeVersion, Submissio
 
 
 def _require_newest_graded(submission: Submission) -> None:
-    """Raises LmsError GRADE_SUPERSEDED."""
+    """Raises LmsError GRADE_SUPERSEDED, EARLIER_ATTEMPT."""
+    if submission.is_set_aside:
+        require_newest_attempt(submission)
     own = (Submission.assignment == submission.assignment_id) & (Submission.student == submission.student_id)
+    own &= Submission.set_aside_attempt == 0
     newest_graded = GradeVersion.select(fn.MAX(GradeVersion.submission)).join(Submission).where(own).scalar()
     if newest_graded != submission.number and not submission.assignment.best_attempt:
         old, new = ids.SUBMISSION.id(submission.number), ids.SUBMISSION.id(newest_graded)

@@ -31,6 +31,7 @@ _ungraded = (
     WorkingCopy.select(Submission.number, Submission.assignment, Submission.student, WorkingCopy.content)
     .join(Submission)
     .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student.in_(LIST_PARAMETER))
+    .where(Submission.set_aside_attempt == 0)
     .where(~fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)))
 )
 _later_attempts = _later.select().where(

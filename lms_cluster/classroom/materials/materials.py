@@ -10,6 +10,7 @@ from peewee import Expression, ModelSelect
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.materials.captions import (
@@ -46,6 +47,7 @@ from protos.command_pb2 import PublishMaterial
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import fit
 from storage.state.events import Audience
+from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import (
     Material,
@@ -244,6 +246,16 @@ def _matching(search: Search) -> ModelSelect[Material]:
         number = ids.ASSIGNMENT.number(search.filter.assignment_id)
         query = query.where(Material.number.in_([row.number for row in query if _may_solve(row, number)]))
     return query
+
+
+def is_late_after_solution(assignment_id: str, student: str, now_ms: int) -> bool:
+    """Whether the student's date has passed, and the class has got a solution, even if that is withdrawn."""
+    assignment = Assignment.get_or_none(Assignment.number == ids.ASSIGNMENT.number(assignment_id))
+    if assignment is None or not due_dates(assignment, student).is_late(now_ms):
+        return False
+    rows = Material.select(Material, StoredFile).join(StoredFile, on=Material.file)
+    was_shown = ~Material.withdrawn | (Material.published_ms >= assignment.created_ms)
+    return any(_may_solve(row, assignment.number) for row in rows.where(Material.only_term == 0, was_shown))
 
 
 def _may_solve(row: Material, assignment: int | None) -> bool:

@@ -51,6 +51,7 @@ from lms_cluster.classroom.standing.stored_grades import (
     newest_grades,
 )
 from lms_cluster.classroom.submissions.stored_work import load_attempts
+from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -221,7 +222,7 @@ def close_attempts(assignment: Assignment, students: Sequence[str], context: App
             before = grades.get(earlier.number), essays.get(earlier.number)
             fate = fate_of_repeat(assignment, sheet, marker.parts(sheet), before, penalties, context)
         if fate is Fate.COUNTS:
-            finished.append((sheet, 1 if earlier is None else earlier.attempt + 1))
+            finished.append((sheet, 1 if earlier is None else 1 + attempt_count(assignment, student)))
         else:
             aside.append((sheet, fate))
     numbers = [

@@ -30,7 +30,7 @@ IS_SCORE_OF_GRADE = (RubricScore.submission == GradeVersion.submission) & (
 
 
 def has_not_ended() -> Expression:
-    """A condition on a graded Submission: it is no zero for missing work that has ended."""
+    """A condition on a graded Submission: it is neither an ended zero for missing work nor set aside."""
     condition: Expression = without_index(Submission.attempt) >= 0
     return condition
 
@@ -60,6 +60,7 @@ def is_superseded() -> Function:
         (_later.assignment == Submission.assignment)
         & (_later.student == Submission.student)
         & (without_index(_later.number) > Submission.number)
+        & (_later.set_aside_attempt == 0)
         & _later.assignment.not_in(_assignment.select(_assignment.number).where(_assignment.best_attempt))
     )
     return fn.EXISTS(of_later)

@@ -40,6 +40,9 @@ class NewWork(NamedTuple):
     received_ms: int = 0
     disclosed_ms: int = 0
     is_declined: bool = False
+    held_after: int = 0
+    set_aside_attempt: int = 0
+    set_aside_ms: int = 0
 
 
 _FILE = SubmissionFile._meta.sorted_fields

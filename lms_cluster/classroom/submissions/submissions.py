@@ -1,7 +1,8 @@
 """Submissions. Every attempt is kept; late ones are marked and accepted until the cut-off.
 
 A client can say that work was sent before it arrived. That changes nothing until an instructor accepts it.
-Work that was sent before the cut-off and arrives after it is held: it is stored, but it is no attempt.
+Work that was sent before the cut-off and arrives after it is held: it is stored, but it is no attempt. So
+is the late work that late_holds.py names.
 """
 
 from __future__ import annotations
@@ -42,6 +43,7 @@ from lms_cluster.classroom.standing.late_days import LateDays, late_days_by_term
 from lms_cluster.classroom.submissions.claims import PIECE, holders, piece_of
 from lms_cluster.classroom.submissions.counted_time import WorkTime, time_of_work
 from lms_cluster.classroom.submissions.drafts import apply_change
+from lms_cluster.classroom.submissions.late_holds import reason_to_hold, replace_held_work
 from lms_cluster.classroom.submissions.shares import Shares
 from lms_cluster.classroom.submissions.stored_work import NewWork, add_copies
 from lms_cluster.classroom.times import instant_ms, timestamp
@@ -75,6 +77,12 @@ _newest = CompiledSelect(
     .order_by(Submission.attempt.desc())
     .limit(1)
 )
+_ORDINAL = fn.MAX(Submission.attempt, Submission.set_aside_attempt)
+_attempts_used = CompiledSelect(
+    Submission.select(fn.MAX(_ORDINAL)).where(
+        Submission.assignment == PARAMETER, Submission.student == PARAMETER
+    )
+)
 _times_since = CompiledSelect(
     Submission.select(Submission.submitted_ms)
     .where((Submission.student == PARAMETER) & (Submission.submitted_ms > PARAMETER))
@@ -84,7 +92,14 @@ _times_since = CompiledSelect(
 _attempts_max = CompiledSelect(
     Assignment.select(Assignment.attempts_max).where(Assignment.number == PARAMETER)
 )
+_due = CompiledSelect(Assignment.select(Assignment.due_ms).where(Assignment.number == PARAMETER))
 _later = Submission.alias()
+_newest_of_same_student = CompiledSelect(
+    Submission.select(Submission.number, fn.MAX(_later.number))
+    .join(_later, on=(_later.assignment == Submission.assignment) & (_later.student == Submission.student))
+    .where(Submission.number.in_(LIST_PARAMETER), _later.attempt > 0)
+    .group_by(Submission.number)
+)
 _receipts = CompiledSelect(SubmissionReceipt.select().where(SubmissionReceipt.submission.in_(LIST_PARAMETER)))
 _submitted_files = CompiledSelect(
     SubmissionFile.select(SubmissionFile.submission, SubmissionFile.file).where(
@@ -138,6 +153,12 @@ def submission_times(student: str, since_ms: int) -> list[int]:
     return [time_ms for (time_ms,) in _times_since.tuples(student, since_ms)]
 
 
+def is_past_due(assignment_id: str, now_ms: int) -> bool:
+    """Whether work for the assignment can be late for anybody."""
+    row = _due.first(ids.ASSIGNMENT.number(assignment_id))
+    return row is not None and has_passed_ms(row[0], now_ms)
+
+
 def has_unlimited_attempts(assignment_id: str) -> bool:
     return _attempts_max.first(ids.ASSIGNMENT.number(assignment_id)) == (0,)
 
@@ -150,7 +171,12 @@ class PlannedAttempt(NamedTuple):
     number: int
     time: WorkTime
     sent_ms: int
-    is_held: bool
+    is_after_cutoff: bool
+    held_after: lms.HeldAfter.ValueType
+
+    @property
+    def is_held(self) -> bool:
+        return self.is_after_cutoff or bool(self.held_after)
 
     def lateness_to_confirm(self, student: str) -> lms.Lateness:
         """A first attempt replaces nothing, so it is stored even if an instructor has to accept its time."""
@@ -164,20 +190,25 @@ def plan_attempt(data: lms.NewSubmission, context: ApplyContext) -> PlannedAttem
     student = context.author.username
     dates = due_dates(assignment, student)
     newest = newest_submission(assignment, student)
-    attempt = 1 + (newest.attempt if newest else 0)
+    attempt = 1 + (attempt_count(assignment, student) if newest else 0)
     time = time_of_work(context, assignment, dates, newest.submitted_ms if newest else 0)
     time_ms = time.counted_ms
     sent_ms = _sent_ms(data, assignment, time)
-    held = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(time_ms)
-    require_open(assignment, dates, attempt, sent_ms if held else time_ms)
+    is_after_cutoff = bool(sent_ms) and not dates.is_closed(sent_ms) and dates.is_closed(time_ms)
+    require_open(assignment, dates, attempt, sent_ms if is_after_cutoff else time_ms)
+    held_after = reason_to_hold(assignment, dates, attempt, time_ms, context)
+    if held_after and not sent_ms:
+        sent_ms = time_ms
     days = load_late_days(assignment.past_term, [student])
-    return PlannedAttempt(assignment, dates, days, newest, attempt, time, sent_ms, held)
+    return PlannedAttempt(
+        assignment, dates, days, newest, attempt, time, sent_ms, is_after_cutoff, held_after
+    )
 
 
 def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
     planned, student = plan_attempt(data, context), context.author.username
-    assignment, dates, days, _, attempt, time, sent_ms, held = planned
-    if held:
+    assignment, dates, days, _, attempt, time, sent_ms, _, held_after = planned
+    if planned.is_held:
         attempt = next_held_attempt(assignment, student)
     elif data.HasField("shown"):
         _require_as_shown(assignment, planned.lateness_to_confirm(student), data.shown)
@@ -201,7 +232,10 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         sent_ms=sent_ms,
         received_ms=time.received_ms,
         disclosed_ms=time.disclosed_ms if 0 < sent_ms < time.disclosed_ms else 0,
+        held_after=held_after,
     )
+    if held_after:
+        replace_held_work(assignment.number, [student], submission.number)
     receipt = store_content(submission, files, data.answer_places, context)
     if data.HasField("draft"):
         apply_change(data.draft, context)
@@ -259,7 +293,7 @@ def next_held_attempt(assignment: Assignment, student: str) -> int:
 
 def if_accepted(row: Submission, dates: DueDates, days: LateDays) -> lms.Lateness | None:
     """The lateness at the time of sending. None if accepting that time would change nothing."""
-    if not row.sent_ms or row.arrived_ms:
+    if not row.sent_ms or row.arrived_ms or row.is_set_aside:
         return None
     then = days.lateness(row.assignment, row.student_id, dates, row.sent_ms)
     now = days.lateness(row.assignment, row.student_id, dates, row.submitted_ms)
@@ -293,8 +327,9 @@ def record_submission(assignment: Assignment, student: str) -> Submission:
 
 
 def attempt_count(assignment: Assignment, student: str) -> int:
-    newest = newest_submission(assignment, student)
-    return 0 if newest is None else newest.attempt
+    """The attempts that the student has used, also those that are set aside."""
+    (count,) = _attempts_used.first(assignment.number, student) or (0,)
+    return int(count or 0)
 
 
 def _require_as_shown(assignment: Assignment, lateness: lms.Lateness, shown: lms.Lateness) -> None:
@@ -319,7 +354,7 @@ def copy_for_members(assignment: Assignment, copies: Sequence[tuple[Submission, 
         return range(0)
     students = [student for _, student, _ in copies]
     extensions = Extensions.of([assignment.number], students)
-    counts = Submission.select(Submission.student, fn.MIN(Submission.attempt), fn.MAX(Submission.attempt))
+    counts = Submission.select(Submission.student, fn.MIN(Submission.attempt), fn.MAX(_ORDINAL))
     counts = counts.where((Submission.assignment == assignment.number) & among(Submission.student, students))
     attempts = {student: used for student, *used in tuples(counts.group_by(Submission.student))}
     rows = []
@@ -339,6 +374,7 @@ def copy_for_members(assignment: Assignment, copies: Sequence[tuple[Submission, 
             arrived_ms=original.arrived_ms if same_time else 0,
             received_ms=original.received_ms,
             disclosed_ms=original.disclosed_ms if same_time else 0,
+            held_after=original.held_after,
         )
         rows.append((original.number, work))
     return add_copies(rows)
@@ -358,6 +394,7 @@ def attempt_from_held(held: Submission, team_submission: Submission | None) -> S
         arrived_ms=held.submitted_ms,
         received_ms=held.received_ms,
         disclosed_ms=held.disclosed_ms,
+        held_after=held.held_after,
     )
     (number,) = add_copies([(held.number, work)])
     QuizAnswer.update(submission=number).where(QuizAnswer.submission == held.number).execute()
@@ -406,6 +443,7 @@ def _files_of_item(item: lms.Item, search: Search) -> ItemFiles:
     action="see submissions",
     filters=[
         "assignment_id",
+        "not_counting",
         "own_share",
         "pending",
         "people",
@@ -424,12 +462,27 @@ def find_submissions(search: Search) -> list[lms.Item]:
     else:
         rows, member_ids = _window_rows(_found(search), search, search.window)
     items = _items(rows, search) if rows else []
+    replacing = _replacing_attempts(rows)
+    for item, row in zip(items, rows, strict=True):
+        if row.number in replacing:
+            item.submission.replaced_by = ids.SUBMISSION.id(replacing[row.number])
     if member_ids is not None:
         for item in items:
             team = [member for member in item.submission.team if member.submission_id in member_ids]
             del item.submission.team[:]
             item.submission.team.extend(team)
     return items
+
+
+def _replacing_attempts(rows: Sequence[Submission]) -> dict[int, int]:
+    """Maps the number of each attempt that cannot count to that of the student's newest one."""
+    numbers = [
+        row.number
+        for row in rows
+        if row.is_set_aside or (row.attempt > 0 and not row.assignment.best_attempt)
+    ]
+    found = _newest_of_same_student.tuples(numbers) if numbers else ()
+    return {number: newest for number, newest in found if number != newest}
 
 
 def _found(search: Search) -> ModelSelect[Submission]:
@@ -585,6 +638,9 @@ def _matching(search: Search) -> ModelSelect[Submission]:
         query = query.where(~is_unreturned_paper())
     if search.filter.sent_earlier:
         query = query.where(Submission.number.in_(_sent_earlier(search.matching(query, Submission.number))))
+    elif search.filter.not_counting:
+        is_turned_down = Submission.is_declined & (without_index(Submission.attempt) < 0)
+        query = query.where((Submission.set_aside_attempt > 0) | is_turned_down)
     elif search.keys is None:
         query = query.where(Submission.attempt > 0)
     query = search.since(query, Submission.submitted_ms)
@@ -607,6 +663,7 @@ def is_unreturned_paper() -> Expression:
 def _sent_earlier(query: ModelSelect[Submission]) -> list[int]:
     """The numbers of the submissions whose time of sending is worth accepting, unless they are replaced."""
     open_claim = (Submission.sent_ms > 0) & (Submission.arrived_ms == 0) & Assignment.withdrawn_ms.is_null()
+    open_claim &= Submission.set_aside_attempt == 0
     may_matter = (Submission.submitted_ms > Assignment.due_ms) | (without_index(Submission.attempt) < 0)
     rows = list(query.where(open_claim & may_matter & ~Submission.is_declined))
     extensions = Extensions({row.assignment_id for row in rows})
@@ -643,6 +700,7 @@ def students_with_held_work(numbers: Sequence[int]) -> tuple[str, ...]:
             Submission.student.in_(Submission.select(Submission.student).where(named)),
             (Submission.attempt < 0) & (Submission.sent_ms > 0) & (Submission.arrived_ms == 0),
             ~Submission.is_declined,
+            Submission.set_aside_attempt == 0,
         )
     )
     if held and not held[0].assignment.best_attempt:
@@ -721,7 +779,7 @@ def submission_item(
         student_name=student_name,
         text=row.text,
         files=files,
-        attempt=max(0, row.attempt),
+        attempt=row.ordinal,
         submitted_at=None if row.is_recorded else timestamp(row.submitted_ms or row.received_ms),
         scanned=row.is_scanned,
         recorded=row.is_recorded,
@@ -732,6 +790,8 @@ def submission_item(
         held_unfinished=row.is_held
         and row.received_ms < row.submitted_ms
         and bool(quizzes_of([row.assignment_id])),
+        held_after=lms.HeldAfter.ValueType(row.held_after) or None,
+        set_aside=row.is_set_aside,
         essay_attempt=essays,
         disclosed_at=timestamp(row.disclosed_ms) if row.disclosed_ms else None,
     )

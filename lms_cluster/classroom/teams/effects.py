@@ -27,6 +27,7 @@ from storage.state.sets import among, tuples, values
 
 AFTER_CUTOFF = Effect("HANDS_IN_AFTER_CUTOFF")
 """Such work replaces nothing until an instructor accepts it, so it is stored whatever its card has shown."""
+_HELD_AFTER = {lms.HELD_AFTER_SOLUTION: "HELD_AFTER_SOLUTION", lms.HELD_AFTER_GRADE: "HELD_AFTER_GRADE"}
 
 
 @effects_of("grade_team")
@@ -41,8 +42,10 @@ def _grade_team_effects(data: lms.NewTeamGrade, context: ApplyContext) -> Iterat
 def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[Effect]:
     planned, author = plan_attempt(data, context), context.author.username
     assignment, earlier, lateness = planned.assignment, planned.earlier, planned.lateness_to_confirm(author)
-    if planned.is_held:
+    if planned.is_after_cutoff:
         yield AFTER_CUTOFF
+    if planned.held_after:
+        yield Effect(_HELD_AFTER[planned.held_after])
     if earlier is not None:
         yield from replaced_attempt_effects(earlier)
     if 1 < planned.number == planned.dates.attempts_max:
@@ -51,7 +54,7 @@ def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[
         yield Effect("HANDS_IN_LATE", percent=lateness.percent, late_days=lateness.late_days)
     if (team := team_of(assignment, author)) is None:
         return
-    time_ms = planned.sent_ms if planned.is_held else planned.time.counted_ms
+    time_ms = planned.sent_ms if planned.is_after_cutoff else planned.time.counted_ms
     members = [
         each
         for each in joined_members(team)

@@ -17,6 +17,7 @@ from lms_cluster.classroom.people.accounts import is_in_class
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.rules_versions import TEAM_RULES_VERSION
 from lms_cluster.classroom.submissions.claims import PIECE
+from lms_cluster.classroom.submissions.late_holds import replace_held_work
 from lms_cluster.classroom.submissions.submissions import (
     can_submit,
     copy_for_members,
@@ -119,18 +120,21 @@ def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostR
     if not others and list(data.members) in ([], [author]):
         return accepted
     submission = existing_submission(accepted.item.id)
-    time_ms = submission.sent_ms if submission.is_held else submission.submitted_ms
+    is_after_cutoff = submission.is_held and due_dates(assignment, author).is_closed(submission.submitted_ms)
+    time_ms = submission.sent_ms if is_after_cutoff else submission.submitted_ms
     if context.version >= TEAM_RULES_VERSION:
         others = [student for student in others if gets_new_work(assignment, student, author, time_ms)]
     else:
         others = [student for student in others if can_submit(assignment, student, time_ms)]
     # After the cut-off, the student was shown that no member can hand in.
-    if data.members and not submission.is_held and sorted(data.members) != sorted([author, *others]):
+    if data.members and not is_after_cutoff and sorted(data.members) != sorted([author, *others]):
         raise lms_error("MEMBERS_CHANGED", assignment=ids.ASSIGNMENT.id(assignment.number))
     copies = copy_for_members(
         assignment, [(submission, student, submission.submitted_ms) for student in others]
     )
-    if not submission.is_held:
+    if submission.held_after:
+        replace_held_work(assignment.number, others, submission.number)
+    if submission.held_after or not submission.is_held:
         events = list(zip(map(ids.SUBMISSION.id, copies), others, strict=True))
         context.notify_each(lms.EVENT_KIND_TEAM_SUBMITTED, events)
     accepted.item.submission.team.extend(members_of([submission]).get(submission.number, ()))

@@ -32,8 +32,8 @@ class Submission(BaseModel):
     attempt = IntegerField()
     """From 1 for each student and assignment. 0 if an instructor has recorded the submission, to grade oral
     work, work on paper or missing work. Negative for what is no attempt and has no grade that counts: held
-    work, which arrived after the cut-off, a recorded submission whose zero for missing work has ended, and
-    one whose paper was another student's."""
+    work, an attempt that is set aside, a recorded submission whose zero for missing work has ended, and one
+    whose paper was another student's."""
     text = written(TextField())
     late = BooleanField()
     submitted_ms = PastTimeField()
@@ -42,7 +42,8 @@ class Submission(BaseModel):
     """For a member of a team: the submission of the member who handed in. Null for that submission itself."""
     team_submission_id: int | None
     sent_ms = since(8, PastTimeField(default=0))
-    """When the student's client says that the work was sent; 0 if it says nothing."""
+    """When the student's client says that the work was sent; 0 if it says nothing. Held work has the time
+    from which it would count, and 0 once newer work replaces it."""
     arrived_ms = since(8, PastTimeField(default=0))
     """If an instructor has accepted `sent_ms`: the earlier `submitted_ms`. Otherwise 0."""
     received_ms = since(9, PastTimeField(default=0))
@@ -53,10 +54,24 @@ class Submission(BaseModel):
     """An instructor has turned `sent_ms` down. The work no longer waits, but can still be accepted."""
     deleted_version = since(12, IntegerField(default=0))
     """The last version of a draft grade that staff have deleted."""
+    held_after = since(15, IntegerField(default=0))
+    """The HeldAfter of late work that is held, or was until staff accepted it."""
+    set_aside_attempt = since(15, IntegerField(default=0))
+    """If staff have let an earlier attempt count: the former value of `attempt`. Otherwise 0."""
+    set_aside_ms = since(15, PastTimeField(default=0))
 
     @property
     def is_held(self) -> bool:
-        return self.attempt < 0 and not self.is_recorded
+        return self.attempt < 0 and not (self.is_recorded or self.is_set_aside)
+
+    @property
+    def is_set_aside(self) -> bool:
+        return bool(self.set_aside_attempt)
+
+    @property
+    def ordinal(self) -> int:
+        """The number of the attempt that people read. 0 if it is none."""
+        return max(self.attempt, self.set_aside_attempt)
 
     @property
     def is_recorded(self) -> bool:

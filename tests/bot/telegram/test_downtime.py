@@ -228,11 +228,11 @@ async def test_work_that_was_sent_before_the_cut_off_is_held_for_an_instructor(
         ada.say("/submit A1 A better one.")
         await ada.hears("“Essay” closed on")
         ada.say("/submissions")
-        await ada.hears("1 submission was sent earlier")
+        await ada.hears("1 submission waits for an instructor")
         grace.say("/pending")
-        await grace.hears("1 submission was sent earlier")
+        await grace.hears("1 submission waits for an instructor")
         grace.say("/submissions")
-        grace.tap(await grace.hears("1 submission was sent earlier"), "Sent earlier")
+        grace.tap(await grace.hears("1 submission waits for an instructor"), "To accept")
         grace.tap(
             await grace.hears("Ada · Essay · Tue 3 Nov 12:01 UTC · sent in time"),
             "Accept Ada · Essay as in time",
@@ -270,7 +270,7 @@ async def test_the_card_of_a_release_says_that_a_late_penalty_is_undecided(
         await bot.handled(ada.tap(await ada.hears("an instructor can accept that time"), "Hand in"))
         await bot.handled(grace.say("/grade S1 5"))
         grace.say("/release A1")
-        assert "1 submission was sent earlier" in (await grace.hears("Release 1 grade of Essay?")).text
+        assert "1 submission waits for an instructor" in (await grace.hears("Release 1 grade of Essay?")).text
 
 
 async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(

@@ -190,7 +190,7 @@ def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
     # These are left out while a node does not know them.
     left_out = {"Command.made_ms", "Command.keep_scores", "Command.check_held_work", "Command.agreed_dates"}
     left_out |= {"Command.preview_effects", "Command.effects_digest", "Command.refused_request_id"}
-    left_out |= {"Command.work_arrived_ms", "Command.work_shown_ms"}
+    left_out |= {"Command.work_arrived_ms", "Command.work_shown_ms", "Command.follows_solution"}
     left_out.add("Command.accepted_ms")  # it never enters the log
     released = {field.full_name for _, field in fields_in(Command.DESCRIPTOR, commands | left_out)}
     for name, declared in COMMANDS.items():

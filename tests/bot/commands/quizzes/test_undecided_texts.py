@@ -75,7 +75,7 @@ async def test_staff_learn_of_a_text_and_it_keeps_its_time_until_the_press(cours
 async def test_a_press_just_before_the_nodes_close_the_quiz_leaves_one_submission(course):
     await course.play(f"ada: {MORE_TIME}\nclock: 5\nada: [{USE}]")
     close(course)
-    assert "1 submission was sent earlier" in await said(course, "grace: /pending")
+    assert "1 submission waits for an instructor" in await said(course, "grace: /pending")
 
 
 async def test_an_undecided_message_costs_no_attempt_and_no_answer_after_an_extension(course):
@@ -396,7 +396,7 @@ async def test_staff_can_accept_the_time_of_an_answer_that_an_outage_has_made_la
     await course.play(f"ada: {then}\nclock: 9000")
     close(course)
     assert "Sent in time" in await said(course, "ada: /quiz Short")
-    assert "1 submission was sent earlier" in await said(course, "grace: /pending")
+    assert "1 submission waits for an instructor" in await said(course, "grace: /pending")
     assert (await lms(course, "grace").get(Submission, "S6")).late
     await course.play(
         "grace: /submissions accept=S6 | [Confirm]"

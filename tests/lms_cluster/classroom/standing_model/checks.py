@@ -13,6 +13,8 @@ from tests.lms_cluster.classroom.standing_model.shown import VIEWS, Lines, Place
 STAFF = {"grace", "alan"}
 GRADE_EVENTS = {lms.EVENT_KIND_GRADE_RELEASED, lms.EVENT_KIND_GRADE_RECALCULATED}
 ASSIGNMENT_EVENTS = {lms.EVENT_KIND_ASSIGNMENT_WITHDRAWN, lms.EVENT_KIND_ZERO_ENDED}
+TAKING_GRADES_AWAY = {"withdraw_assignment", "hide_grades", "count_attempt"}
+"""With these commands, staff themselves ask that a grade no longer counts."""
 
 
 class Post(NamedTuple):
@@ -145,7 +147,7 @@ def responses_name_the_changes(
         if change.ends_zero
     }
     for place in before.counting[False].keys() - after.counting[False].keys() - ended:
-        withdraws = any(post.command in {"withdraw_assignment", "hide_grades"} for post in posts)
+        withdraws = any(post.command in TAKING_GRADES_AWAY for post in posts)
         if place.student in students and (authors & STAFF or place.student in authors) and not withdraws:
             yield f"{place.student}, {place.assignment_id}: no response says that the grade has ended"
     yield from differences(named, followed, ("in the response", "in fact"))
@@ -158,6 +160,11 @@ def student_is_notified(
     needs none, if the student has just finished it. Nobody is told that a grade is hidden."""
     told = {event.item.grade.assignment_id for event in events if event.kind in GRADE_EVENTS}
     told |= {event.item.id for event in events if event.kind in ASSIGNMENT_EVENTS}
+    told |= {
+        event.item.submission.assignment_id
+        for event in events
+        if event.kind == lms.EVENT_KIND_ATTEMPT_COUNTED
+    }
     answers = [
         post for post in posts if post.command in {"answer_quiz", "hand_in_quiz"} and post.author == student
     ]

@@ -3,11 +3,19 @@
 from __future__ import annotations
 
 from tests.lms_cluster.classroom.standing_model.run import Step
-from tests.lms_cluster.classroom.standing_model.steps import course, dates, grading, people, teams, work
+from tests.lms_cluster.classroom.standing_model.steps import (
+    attempts,
+    course,
+    dates,
+    grading,
+    people,
+    teams,
+    work,
+)
 
 KINDS: list[type[Step]] = [
     kind
-    for module in (course, dates, grading, people, teams, work)
+    for module in (attempts, course, dates, grading, people, teams, work)
     for kind in vars(module).values()
     if isinstance(kind, type) and issubclass(kind, Step) and kind.__module__ == module.__name__
 ]
