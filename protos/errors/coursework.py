@@ -163,8 +163,7 @@ ERRORS = {
     ),
     "EARLIER_ATTEMPT": (
         Code.FAILED_PRECONDITION,
-        "{submission} does not count: {newest} replaces it. Grade that one, or open {submission} and choose "
-        "“Count this attempt”.",
+        "{submission} is not the attempt that counts. Grade that one instead: {newest}.",
     ),
     "GRADE_SUPERSEDED": (
         Code.FAILED_PRECONDITION,

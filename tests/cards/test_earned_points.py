@@ -70,13 +70,13 @@ ada: /regrade A5 Please grade my first attempt.
 """)
         earlier = (await course.play("grace: /submissions S7 | [All attempts] | /submissions S6"))[-1]
         assert not any(each.label == "Grade it" for each in buttons(earlier))
-        assert "nor does its released grade" in await said(course, "grace: [Count this attempt]")
+        assert "nor does its released grade" in await said(course, "grace: [Count attempt 1]")
         assert "Attempt 1 counts now" in await said(course, "grace: yes")
         assert "Please grade my first attempt" in await said(course, "grace: /regrades R2")
         await course.play("grace: /undo | yes")
         assert "/ 12" in await said(course, "ada: /grades A5")
 
-        await course.play("grace: /submissions S6 | [Count this attempt] | yes | /grade S6 11 | /release S6")
+        await course.play("grace: /submissions S6 | [Count attempt 1] | yes | /grade S6 11 | /release S6")
         assert "11 / 12" in await said(course, "ada: /grades A5")
         assert "chosen an earlier attempt" in await said(course, "ada: /submissions S7")
         assert "Hand in Leap, attempt 3?" in await said(course, "ada: /submit A5 Third.")

@@ -40,6 +40,7 @@ from bot.commands.grading.team_grades import (
     whose_grades,
 )
 from bot.commands.routing import menu_button
+from bot.commands.submissions.counted_attempt import count_button
 from bot.commands.submissions.submissions import (
     SUBMISSION_ID,
     grade_of,
@@ -55,7 +56,7 @@ from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFi
 from bot.core.declarations.args import Arg, Choice, Choices, Words
 from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.declarations.roles import STAFF
+from bot.core.declarations.roles import MAY_EXTEND, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
@@ -186,6 +187,7 @@ async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -
     buttons = [
         button(_("Open the newest attempt"), "submissions", newest.id),
         *(each.primary for each in grading_buttons(_("Grade the newest attempt"), newest.id, None)),
+        *([count_button(refused)] if refused.replaced_by and chat.roles & MAY_EXTEND else []),
     ]
     return replace(card(error.message, buttons=buttons), refused=True)
 

@@ -38,12 +38,15 @@ async def count_attempt(chat: Chat, submission_id: str) -> Reply:
     )
 
 
+def count_button(work: Submission) -> Button:
+    return button(_("Count attempt {attempt}", attempt=work.attempt), "submissions", f"count={work.id}")
+
+
 def replaced_buttons(chat: Chat, work: Submission) -> list[Button]:
     """For staff, instead of the buttons that grade: another attempt counts."""
-    count = button(_("Count this attempt"), "submissions", f"count={work.id}")
     return [
         button(_("Open the attempt that counts"), "submissions", work.replaced_by).primary,
-        *([count] if chat.roles & MAY_EXTEND and not work.scanned else []),
+        *([count_button(work)] if chat.roles & MAY_EXTEND and not work.scanned else []),
     ]
 
 

@@ -48,7 +48,7 @@ class UndecidedWork:
     ) -> None:
         """Adds the undecided work to the total of these results, and removes its letter. A total `so_far`
         keeps the letter while it only waits for the grades of work that was handed in."""
-        ungraded = (row for row in self._past_due if row.number not in results)
+        ungraded = (row for row in self._past_due if not self._has_grade(row, student, results))
         undecided = [row for row in ungraded if self._is_awaited(row, student)]
         if not undecided or total.final_grade.HasField("percent_hundredths"):
             return
@@ -61,6 +61,13 @@ class UndecidedWork:
         total.undecided.extend(ids.ASSIGNMENT.id(row.number) for row in undecided)
         if total.lacks_work or not so_far:
             total.letter, total.failed = "", False
+
+    def _has_grade(self, assignment: Assignment, student: str, results: Mapping[int, Result]) -> bool:
+        """A zero for missing work decides nothing about held work, which would end it."""
+        result, key = results.get(assignment.number), (assignment.number, student)
+        if result is None:
+            return False
+        return bool(result.earned or result.excused) or key not in self._held or key in self._handed_in
 
     def _is_awaited(self, assignment: Assignment, student: str) -> bool:
         """Whether the student's time is over, and they owe the work or have done it."""

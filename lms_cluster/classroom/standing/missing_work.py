@@ -144,6 +144,7 @@ def held_work(assignments: Collection[int]) -> Pairs:
         & (Submission.sent_ms > 0)
         & (Submission.arrived_ms == 0)
         & ~Submission.is_declined
+        & (Submission.set_aside_attempt == 0)
     )
     if not (held := set(tuples(Submission.select(Submission.assignment, Submission.student).where(is_held)))):
         return held

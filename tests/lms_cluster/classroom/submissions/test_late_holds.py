@@ -123,3 +123,25 @@ def test_earlier_rules_hold_nothing(course: Course) -> None:
     course.now_ms = DUE + HOUR
     release_grade(course, points=8)
     assert not hand_in(course, version=NINTH_RULES_VERSION).submission.held
+
+
+@pytest.mark.parametrize("is_accepted", [False, True])
+def test_a_zero_gives_no_letter_while_held_work_waits(course: Course, is_accepted: bool) -> None:
+    group = {"name": "Essays", "weight": 100, "assignment_ids": ["A1"]}
+    course.accepted("grace", set_grade_weights={"groups": [group]})
+    letters = [{"name": "A", "from_hundredths": 5000}, {"name": "F"}]
+    course.accepted("grace", set_course_rules={"letters": {"letters": letters}})
+
+    def letter() -> str:
+        return course.one("grace", lms.KIND_PROGRESS, "ann").progress.draft_total.letter
+
+    course.now_ms = DUE + HOUR
+    course.release("A1")
+    assert letter() == "F"
+    held = hand_in(course, follows_solution=True)
+    assert letter() == ""
+    course.accepted("grace", accept_sent_time={"submission_id": held.id, "decline": not is_accepted})
+    if is_accepted:
+        assert course.ids("ann", lms.KIND_GRADE) == []
+        release_grade(course, points=20)
+    assert letter() == ("A" if is_accepted else "F")
