@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 
 from tests.cards.course import FILES, mid_term
@@ -40,13 +42,14 @@ async def test_work_after_the_solution_is_accepted_only_beside_that_question():
             reply = (await course.play(f"grace: {command}"))[-1]
             assert "late, after the solution was published" in reply.text.plain, command
             assert not any("accept=" in each.data for each in buttons(reply))
-        work = (await course.play("grace: /submissions S6"))[-1]
+        open_work = "grace: /submissions " + re.search(r"Receipt: (S\d+)", receipt)[1]
+        work = (await course.play(open_work))[-1]
         assert "it may be a copy. Should it count anyway?" in work.text.plain
         assert [each.label for each in buttons(work)][:2] == ["Accept despite the solution", "Turn down"]
 
         await course.play("grace: [Turn down]")
         assert "Does not count" in await said(course, "ada: /cancel | /submissions A2")
-        await course.play("grace: /submissions S6 | [Accept despite the solution]")
+        await course.play(f"{open_work} | [Accept despite the solution]")
         assert "attempt 2" in await said(course, "grace: /pending A2")
 
 

@@ -120,6 +120,7 @@ def test_drafts_are_named_whose_work_follows_shown_tests(course: Course, level: 
     course.now_ms += HOUR_MS
     lab.hand_in("bob", 10)
     course.now_ms = lab.due_ms + DAY_MS
+    course.accepted("grace", allow_attempt={"assignment_id": "A1", "student": "ann"})
     lab.hand_in("ann", 10)
     assert lab.autograder().after_shown_ids == named
     course.release("A1")
