@@ -206,7 +206,8 @@ def grade_row(chat: Chat, grade: Grade, feedback_characters: int = FEEDBACK_SHOW
                 deducted=phrases.format_points(grade.deducted_hundredths),
             )
         )
-    feedback = quote(phrases.excerpt(whole_feedback(grade), feedback_characters)) if grade.feedback else None
+    words = whole_feedback(grade)
+    feedback = quote(phrases.excerpt(words, feedback_characters)) if words else None
     return Row(
         grade.assignment_label,
         details,

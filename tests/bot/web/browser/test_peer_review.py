@@ -10,7 +10,7 @@ import pytest
 from playwright.async_api import expect
 from pypdf import PdfReader, PdfWriter
 
-from bot.client import AssignmentContent, AssignmentRules, RubricLine, assignment_change
+from bot.client import AssignmentContent, AssignmentRules, NewReviewClaim, RubricLine, assignment_change
 from demo.fifth_week.loading import WORK
 from tests.bot.web.browser.tabs import PHONE
 from tests.world import sign_in
@@ -84,3 +84,20 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     await place.get_by_role("button", name="Hide").click()
     await expect(place).to_contain_text("Hidden by staff")
     await grace.screenshot("review-hidden")
+
+
+async def test_staff_give_late_work_a_reviewer(site) -> None:
+    ada = await with_essays(site.classroom.client)
+    review = await ada.post(uuid4().hex, NewReviewClaim(assignment_id="A1"))
+    await ada.write_review(uuid4().hex, review.item, [("Argument", 900), ("Style", 800)], "Clear.")
+    edsger = site.client.as_user(site.classroom.open_session("edsger"))
+    await edsger.submit(uuid4().hex, "A1", "Late.", ())
+    grace = await site.open("grace", **PHONE)
+    await grace.page.goto(f"{grace.url}#reviews/A1")
+    row = grace.page.locator("#place tr", has_text="Edsger").first
+    await expect(row).to_be_visible()
+    await grace.check_screen("reviewer-phone")
+    await grace.resize({"width": 1366, "height": 768})
+    await row.get_by_role("button", name="Add a reviewer").click()
+    await expect(row).to_contain_text("Reviewer asked")
+    await grace.screenshot("reviewer-asked")

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
+from uuid import uuid4
+
 import pytest
 from playwright.async_api import expect
 
-from bot.client import TeamRatings
+from bot.client import NewTeamRating, TeammateScore, TeamRatings
 from tests.bot.web.browser.tabs import PHONE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -42,3 +45,31 @@ async def test_all_ratings_and_the_comment_outlast_a_reload_and_are_sent_with_on
     await ada.press("Edit", "Send ratings")
     await expect(rows.last.get_by_label("5")).to_be_checked()
     await expect(ada.page.get_by_label("Comment for the staff")).to_have_value(COMMENT)
+
+
+async def test_a_student_reads_that_ratings_have_changed_the_grade(site) -> None:
+    grace = await site.other("grace")
+    for line in (
+        "/newassignment Bridge 20 2037-11-03 ratings=2037-11-13 Build it.",
+        "/setteams A1 ada edsger linus",
+    ):
+        await grace.say(line)
+        await grace.press("Confirm")
+    scores = [
+        TeammateScore(student=name, score=score) for name, score in (("ada", 2), ("edsger", 4), ("linus", 4))
+    ]
+    for name in ("edsger", "linus"):
+        client = site.client.as_user(site.classroom.open_session(name))
+        await client.post(uuid4().hex, NewTeamRating(assignment_id="A1", scores=scores))
+    await client.submit(uuid4().hex, "A1", "A beam.", ())
+    await grace.say("/ratinggrades A1")
+    await grace.press("Save as draft grades")
+    await grace.say("/grade A1 ada 15")
+    await grace.press("Give the whole team these points")
+    await grace.say("/release A1")
+    await grace.press("Release")
+    ada = await site.open("ada", **PHONE)
+    await ada.page.goto(f"{ada.url}#grades/A1")
+    await expect(ada.page.locator("#place")).to_contain_text("9 / 20")
+    await ada.screenshot("rated-grade")
+    await expect(ada.page.locator("#place")).to_contain_text(re.compile(r"Ratings of teammates\W*−6"))
