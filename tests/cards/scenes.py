@@ -148,9 +148,13 @@ SCENES = {
     "release, maximum": Scene("grace: /submissions S3", MORE_POINTS, "", "Release to"),
     "importgrades, maximum": Scene("grace: grades.csv /importgrades", MORE_POINTS, "worth 30 points"),
     "importfeedback": Scene("grace: feedback.zip /importfeedback", "ada.2: /submit A2 Again. | [Hand in]"),
-    "weights": Scene("grace: /weights Mine 100: A2", "alan: /weights Theirs 100: A2 | [Confirm]", "Theirs"),
+    "weights": Scene(
+        "grace: /weights Mine 100: A2 others=none",
+        "alan: /weights Theirs 100: A2 others=none | [Confirm]",
+        "Theirs",
+    ),
     "finalgrade": Scene(
-        "grace: /weights Mine 100: A2 | [Confirm] | /finalgrade ada 80% Oral exam.",
+        "grace: /weights Mine 100: A2 others=none | [Confirm] | /finalgrade ada 80% Oral exam.",
         "alan: /finalgrade ada 50% Copied. | [Confirm]",
         "Copied.",
     ),

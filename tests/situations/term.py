@@ -159,7 +159,7 @@ async def _exam(room: Room) -> None:
         /reviewgrades Essay reviewing 10
         /changeassignment "Peer reviews: Essay" title Reviewing
         /newassignment Retake 50 "2026-11-20 18:00" Try again.
-        /weights {groups} rules="{rules}"
+        /weights {groups} rules="{rules}" others=none
         /letters passmark=C A 85, B 70, C 50, F 0
         /release *
         /release Sheet

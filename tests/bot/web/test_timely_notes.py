@@ -82,9 +82,6 @@ async def test_totals_and_exports_name_what_they_leave_out(room):
     for form in ("", "canvas", "moodle", "long", "csv"):
         text = text_of(await grace.say(f"/gradebook {form}", blocks=True))
         assert "1 submission is not graded yet" in text
-    assert "does not count: Drill" in text
-    await confirm(grace, "/weights All 100: A2")
-    assert "does not count: Essay" in await confirm(grace, "/release A1", "Release")
 
 
 async def test_cards_name_what_a_new_attempt_and_an_import_leave_behind(room):

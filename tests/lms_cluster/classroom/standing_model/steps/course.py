@@ -122,7 +122,9 @@ class Publish(Step):
     def play(self, run: Run) -> None:
         values: dict[str, Any] = {**vars(self), "due": time_of(self.due)}
         task = Task(**values)
-        task.id = run.post("grace", create_assignment=_message(task)).item.id
+        new = _message(task)
+        new.uncounted = True  # until new weights name it
+        task.id = run.post("grace", create_assignment=new).item.id
         run.term.tasks[self.title] = task
 
 
@@ -260,7 +262,8 @@ class Weights(Step):
             )
             for number, group in enumerate(self.groups)
         ]
-        run.post("grace", set_grade_weights={"groups": groups})
+        others = [task.id for task in run.term.tasks.values() if not task.withdrawn]
+        run.post("grace", set_grade_weights={"groups": groups, "uncounted": {"assignment_ids": others}})
         run.term.groups = self.groups
 
 
