@@ -53,7 +53,9 @@ class Run:
         return [self.hand_in, *deck]
 
     def grades(self, reader: str, **wanted: str) -> dict[str, lms.Grade]:
-        return {item.id: item.grade for item in self._items(reader, lms.KIND_GRADE, **wanted)}
+        """Leaves out the zeros for missing work, which the model of standings checks."""
+        items = self._items(reader, lms.KIND_GRADE, **wanted)
+        return {item.id: item.grade for item in items if not item.grade.recorded}
 
     def due(self, student: str) -> int:
         shown = self.course.one(student, lms.KIND_ASSIGNMENT, "A1").assignment
