@@ -60,7 +60,7 @@ async def test_exports_wait_for_overdue_work_until_the_release_decides_it(room):
     failed = "47.5", "F", ""
     assert await totals(grace) == {"ada": failed, "edsger": failed, "linus": ("72.5", "D", "")}
     head = next(csv.reader((await exported(grace, "/gradebook csv")).decode("utf-8-sig").splitlines()))
-    assert head[-1] == "Current Grade"
+    assert "waits_for" not in head
 
 
 async def test_the_overview_offers_the_release_again_after_an_extension(room):  # noqa: F811
