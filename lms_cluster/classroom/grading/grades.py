@@ -319,11 +319,17 @@ def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
 
 
 def grade_with_marks(
-    data: lms.NewGrade, marks: Sequence[lms.Mark] | None, context: ApplyContext, kept_scores: Scores = ()
+    data: lms.NewGrade,
+    marks: Sequence[lms.Mark] | None,
+    context: ApplyContext,
+    kept_scores: Scores = (),
+    *,
+    rating_adjustment: int | None = None,
 ) -> lms.PostResponse:
     """With None, the grade keeps its marks. Otherwise it gets these, and the feedback of `data` even if that
     is empty. Points that the marks do not explain are the adjustment. `kept_scores` take the place of the
-    scores in `data`, and need not add up to the points."""
+    scores in `data`, and need not add up to the points. With `rating_adjustment`, the grade goes on following
+    the ratings of teammates."""
     if data.release:
         require_allowed(context.author, lms.PERMISSION_RELEASE, "release")
     submission = _submission_to_grade(data)
@@ -352,7 +358,7 @@ def grade_with_marks(
     else:
         excused = Scoring(0, context.author.username, context.now_ms, excused=True)
         scoring = excused if data.excused else _scoring_now(hundredths_of(data), submission, context)
-        scoring = scoring._replace(by_tests=by_tests)
+        scoring = scoring._replace(by_tests=by_tests, rating_adjustment=rating_adjustment)
         feedback = new if newest is None else _kept_feedback(newest, new)
     scores = kept_scores or scores
     scores_from = previous if data.feedback_only and not scores else 0

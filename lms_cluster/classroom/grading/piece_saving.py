@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -37,11 +38,14 @@ def save_piece(data: lms.NewPieceGrade, piece: OpenPiece, context: ApplyContext)
     sheet, typed = piece.to_save(), data.grade if data.HasField("grade") and not piece.part else None
     teammates = changes_of_teammates(data, piece, sheet, by_default_alone=by_default_alone)
     has_criteria = _has_criteria(piece, sheet, context, is_typed=typed is not None)
-    items = _save(piece, sheet, typed, context, has_criteria=has_criteria)
+    # Points for one member are a decision, and so are those that the answer to a request has named.
+    follows_ratings = bool(teammates) and not (data.HasField("regrade_reply") or data.grade.excused)
+    save = partial(_save, context=context, has_criteria=has_criteria, follows_ratings=follows_ratings)
+    items = save(piece, sheet, typed)
     for teammate, own in teammates:
         teammate.current = rebased(teammate.saved, teammate.current, own)
         own_typed = typed if own == sheet or data.grade.excused else None
-        items += _save(teammate, own, own_typed, context, has_criteria=has_criteria)
+        items += save(teammate, own, own_typed)
     if teammates:
         keep_following_ratings(piece)
     return items
@@ -69,6 +73,7 @@ def _save(
     context: ApplyContext,
     *,
     has_criteria: bool,
+    follows_ratings: bool,
 ) -> list[lms.Item]:
     """Writes the sheet as the grade of the piece's members. `typed` has points that replace the sheet's."""
     items = []
@@ -86,10 +91,12 @@ def _save(
         is_excused = new.excused or (piece.is_excused and new.feedback_only)
         keeps_scores = (had_scores or (has_criteria and not is_excused)) and not (new.excused or new.rubric)
         scores = list(enumerate(sheet.points(piece.start).parts.values())) if keeps_scores else []
+        rated = piece.grade.rating_adjustment if piece.grade and follows_ratings else None
         for number in piece.members:
             new.submission_id = ids.SUBMISSION.id(number)
             new.version = piece.grades[number].version if piece.grade else 0
-            items.append(grade_with_marks(new, piece.marks_for_grade(sheet), context, scores).item)
+            marks = piece.marks_for_grade(sheet)
+            items.append(grade_with_marks(new, marks, context, scores, rating_adjustment=rated).item)
     delete_rows([GradedPart.submission], [(number,) for number in piece.members])
     adjustment, shares = sheet.points(piece.start).adjustment, sheet.shown_adjustments(piece.start)
     first = {name: row.first_grader_id for name, row in piece.graded_parts.items()}

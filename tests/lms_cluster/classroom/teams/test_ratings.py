@@ -161,6 +161,18 @@ def test_a_repetition_starts_from_the_teams_grade_and_keeps_a_grade_by_hand(rate
     assert points(rated) == [85.6, 95, 69.6]
 
 
+@pytest.mark.parametrize(("alone", "expected"), [(False, [77, 77, 42]), (True, [78, 88, 48])])
+def test_a_change_at_the_desk_is_multiplied_unless_it_is_for_one_member(
+    rated: Course, alone: bool, expected: list[int]
+) -> None:
+    multiply(rated)
+    gap = {"text": "Gap.", "deductions": [{"amount": 1000}]}
+    piece = rated.accepted("grace", claim={"submission_id": "S1", "reopen": True, "new_comment": gap}).piece
+    save = {"submission_id": "S1", "earned": piece.earned, "version": piece.version, "alone": alone}
+    rated.accepted("grace", grade_piece=save)
+    assert points(rated) == expected
+
+
 def test_a_new_grade_of_the_whole_team_is_multiplied_once(rated: Course) -> None:
     multiply(rated)
     rated.now_ms += 1
