@@ -44,7 +44,7 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
         each for each in await instructor.get_all(Assignment, without_counts=True) if each.title == TITLE
     ]
     if not found:
-        rules, due = AssignmentRules(rubric=_RUBRIC, reviews=2), now() + timedelta(days=1)
+        rules, due = AssignmentRules(rubric=_RUBRIC, reviews=2, uncounted=True), now() + timedelta(days=1)
         found = [(await instructor.add_assignment("demo-review-add", TITLE, _TASK, 10, due, rules)).item]
     assignment = await instructor.get(Assignment, found[0].id)
     if not assignment.version:

@@ -38,7 +38,9 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
     )
     if project is None:
         due = (now() + timedelta(days=2)).replace(hour=23, minute=59, second=0, microsecond=0)
-        rules = AssignmentRules(ratings_due=due + timedelta(days=7), rating_criteria="Effort, Reliability")
+        rules = AssignmentRules(
+            ratings_due=due + timedelta(days=7), rating_criteria="Effort, Reliability", uncounted=True
+        )
         project = (await staff.add_assignment("demo-ratings-add", TITLE, _TASK, 20, due, rules)).item
     teams = team_change(project.id, [team for team, *_ in _TEAMS], None, ("Quorum", "Heartbeat"))
     await staff.set_teams("demo-ratings-teams", teams)

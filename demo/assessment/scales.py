@@ -50,7 +50,7 @@ async def add(sign_in: Callable[[str], Awaitable[LmsClient]], now: Callable[[], 
     for number, work in enumerate(_WORK):
         request_id = f"demo-scales-{number}"
         if work.title not in ids:
-            settings = AssignmentRules(on_paper=True, pass_percent=work.pass_percent)
+            settings = AssignmentRules(on_paper=True, pass_percent=work.pass_percent, uncounted=True)
             added = await lms.add_assignment(
                 request_id, work.title, work.instructions, work.points, yesterday, settings
             )

@@ -59,10 +59,10 @@ class Tasks:
         due, cutoff = self._course.typed(task.due), self._course.typed(task.due + CUTOFF)
         opens = f'opens="{self._course.typed(task.opens)}"' if task.opens_later else ""
         if original := self._ids.get(1 if task.opens_later else 2):
-            line = f'/copyassignment {original} "{task.title}" "{due}" {opens}'
+            line = f'/copyassignment {original} "{task.title}" "{due}" group=none {opens}'
         else:
             line = (
-                f'/newassignment "{task.title}" {POINTS} "{due}" cutoff="{cutoff}" '
+                f'/newassignment "{task.title}" {POINTS} "{due}" group=none cutoff="{cutoff}" '
                 f"attempts=2 {opens} late={PERCENT_A_DAY}%/day min={MINIMUM_PERCENT}% Say what a quorum is."
             )
         id_ = self._ids[task.number] = id_in(await author.do(line), "A")

@@ -40,7 +40,8 @@ class Project:
 
     async def _publish(self) -> None:
         author, due = self._course.instructors[0], self._course.typed(self.DUE)
-        line = f'/newassignment project 30 "{due}" late={PERCENT_A_DAY}%/day Build a cluster together.'
+        options = f"group=none late={PERCENT_A_DAY}%/day"
+        line = f'/newassignment project 30 "{due}" {options} Build a cluster together.'
         self._id = id_in(await author.do(line), "A")
         self._model.assignments[self._id] = Assignment(
             "project", Fraction(30), self._course.moment(self.DUE), PERCENT_A_DAY
@@ -122,7 +123,7 @@ class Practice:
 
     async def _publish(self) -> None:
         due = self.DAYS * DAY + timedelta(hours=18)
-        line = f'/newassignment practice 10 "{self._course.typed(due)}" attempts=1 Try to hand in.'
+        line = f'/newassignment practice 10 "{self._course.typed(due)}" group=none attempts=1 Try to hand in.'
         self._id = id_in(await self._course.instructors[1].do(line), "A")
         self._model.assignments[self._id] = Assignment("practice", Fraction(10), self._course.moment(due))
         self._model.notify(self._model.students, ("published", self._id))

@@ -55,7 +55,7 @@ class WeeklyQuiz:
         yield scene(4, "12:30", "correct quiz", self._correct)
 
     async def _publish(self) -> None:
-        line = f'/newquiz quiz "{self._course.typed(CLOSES)}"'
+        line = f'/newquiz quiz "{self._course.typed(CLOSES)}" group=none'
         self._id = id_in(await self._course.instructors[2].do(line, _file(_WITH_MISTAKE)), "A")
         points = Fraction(sum(question.points for question in _CORRECT))
         self._model.assignments[self._id] = Assignment("quiz", points, self._course.moment(CLOSES))

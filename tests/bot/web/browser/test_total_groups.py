@@ -76,5 +76,6 @@ async def test_new_work_gets_a_group_and_the_gradebook_says_why_a_total_is_missi
     await grace.check_screen("group-editor")
     await editor.field(GROUP).select_option("Labs")
     await editor.press("Continue", "Counts in")
-    await editor.press("Publish the quiz", "Grant an extension")
+    await editor.place.get_by_role("button", name="Publish the quiz").click()
+    await expect(editor.place).to_contain_text("Grant an extension")
     assert "Lab 1, Colours" in text_of(await other.say("/weights"))
