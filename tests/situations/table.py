@@ -209,6 +209,7 @@ WITHOUT_A_ROW = {
     "assignments": "counts the class for an assignment's page",
     "autograding": "tests what has been handed in",
     "invitations": "finds the account of somebody who joins",
+    "old_logs": "keeps the rules of earlier releases",
     "people": "defines who is in the class",
     "privacy": "erases people",
     "publishing": "counts who has opened an item",

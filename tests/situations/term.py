@@ -176,5 +176,7 @@ async def _end(room: Room) -> None:
     await room.staff("""
         /gradeattendance 10 0 register=Lectures
         /gradeattendance 10 0 register=Labs
+        /changeassignment "Attendance: Lectures" group=none
+        /changeassignment "Attendance: Labs" group=none
         /release *
     """)
