@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from bot.chat import Chat
-from bot.client import Assignment, Statistics, TeamRatings
+from bot.client import Assignment, Statistics
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import column_button
+from bot.commands.assignments.rating_links import unused_ratings
 from bot.commands.assignments.staff_tasks import no_grade, regrade_tasks, to_release, zeros_to_release
 from bot.commands.assignments.student_view import preview_button
 from bot.core.declarations.roles import MAY_EXTEND, MAY_PUBLISH, MAY_RELEASE
@@ -120,12 +121,7 @@ async def _requests(chat: Chat, assignment: Assignment) -> Step | None:
 
 async def _rating(chat: Chat, assignment: Assignment) -> Step | None:
     """Released grades count too, because ratings can arrive or change until a factor is released."""
-    if not (
-        assignment.rules.ratings_due
-        and (ratings := await chat.lms.get_first(TeamRatings, assignment_id=assignment.id))
-    ):
-        return None
-    if any(member.is_outdated for team in ratings.teams for member in team.members):
+    if await unused_ratings(chat, assignment):
         reason = _("The grades do not include the ratings")
         return Step(reason, button(_("Ratings of teammates"), "ratings", assignment.id))
     return None

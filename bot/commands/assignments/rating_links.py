@@ -15,6 +15,7 @@ from bot.core.phrases import item_label
 from bot.replies import button
 
 OFFERED_TEAM_SIZE = 4
+COLUMN_POINTS = 10
 
 
 async def owed_ratings(chat: Chat, assignments: Iterable[Assignment]) -> list[TeamRatings]:
@@ -40,6 +41,23 @@ def rating_buttons(chat: Chat, assignment: Assignment) -> list[Button]:
     command = {Role.STUDENT: "rateteam", Role.INSTRUCTOR: "ratings"}.get(chat.role)
     is_rated = assignment.rules.ratings_due and not assignment.withdrawn
     return [menu_button(command, assignment.id)] if command and is_rated else []
+
+
+def grading_buttons(ratings: TeamRatings) -> list[Button]:
+    """The ways to turn the ratings into grades that are not in use yet."""
+    multiply = button(_("Adjust the team grades"), "ratinggrades", ratings.id)
+    add_column = button(_("Add as a separate grade"), "ratinggrades", ratings.id, f"column={COLUMN_POINTS}")
+    return [*([] if ratings.is_multiplied else [multiply]), *([] if ratings.column_id else [add_column])]
+
+
+async def unused_ratings(chat: Chat, assignment: Assignment) -> TeamRatings | None:
+    """Returns the ratings if they would change a grade, and no grades follow them yet."""
+    if not assignment.rules.ratings_due:
+        return None
+    ratings = await chat.lms.get_first(TeamRatings, assignment_id=assignment.id)
+    if ratings and any(member.is_outdated for team in ratings.teams for member in team.members):
+        return ratings
+    return None
 
 
 def draw_button(assignment_id: str, size: int = OFFERED_TEAM_SIZE) -> Button:

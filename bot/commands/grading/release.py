@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Collection, Sequence
+from dataclasses import replace
 from typing import TypedDict
 
 from bot import arguments
@@ -12,6 +13,7 @@ from bot.chat import Chat
 from bot.client import Assignment, Autograder, Grade, LmsError
 from bot.commands.assignments import sent_earlier
 from bot.commands.assignments.assignments import find_assignment
+from bot.commands.assignments.rating_links import grading_buttons, unused_ratings
 from bot.commands.assignments.staff_tasks import drafts_of, zeros_to_release
 from bot.commands.grading import all_assignments, router
 from bot.commands.grading.graded_work import next_ungraded
@@ -34,12 +36,12 @@ from bot.core.blocks import facts
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.replaceable import Replaceable
-from bot.core.declarations.roles import MAY_RELEASE
+from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews, report
 from bot.core.richtext import bold
-from bot.replies import card, previewed, saved_card, total_group
+from bot.replies import button, card, previewed, saved_card, total_group
 from bot.replies.grade_lines import grade_details, grade_points
 
 VERSION_TO_RELEASE = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
@@ -59,6 +61,24 @@ class ReleaseArgs(Prepared):
     count: int | None
     version: int | None
     section: str | None
+    withoutratings: bool | None
+
+
+async def _open_decision(chat: Chat, assignment: Assignment, values: ReleaseArgs) -> Reply | None:
+    """Returns the question that staff must answer before they can release the assignment's grades."""
+    if assignment.needs_group:
+        return total_group.needed_for_release(chat, assignment)
+    if values["withoutratings"] or not assignment.drafts:
+        return None
+    ratings = await unused_ratings(chat, assignment)
+    if ratings is None:
+        return None
+    buttons = [button(_("Release without the ratings"), "release", assignment.id, "withoutratings=yes")]
+    if chat.roles & MAY_ASSIGN:
+        adjust, separate = grading_buttons(ratings)
+        buttons = [adjust.primary, separate, *buttons]
+    question = _("How do the ratings of teammates count in {assignment}?", assignment=assignment.label)
+    return replace(card(question, _("No grade includes the ratings yet."), buttons=buttons), refused=True)
 
 
 @by_section("release")
@@ -75,7 +95,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
             return card(_("Release the grade as it was last saved?"), *map(bold, shown))
         return card(_("Release the grade?"), *map(bold, shown)) if shown or _needs_look(effects) else None
     assignment = await find_assignment(chat, item)
-    if assignment.needs_group:
+    if await _open_decision(chat, assignment, values):
         return None
     preview, effects = await _with_effects(chat.lms.previewing.release(chat.request_id, assignment.id))
     if preview:
@@ -202,6 +222,9 @@ async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:
     arguments.number_option("count", N_("How many grades do you expect to release?")),
     VERSION_TO_RELEASE.arg(_versions),
     SECTION,
+    arguments.yes_no_option(
+        "withoutratings", N_("Release although no grade includes the ratings of teammates, yes or no?")
+    ),
     confirm=Confirmation(
         preview_release,
         when=N_("Asks for confirmation before it releases the grades of an assignment."),
@@ -220,8 +243,8 @@ async def _release_all(chat: Chat, values: ReleaseArgs) -> Reply:
         return await all_assignments.release(chat, values[PREPARED])
     pending = menu_button("pending")
     assignment = await find_assignment(chat, values["item"])
-    if assignment.needs_group:
-        return total_group.needed_for_release(chat, assignment)
+    if decision := await _open_decision(chat, assignment, values):
+        return decision
     zeros = (await zeros_to_release(chat)).get(assignment.id, 0) if assignment.past_due else 0
     receipt = await chat.lms.release(chat.request_id, assignment.id)
     title, count = assignment.label, receipt.item

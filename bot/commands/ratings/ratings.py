@@ -10,7 +10,7 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, RatedMember, RatedTeam, TeamRatings
 from bot.commands.assignments.assignments import ASSIGNMENT, find_assignment
-from bot.commands.assignments.rating_links import no_teams_row
+from bot.commands.assignments.rating_links import grading_buttons, no_teams_row
 from bot.commands.ratings import router
 from bot.commands.ratings.score_tables import score_table
 from bot.commands.routing import menu_button
@@ -29,7 +29,6 @@ from bot.replies.student_actions import message_buttons
 from protos.shared.name_order import name_list
 
 NAMES_SHOWN = 30
-COLUMN_POINTS = 10
 """The button for a new column proposes so many points."""
 
 
@@ -126,7 +125,7 @@ def next_steps(chat: Chat, ratings: TeamRatings) -> list[Button]:
     )
     can_grade = any(member.factor_counts or member.is_outdated for member in members_of(ratings))
     return [
-        *(_grading_buttons(ratings) if can_grade else []),
+        *(grading_buttons(ratings) if can_grade else []),
         *(replace(each, label=_("Message those who have not rated")) for each in remind),
         menu_button("teams", ratings.id),
     ]
@@ -172,13 +171,6 @@ def withheld_factors(members: Sequence[RatedMember]) -> list[str]:
 def unused(ratings: TeamRatings) -> list[Content]:
     is_unused = any(member.is_outdated for member in members_of(ratings))
     return [_("No grade includes the ratings yet.")] if is_unused else []
-
-
-def _grading_buttons(ratings: TeamRatings) -> list[Button]:
-    """Grades that follow the ratings need no further step."""
-    multiply = button(_("Adjust the team grades"), "ratinggrades", ratings.id)
-    add_column = button(_("Add as a separate grade"), "ratinggrades", ratings.id, f"column={COLUMN_POINTS}")
-    return [*([] if ratings.is_multiplied else [multiply]), *([] if ratings.column_id else [add_column])]
 
 
 def _disagrees(team: RatedTeam) -> bool:
