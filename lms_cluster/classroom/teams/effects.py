@@ -44,7 +44,8 @@ def _submit_effects(data: lms.NewSubmission, context: ApplyContext) -> Iterator[
     assignment, earlier, lateness = planned.assignment, planned.earlier, planned.lateness_to_confirm(author)
     if planned.is_after_cutoff:
         yield AFTER_CUTOFF
-    if planned.held_after:
+    # A first attempt that was sent in time is stored without a new card: its sender may have left.
+    if planned.held_after and lateness.late:
         yield Effect(_HELD_AFTER[planned.held_after])
     if earlier is not None:
         yield from replaced_attempt_effects(earlier)

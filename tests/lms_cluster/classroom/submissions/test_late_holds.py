@@ -6,7 +6,7 @@ import pytest
 
 from lms_cluster.classroom.rules_versions import NINTH_RULES_VERSION
 from protos import lms_pb2 as lms
-from tests.lms_cluster.course import START_MS, Course, at
+from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
 pytestmark = pytest.mark.slow
 
@@ -145,3 +145,13 @@ def test_a_zero_gives_no_letter_while_held_work_waits(course: Course, is_accepte
         assert course.ids("ann", lms.KIND_GRADE) == []
         release_grade(course, points=20)
     assert letter() == ("A" if is_accepted else "F")
+
+
+def test_a_first_attempt_that_the_solution_overtakes_is_stored_and_can_count_as_in_time(
+    course: Course,
+) -> None:
+    course.now_ms = DUE + 2 * MINUTE_MS
+    course.material("Elections solutions")
+    held = hand_in(course, follows_solution=True, made_ms=DUE - 1, effects_digest=0)
+    assert (held.submission.held, held.submission.sent_at) == (True, at(DUE - 1))
+    assert not course.accepted("grace", accept_sent_time={"submission_id": held.id}).item.submission.late
