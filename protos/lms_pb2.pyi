@@ -8268,7 +8268,7 @@ class CourseTotal(_message.Message):
     @_builtins.property
     def undecided(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The assignments that count, are past the student's own date, and have no grade in this total: the work is missing, held or not graded.
-        `letter` and `failed` are then empty. Only Progress.total, the total so far, keeps them unless `lacks_work`. Empty with `final_grade`.
+        `letter` and `failed` are then empty. Only Progress.total, the total so far, keeps them unless `lacks_work` or the term has ended. Empty with `final_grade`.
         """
 
     def __init__(

@@ -47,7 +47,7 @@ class UndecidedWork:
         self, total: lms.CourseTotal, student: str, results: Mapping[int, Result], *, so_far: bool
     ) -> None:
         """Adds the undecided work to the total of these results, and removes its letter. A total `so_far`
-        keeps the letter while it only waits for the grades of work that was handed in."""
+        keeps the letter until its term ends, if it only waits for grades of work that was handed in."""
         ungraded = (row for row in self._past_due if not self._has_grade(row, student, results))
         undecided = [row for row in ungraded if self._is_awaited(row, student)]
         if not undecided or total.final_grade.HasField("percent_hundredths"):
@@ -59,7 +59,7 @@ class UndecidedWork:
         if total.HasField("final_grade"):
             return
         total.undecided.extend(ids.ASSIGNMENT.id(row.number) for row in undecided)
-        if total.lacks_work or not so_far:
+        if total.lacks_work or not so_far or self._past_term:
             total.letter, total.failed = "", False
 
     def _has_grade(self, assignment: Assignment, student: str, results: Mapping[int, Result]) -> bool:

@@ -70,6 +70,16 @@ def test_ungraded_work_leaves_a_letter_only_in_the_total_so_far(course: Course) 
     assert (letters(course), progress(course, "ann")) == (("F", "A"), before)
 
 
+def test_the_final_result_of_a_past_term_has_no_letter_while_work_is_ungraded(course: Course) -> None:
+    begin(course)
+    course.submission("ann", "A2")
+    copies = [{"assignment_id": id_, "due": at(course.now_ms + DAY_MS)} for id_ in ("A1", "A2")]
+    term = {"name": "Spring", "ended_name": "Autumn", "starts": at(course.now_ms), "assignments": copies}
+    course.accepted("grace", start_term=term)
+    total = progress(course, "ann").total
+    assert (total.percent_hundredths, total.letter, total.undecided) == (9500, "", ["A2"])
+
+
 def test_an_extension_an_excuse_or_a_final_grade_decides(course: Course) -> None:
     begin(course)
     later = {"assignment_id": "A2", "student": "ann", "due": at(course.now_ms + DAY_MS)}
