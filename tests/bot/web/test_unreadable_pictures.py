@@ -101,3 +101,15 @@ async def test_new_photos_take_the_place_of_the_earlier_pdf(deadline, count, lef
     await ada.press("Hand in")
     sheet = Sheet(ada, "A1", {f"IMG_{n}.jpg": photo(10 + n) for n in range(count)}, are_photos=True)
     assert words_in((await checked(sheet))["warnings"]).partition(". ")[0].removeprefix("Text ") == left_out
+
+
+async def test_the_receipt_of_a_teammates_second_attempt_names_the_team_and_its_own_files(deadline) -> None:
+    await deadline.grace.say("/setteams A1 ada linus")
+    await deadline.grace.press("Confirm")
+    for name, numbers in (("ada", (1, 2)), ("linus", (3, 4, 5))):
+        page = await deadline.room.open(name)
+        card = text_of(await send_photos(page, *map(photo, numbers)))
+        receipt = text_of(await page.press("Hand in"))
+    assert "replaces your team's attempt 1 (photos.pdf)" in card
+    assert "Not in this attempt" not in card + receipt
+    assert all(each in receipt for each in ("attempt 2", "Ada", "Linus", "photos.pdf"))
