@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.client import HeldAfter, Submission
+from bot.client import HeldAfter, Lateness, Submission
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from bot.core.messages import Button
@@ -39,7 +39,8 @@ def details(work: Submission, reason: HeldAfter, calendar: Calendar, *, for_staf
         return [_("An instructor has turned it down: {reason}.", reason=short_reason(reason))]
     claim = _("It was sent on {when}, and would count from then.", when=calendar.absolute(work.sent_at))
     state = _question(reason) if for_staff else notice_for_student(reason)
-    return [*([claim] if work.sent_at < work.submitted_at else []), state]
+    on_arrival = Lateness(late=work.late, percent=work.late_percent, late_days=work.late_days)
+    return [*([] if work.if_accepted == on_arrival else [claim]), state]
 
 
 def _question(reason: HeldAfter) -> str:

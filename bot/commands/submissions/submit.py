@@ -247,7 +247,7 @@ async def _until_accepted(chat: Chat, assignment: Assignment, replaced: Submissi
     """What becomes of the student's earlier work while the new work is held."""
     notes = [_("Until then, attempt {attempt} counts.", attempt=replaced.attempt)] if replaced else []
     waiting = await chat.lms.get_all(Submission, assignment_id=assignment.id, sent_earlier=True)
-    if any(each.held_after and each.sent_at == each.submitted_at for each in waiting):
+    if any(each.held_after and each.if_accepted and each.if_accepted.late for each in waiting):
         notes.append(_("This replaces your work that is already waiting."))
     return notes
 

@@ -7,10 +7,11 @@ from collections.abc import Collection
 from peewee import fn
 
 from lms_cluster.classroom.context import ApplyContext, without_index
-from lms_cluster.classroom.deadlines.due_dates import DueDates
+from lms_cluster.classroom.deadlines.due_dates import DueDates, due_ms_for
 from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION
 from lms_cluster.classroom.standing.grade_versions import EARNED
 from protos import lms_pb2 as lms
+from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, ExtraAttempt
 from storage.state.models.grading import IS_HIDING, FormerRelease, GradeVersion
@@ -65,16 +66,16 @@ def reason_to_hold(
     return lms.HELD_AFTER_UNSPECIFIED
 
 
-def replace_held_work(assignment: int, students: Collection[str], newer: int) -> None:
-    """Takes the late work that these students handed in before submission `newer` off the staff's list.
-    Work that was sent earlier than it arrived stays there, because it may have been in time."""
+def replace_held_work(newer: Submission, students: Collection[str]) -> None:
+    """Takes these students' earlier held work off the staff's list, unless it was sent in time."""
+    due_ms = due_ms_for(newer.assignment, newer.student_id)
     Submission.update(sent_ms=0).where(
-        Submission.assignment == assignment,
+        Submission.assignment == newer.assignment_id,
         among(Submission.student, students),
-        without_index(Submission.number) < newer,
+        without_index(Submission.number) < newer.number,
         Submission.attempt < 0,
         Submission.held_after > 0,
-        Submission.sent_ms == Submission.submitted_ms,
+        Submission.sent_ms > last_ms(due_ms),
         Submission.arrived_ms == 0,
         ~Submission.is_declined,
     ).execute()

@@ -235,7 +235,7 @@ def submit(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
         held_after=held_after,
     )
     if held_after:
-        replace_held_work(assignment.number, [student], submission.number)
+        replace_held_work(submission, [student])
     receipt = store_content(submission, files, data.answer_places, context)
     if data.HasField("draft"):
         apply_change(data.draft, context)

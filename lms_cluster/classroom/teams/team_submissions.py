@@ -133,7 +133,7 @@ def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostR
         assignment, [(submission, student, submission.submitted_ms) for student in others]
     )
     if submission.held_after:
-        replace_held_work(assignment.number, others, submission.number)
+        replace_held_work(submission, others)
     if submission.held_after or not submission.is_held:
         events = list(zip(map(ids.SUBMISSION.id, copies), others, strict=True))
         context.notify_each(lms.EVENT_KIND_TEAM_SUBMITTED, events)

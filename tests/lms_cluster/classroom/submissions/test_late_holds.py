@@ -155,3 +155,12 @@ def test_a_first_attempt_that_the_solution_overtakes_is_stored_and_can_count_as_
     held = hand_in(course, follows_solution=True, made_ms=DUE - 1, effects_digest=0)
     assert (held.submission.held, held.submission.sent_at) == (True, at(DUE - 1))
     assert not course.accepted("grace", accept_sent_time={"submission_id": held.id}).item.submission.late
+
+
+def test_newer_held_work_replaces_the_older_unless_that_was_sent_in_time(course: Course) -> None:
+    course.now_ms = DUE + HOUR
+    held = []
+    for sent_ms in (DUE - 1, course.now_ms - 2, course.now_ms - 1):
+        work = {"assignment_id": "A1", "text": "Because.", "sent_at": at(sent_ms)}
+        held.append(course.accepted("ann", submit=work, follows_solution=True).item.id)
+    assert waiting(course) == [held[0], held[2]]
