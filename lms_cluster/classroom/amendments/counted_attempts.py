@@ -35,6 +35,8 @@ from storage.state.models.submissions import Submission
 
 Work = tuple[int, str]
 """The number of an assignment, and a username."""
+Numbers = tuple[int, ...]
+"""Of submissions."""
 
 declare_event(
     lms.EVENT_KIND_ATTEMPT_COUNTED,
@@ -53,7 +55,9 @@ declare_event(
     since=COUNTED_ATTEMPT_VERSION,
 )
 def count_attempt(data: lms.NewCountedAttempt, context: ApplyContext) -> lms.PostResponse:
-    _make_newest(_attempts_to_count(data), context)
+    _keep_only(
+        {(row.assignment_id, row.student_id): _ending_with(row) for row in _attempts_to_count(data)}, context
+    )
     number = existing_submission(data.submission_id).number
     (item,) = submissions_with_keys(Search(context.author, own=False, now_ms=context.now_ms, keys=(number,)))
     return context.accepted(item)
@@ -85,28 +89,35 @@ def _newest(attempt: Submission) -> Submission:
     return newest_submission(attempt.assignment, attempt.student_id) or attempt
 
 
-def _attempts_of(attempt: Submission) -> list[Submission]:
-    """All attempts of the same student at the same assignment, also those that are set aside."""
+def _attempts_of(assignment: int, student: str) -> list[Submission]:
+    """Also returns those that are set aside."""
     rows = Submission.select().where(
-        Submission.assignment == attempt.assignment_id,
-        Submission.student == attempt.student_id,
+        Submission.assignment == assignment,
+        Submission.student == student,
         (Submission.attempt > 0) | (Submission.set_aside_attempt > 0),
     )
     return list(rows.order_by(Submission.number))
 
 
-def _make_newest(attempts: Sequence[Submission], context: ApplyContext) -> None:
-    """Takes attempts of different students at one assignment. Raises LmsError ATTEMPT_OUTDATED."""
-    if not attempts:
+def _ending_with(attempt: Submission) -> Numbers:
+    """The attempt, after the earlier ones that are not set aside."""
+    rows = _attempts_of(attempt.assignment_id, attempt.student_id)
+    return *(row.number for row in rows if 0 < row.attempt < attempt.ordinal), attempt.number
+
+
+def _keep_only(kept: Mapping[Work, Numbers], context: ApplyContext) -> None:
+    """Sets the other attempts of these students aside. They are all at one assignment. Raises LmsError
+    ATTEMPT_OUTDATED."""
+    if not kept:
         return
-    for attempt in attempts:
-        if attempt.is_set_aside:
-            _bring_back(attempt)
-        for row in _attempts_of(attempt):
-            if row.attempt > attempt.attempt:
+    for work, numbers in kept.items():
+        for row in _attempts_of(*work):
+            if row.number in numbers and row.is_set_aside:
+                _bring_back(row)
+            elif row.number not in numbers and not row.is_set_aside:
                 _set_aside(row, context.now_ms)
-    follow_assignment(attempts[0].assignment, context)
-    events = [(ids.SUBMISSION.id(each.number), each.student_id) for each in attempts]
+    follow_assignment(Assignment.get_by_id(min(kept)[0]), context)
+    events = [(ids.SUBMISSION.id(numbers[-1]), student) for (_, student), numbers in kept.items()]
     context.notify_each(lms.EVENT_KIND_ATTEMPT_COUNTED, events)
 
 
@@ -143,32 +154,30 @@ def _has_new_scoring(assignment: Assignment, since_ms: int) -> bool:
 @effects_of("count_attempt")
 def _count_attempt_effects(data: lms.NewCountedAttempt, context: ApplyContext) -> Iterator[Effect]:
     for attempt in _attempts_to_count(data):
-        for row in _attempts_of(attempt):
+        for row in _attempts_of(attempt.assignment_id, attempt.student_id):
             if row.attempt > attempt.ordinal:
                 is_graded = any(each.released_ms for each in grades_of([row.number]))
                 reason = "SETS_ASIDE_GRADE" if is_graded else "SETS_ASIDE_ATTEMPT"
                 yield Effect(reason, student=row.student_id, attempt=row.attempt)
 
 
-def _read(keys: Sequence[Work]) -> Mapping[Work, int]:
-    """The number of each student's newest attempt."""
-    newest = {key: newest_submission(Assignment.get_by_id(key[0]), key[1]) for key in keys}
-    return {key: row.number for key, row in newest.items() if row is not None}
+def _read(keys: Sequence[Work]) -> Mapping[Work, Numbers]:
+    """The numbers of each student's attempts that are not set aside, the oldest first."""
+    return {key: tuple(row.number for row in _attempts_of(*key) if not row.is_set_aside) for key in keys}
 
 
-def _restore(earlier: Mapping[Work, int], context: ApplyContext) -> None:
-    attempts = [Submission.get_by_id(number) for number in earlier.values()]
-    require_not_withdrawn(attempts[0].assignment)
-    _make_newest(attempts, context)
+def _restore(earlier: Mapping[Work, Numbers], context: ApplyContext) -> None:
+    require_not_withdrawn(Assignment.get_by_id(min(earlier)[0]))
+    _keep_only(earlier, context)
 
 
-def _describe(earlier: Mapping[Work, int]) -> Iterator[Effect]:
-    for (assignment, student), number in earlier.items():
+def _describe(earlier: Mapping[Work, Numbers]) -> Iterator[Effect]:
+    for (assignment, student), numbers in earlier.items():
         yield Effect(
             "RESTORES_COUNTED_ATTEMPT",
             student=student,
             assignment=ids.ASSIGNMENT.id(assignment),
-            attempt=Submission.get_by_id(number).ordinal,
+            attempt=Submission.get_by_id(numbers[-1]).ordinal,
         )
 
 

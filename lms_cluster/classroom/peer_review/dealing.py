@@ -61,7 +61,7 @@ def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostRes
             assignment=pool.assignment, piece=piece, reviewer=student, dealt_ms=context.now_ms
         ).number
     for member in pool.team_of(student):
-        used = pool.newest[member].attempt
+        used = pool.attempts_used(member)
         limit = ReviewerLimit.insert(assignment=pool.assignment, student=member, attempts_max=used)
         limit.on_conflict_replace().execute()
     return context.accepted(lms.Item(id=ids.REVIEW.id(number)))
@@ -71,7 +71,7 @@ def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostRes
 def _claim_review_effects(data: lms.NewReviewClaim, context: ApplyContext) -> Iterator[Effect]:
     (pool, _), student = plan_claim(data, context), context.author.username
     if pool.can_change(student):
-        yield Effect("ENDS_OWN_ATTEMPTS", pool.newest[student].attempt)
+        yield Effect("ENDS_OWN_ATTEMPTS", pool.attempts_used(student))
     if others := [
         member for member in pool.team_of(student) if member != student and pool.can_change(member)
     ]:

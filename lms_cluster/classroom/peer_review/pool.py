@@ -114,10 +114,21 @@ class Pool:
     def _dates(self, student: str) -> DueDates:
         return self._extensions.dates(self.assignment, student)
 
+    @cached_property
+    def _last_set_aside(self) -> dict[str, int]:
+        rows = Submission.select(Submission.student, Submission.set_aside_attempt).where(
+            Submission.assignment == self.assignment.number, Submission.set_aside_attempt > 0
+        )
+        return dict(sorted(tuples(rows)))
+
+    def attempts_used(self, student: str) -> int:
+        """For a student who has handed in. An attempt that is set aside stays used."""
+        return max(self.newest[student].attempt, self._last_set_aside.get(student, 0))
+
     def can_change(self, student: str) -> bool:
         """Whether a student who has handed in can do so again, now or after a later opening."""
         dates = self._dates(student)
-        return not (dates.is_closed(self.now_ms) or 0 < dates.attempts_max <= self.newest[student].attempt)
+        return not (dates.is_closed(self.now_ms) or 0 < dates.attempts_max <= self.attempts_used(student))
 
     def is_before_due(self, student: str) -> bool:
         return not has_passed_ms(self._extensions.due_ms(self.assignment, student), self.now_ms)

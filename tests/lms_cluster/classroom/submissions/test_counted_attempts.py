@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.peer_review.essay import Essay
 from tests.lms_cluster.course import START_MS, Course, at
 
 pytestmark = pytest.mark.slow
@@ -136,3 +137,24 @@ def test_an_earlier_attempt_at_a_quiz_counts_and_the_next_one_has_a_new_number(c
     assert (score(course), course.one("ann", lms.KIND_QUIZ, "A1").quiz.attempt) == (200, 3)
     answer(3, 1)
     assert score(course) == 0
+
+
+def test_an_undo_brings_back_every_attempt_that_was_set_aside_with_it(course: Course) -> None:
+    two_attempts(course)
+    course.submission("ann", "A1")
+    count(course, "S2")
+    course.grade("S2", 20)
+    course.release("A1")
+    count(course, "S3")
+    assert score(course) == 1000
+    course.accepted("grace", undo=undo(count(course, "S1")))
+    assert (score(course), course.ids("ann", lms.KIND_SUBMISSION)) == (1000, ["S1", "S2", "S3"])
+
+
+def test_a_reviewer_whose_last_attempt_is_set_aside_can_send_their_review(course: Course) -> None:
+    essay = Essay(course, "ann bob")
+    course.submission("ann", "A1")
+    review = essay.claim("ann")
+    count(course, "S1")
+    assert not essay.can_hand_in("ann")
+    course.accepted("ann", write_review={"id": review, "earned": 1500, "feedback": "Clear."})
