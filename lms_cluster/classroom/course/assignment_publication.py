@@ -20,6 +20,7 @@ from lms_cluster.classroom.questions.resumed_answers import resume_answers
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.quizzes.outages import note_uptime
 from lms_cluster.classroom.quizzes.timed_attempts import resume_attempts
+from lms_cluster.classroom.rules_versions import RELEASED_ZEROS_VERSION
 from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.times import DAY_MS, utc
@@ -30,6 +31,7 @@ from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 from storage.state.models.attempts import Attempt
 from storage.state.models.grading import GradeVersion
+from storage.state.models.quizzes import Quiz
 from storage.state.models.schedule import clear_publication_time
 from storage.state.models.submissions import Submission
 from storage.state.sets import values
@@ -63,6 +65,9 @@ def show_assignment(assignment: Assignment, how: Showing, context: ApplyContext)
     assignment.save()
     id_ = ids.ASSIGNMENT.id(assignment.number)
     clear_publication_time(id_)
+    if context.version >= RELEASED_ZEROS_VERSION:
+        # Nobody has skipped a quiz that closed while it was hidden.
+        Quiz.update(zeros_given_ms=context.now_ms).where(Quiz.assignment == assignment.number).execute()
     resume_answers(id_, context)
     resume_attempts(assignment, since_ms, context)
     if is_open and how.notifies:

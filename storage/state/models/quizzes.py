@@ -25,7 +25,7 @@ class Quiz(BaseModel):
     was_open_unnoted = since(11, BooleanField(default=False))
     """Students may have seen its first question, for a text, while the nodes could store no OpenQuestion."""
     zeros_given_ms = since(15, PastTimeField(default=0))
-    """When the cluster last gave the zeros of its close, or when the upgrade to rules 16 took place."""
+    """When it last gave zeros, was published, or came under rules 16. An earlier close gives none."""
 
     class Meta:
         since = 7

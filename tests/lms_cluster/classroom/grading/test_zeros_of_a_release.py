@@ -196,3 +196,20 @@ def test_some_quizzes_give_no_zeros_by_themselves(course: Course, kind: str) -> 
     tick(course)
     assert (zeros(course), scheduled(course)) == ([], [])
     assert offered(course) == (0 if kind == "practice" else 2)
+
+
+def test_a_quiz_that_was_withdrawn_at_its_close_gives_no_zeros_when_it_is_restored(course: Course) -> None:
+    course.accepted("grace", create_assignment=quiz(LEADER))
+    withdrawal = course.accepted("grace", withdraw_assignment={"assignment_id": "A1"})
+    course.now_ms = CLOSES + HOUR
+    course.accepted("grace", undo={"undo_ids": [withdrawal.report.undo_id]})
+    tick(course)
+    assert (zeros(course), scheduled(course)) == ([], [])
+
+
+def test_a_forgotten_teammate_gets_the_work_instead_of_the_zero(course: Course) -> None:
+    overdue_work(course)
+    course.grade(course.submission("bob", "A1"), 15)
+    course.release("A1")
+    course.accepted("grace", set_teams={"assignment_id": "A1", "teams": [{"members": ["ann", "bob"]}]})
+    assert zeros(course) == []
