@@ -108,14 +108,13 @@ class Plan:
                     self.drafts.kept.append(grade.student)
 
     def _fill_column(self, maximum: int) -> None:
+        """A student without teammates is excused."""
         excused = exempt_from(self.settings.assignment)
         for student in self._students:
-            if student in excused:
+            if student in excused or student not in self._percents:
                 self.drafts.give(student, 0, excused=True)
-            elif student in self._percents:
-                self.drafts.give(student, self.settings.points(maximum, self._percents[student]))
             else:
-                self.drafts.remove(student)
+                self.drafts.give(student, self.settings.points(maximum, self._percents[student]))
 
     def write(self, target: Assignment, grader: str, context: ApplyContext) -> set[int]:
         """Returns the numbers of the submissions whose grade has changed."""

@@ -256,3 +256,12 @@ def test_multiplied_grades_of_an_earlier_release_follow_the_next_rating(course: 
     ratings.rate(course, ann=(3, 3, 3), bob=(3, 3, 3))
     run_leader(course)
     assert points(course) == {"ann": 85.6, "bob": 95, "cem": 69.6}
+
+
+def test_a_student_without_teammates_is_excused_from_the_column_for_ratings(course: Course) -> None:
+    """Without any grade there, they would never get a letter."""
+    ratings.begin(course, ratings.THREE)
+    ratings.multiply(course, column_points=10, title="Teamwork")
+    assert points(course, "A2") == {"ann": 10, "bob": 10, "cem": 10, "dora": None, "eve": None}
+    ratings.set_teams(course, ratings.THREE, ("dora", "eve"))
+    assert set(points(course, "A2").values()) == {10}

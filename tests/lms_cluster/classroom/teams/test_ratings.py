@@ -225,7 +225,7 @@ def test_a_column_is_made_once_and_leaves_the_teams_grade_alone(rated: Course) -
     multiply(rated, column_points=10, title="Teamwork")
     rate(rated, ann=(3, 3, 3))
     assert multiply(rated, column_points=10, title="Teamarbeit").changed == 0
-    assert (points(rated), points(rated, "A2")) == ([80] * 3, [10, 10, 7.3])
+    assert (points(rated), points(rated, "A2")[:3]) == ([80] * 3, [10, 10, 7.3])
     rated.release("A2")
     assert rated.refused("ann", rate_team=rating((1,))).reason == "RATINGS_CLOSED"
 
