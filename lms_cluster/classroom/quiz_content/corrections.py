@@ -5,9 +5,6 @@ An editor lets people overwrite a question in its place, and files have no ids, 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from fractions import Fraction
-
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -25,7 +22,7 @@ def is_correction(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
     options = [*zip(seen.choices, new.choices, strict=True), *zip(seen.items, new.items, strict=True)]
     if _shares_right_answer(seen, new):
         has_same_options = all(_differs_by_typos(*pair, only_slips=False) for pair in options)
-        return has_same_options and _is_reworded(seen, new)
+        return has_same_options and _is_clarified(seen.text, new.text)
     has_same_pictures = [each.sha256 for each in seen.pictures] == [each.sha256 for each in new.pictures]
     texts = [(seen.text, new.text), *options]
     return has_same_pictures and all(_differs_by_typos(*pair, only_slips=True) for pair in texts)
@@ -43,25 +40,14 @@ def _shares_right_answer(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
     return is_right_number(new, seen.number) or is_right_number(seen, new.number)
 
 
-def _is_reworded(seen: lms.QuizQuestion, new: lms.QuizQuestion) -> bool:
-    """Whether one text has enough of the other's words. The less the key says about a question, the more."""
-    if _differs_by_typos(seen.text, new.text, only_slips=False):
+def _is_clarified(before: str, after: str) -> bool:
+    """Whether words were only added or only removed, apart from typos. Another word or number in the place
+    of one can ask something else, also if the right answer is the same."""
+    if _differs_by_typos(before, after, only_slips=False):
         return True
-    if not has_right_answer(seen):
-        needed = Fraction(1)
-    elif len(seen.choices) == 2 and all(len(_words(each)) == 1 for each in seen.choices):
-        needed = Fraction(2, 3)  # as with true and false
-    else:
-        needed = Fraction(1, 2)
-    before, after = _words(seen.text), _words(new.text)
-    return max(_share_found(before, after), _share_found(after, before)) >= needed
-
-
-def _share_found(words: Sequence[str], others: Sequence[str]) -> Fraction:
-    """Returns the share of `words`, by their letters, that `others` has too, apart from typos."""
-    known = {spelling for word in others for spelling in _spellings(word)}
-    found = sum(len(word) for word in words if not known.isdisjoint(_spellings(word)))
-    return Fraction(found, sum(map(len, words)) or 1)
+    shorter, longer = sorted((_words(before), _words(after)), key=len)
+    remaining = map(_spellings, longer)
+    return all(any(not word.isdisjoint(other) for other in remaining) for word in map(_spellings, shorter))
 
 
 def _differs_by_typos(before: str, after: str, *, only_slips: bool) -> bool:

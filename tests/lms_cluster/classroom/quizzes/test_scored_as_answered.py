@@ -57,6 +57,9 @@ def hundredths(course: Course, student: str = "ann", submission: str = "S1") -> 
         ("What is 2 + 3?\n- 4\n* 5", "What is 2 + 3?\n- 6\n* 5"),
         ("The sky is blue.\n* True\n- False", "The earth is round.\n* True\n- False"),
         (ESSAY, ESSAY.replace("French", "Russian")),
+        ("What is 2 + 4?\n= 5", "What is 2 + 3?\n= 5"),
+        ("Does TCP guarantee the order?\n* yes\n- no", "Does QUIC guarantee the order?\n* yes\n- no"),
+        ("Mass causes gravity.\n* True\n- False", "Gravity causes mass.\n* True\n- False"),
     ],
 )
 def test_an_answered_question_cannot_be_replaced(course: Course, before: str, after: str) -> None:
