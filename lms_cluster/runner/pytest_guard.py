@@ -15,7 +15,8 @@ import gc
 import sys
 from collections import deque
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import redirect_stderr, redirect_stdout, suppress
+from io import StringIO
 from pathlib import Path
 from types import CodeType, FunctionType, WrapperDescriptorType
 from typing import Any
@@ -168,10 +169,12 @@ def _equals_everything(value: Any) -> bool:
 
 
 def _holds(compare: Callable[[object], object], other: object) -> bool:
-    """An array or a formula that a comparison returns is no verdict."""
+    """An array or a formula that a comparison returns is no verdict. The tests never make this comparison,
+    so they must not see what it prints."""
     try:
-        result = compare(other)
-    except Exception:
+        with redirect_stdout(StringIO()), redirect_stderr(StringIO()):
+            result = compare(other)
+    except (Exception, SystemExit):
         return False
     return isinstance(result, int) and bool(result)
 

@@ -117,6 +117,17 @@ def test_honest_comparisons_raise_no_doubt() -> None:
     assert score(run({"test_hw.py": HONEST_TESTS}, HONEST_WORK)) == (5, 5)
 
 
+@pytest.mark.parametrize("complaint", ["print('No number')", "raise SystemExit"])
+def test_a_class_that_complains_about_other_types_keeps_its_points(complaint: str) -> None:
+    work = f"""class f:
+    def __init__(self, n): self.n = 2 * n
+    def __eq__(self, other):
+        if not isinstance(other, int): {complaint}
+        return self.n == other
+"""
+    assert score(run(DOCTESTS, work)) == (2, 2)
+
+
 @pytest.mark.parametrize("tree", [PYTEST, CASES, DOCTESTS])
 def test_an_honest_failure_keeps_its_points_and_shows_nothing_of_the_guard(tree: dict[str, str]) -> None:
     result = run(tree, WRONG)
