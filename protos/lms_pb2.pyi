@@ -11029,7 +11029,7 @@ class Piece(_message.Message):
     total: _builtins.int
     """The points of the whole with the saved parts and this one. With `part`, the fields `earned`, `adjustment` and `own_feedback` are the part's."""
     alone: _builtins.bool
-    """The default of NewPieceGrade.alone. It is set if this member's points alone differ from the team's, and no comment has changed."""
+    """The default of NewPieceGrade.alone. It is set if this member's points differ from the team's usual ones, and no comment has changed."""
     unsaved: _builtins.bool
     """There are changes that NewClaim.discard would drop."""
     outdated: _builtins.bool

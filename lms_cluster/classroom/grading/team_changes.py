@@ -7,6 +7,7 @@ and not the result: with 8 and 6 points, a comment of −1 that is removed gives
 from __future__ import annotations
 
 from collections.abc import Mapping
+from statistics import multimode
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.open_piece import OpenPiece, grades_of_team
@@ -52,11 +53,14 @@ def _equal_to(named: StoredGrade, grades: Mapping[int, StoredGrade]) -> dict[int
 
 
 def is_alone_by_default(piece: OpenPiece) -> bool:
-    """Typed points for the one member who differs from the rest of the team are about that difference.
-    A changed comment is about the team's work."""
+    """Typed points for a member who differs from the team are about that difference. A changed comment is
+    about the team's work."""
+    if piece.grade is None or not piece.teammates or piece.to_save().marks != piece.saved.marks:
+        return False
     of_others = {each.earned for each in piece.teammates}
-    is_singled_out = piece.grade is not None and len(of_others) == 1 and piece.grade.earned not in of_others
-    return is_singled_out and piece.to_save().marks == piece.saved.marks
+    is_singled_out = len(of_others) == 1 and piece.grade.earned not in of_others
+    before_ratings = [each.before_ratings for each in (piece.grade, *piece.teammates)]
+    return is_singled_out or multimode(before_ratings) != [piece.grade.before_ratings]
 
 
 def changes_of_teammates(

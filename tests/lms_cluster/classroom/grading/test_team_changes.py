@@ -80,6 +80,15 @@ def test_points_for_the_one_member_who_differs_are_for_that_member(course: Cours
     assert points(course) == [19, 20, 20, 20]
 
 
+@pytest.mark.parametrize("before", [(0, 0, 17, 17), (5, 15, 17, 17)])
+def test_points_for_a_member_who_differs_like_another_raise_nobody_else(
+    course: Course, before: tuple[int, ...]
+) -> None:
+    give(course, *before)
+    save(course, "tom", edit(course, "tom", "S6"), grade={"points": 17})
+    assert points(course) == [17, *before[1:]]
+
+
 def test_words_for_one_member_reach_no_other(course: Course) -> None:
     edit(course, "tom", "S7", own_feedback="You were ill.")
     save(course, "tom", edit(course, "tom", "S7", mark=note("Absent.", clarity=200)), alone=True)

@@ -159,8 +159,9 @@ class Run:
         for id_ in piece.submission_ids:
             self.model.works[id_].has_own_total |= piece.earned != sum(part.earned for part in piece.parts)
         teammates = [self.model.works[id_] for id_ in piece.submission_ids[1:]]
-        of_others = {each.newest.points for each in teammates if each.newest}
-        is_alone = len(of_others) == 1 and old.points not in of_others and new.notes == old.notes
+        points = [old.points, *(each.newest.points for each in teammates if each.newest)]
+        has_rival = any(points.count(each) >= points.count(old.points) for each in {*points} - {old.points})
+        is_alone = has_rival and new.notes == old.notes
         assert piece.alone == is_alone
         for each in [work] if is_alone else [work, *teammates]:
             assert each.newest
