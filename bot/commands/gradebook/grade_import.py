@@ -53,7 +53,12 @@ from bot.content.tables.grade_files import (
 )
 from bot.content.tables.gradebook import Gradebook, empty_gradebook, with_grades
 from bot.content.tables.late_scores import Deduct, late_scores, to_deduct
-from bot.content.tables.later_grades import overwriting, replaces_later_grade
+from bot.content.tables.later_grades import (
+    as_first_grade,
+    may_replace_missing_work,
+    overwriting,
+    replaces_later_grade,
+)
 from bot.content.tables.student_rows import users_in_rows
 from bot.content.tables.team_rows import changes_for_teammates
 from bot.core import phrases
@@ -366,7 +371,12 @@ async def _without_later_grades(
         return [*map(overwriting, changes)], []
     imported, conflicts = list[Change](), list[Change]()
     for each in changes:
-        (conflicts if await replaces_later_grade(chat.lms, each, user.name) else imported).append(each)
+        if not await replaces_later_grade(chat.lms, each, user.name):
+            imported.append(each)
+        elif may_replace_missing_work(each):
+            imported.append(as_first_grade(each))
+        else:
+            conflicts.append(each)
     return imported, conflicts
 
 

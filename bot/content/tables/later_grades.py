@@ -40,6 +40,17 @@ def _has_value(found: FoundGrade, version: CellVersion) -> bool:
     return found.earned == version.value or found.score_hundredths == version.value - version.deducted
 
 
+def may_replace_missing_work(change: Change) -> bool:
+    """Whether the later grade can be a zero for missing work, as from a release. Only the nodes know."""
+    before, is_edited = change.before, change.found.since_export is SinceExport.BOTH_CHANGED
+    return is_edited and before is not None and before.recorded and not (before.earned or before.excused)
+
+
+def as_first_grade(change: Change) -> Change:
+    """The nodes let such a row replace a zero for missing work, and report a conflict with another grade."""
+    return replace(change, chosen=replace(change.chosen, version=0))
+
+
 def overwriting(change: Change) -> Change:
     """Lets a row with an older version replace the present grade."""
     if change.before is None or change.found.version is None:

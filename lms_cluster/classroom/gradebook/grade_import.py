@@ -44,8 +44,9 @@ from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
 from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
+from storage.state.models.grading import MissingWorkZero
 from storage.state.models.submissions import Submission
-from storage.state.sets import among, grouped, next_number
+from storage.state.sets import among, grouped, next_number, values
 
 VIOLATIONS_MAX = 20
 
@@ -221,6 +222,8 @@ class _Check:
             raise _InvalidRow("", "LATER_ATTEMPT_EXISTS", submission=old, newest=new)
         version, feedback = 0 if newest is None else newest.version, grade.feedback
         keeps_points, has_conflict = newest in with_same_points, grade.version != version
+        if has_conflict and not grade.version and self._merges:
+            has_conflict = submission.number not in self._missing_work_zeros
         if has_conflict and newest and exported and not is_outdone and self._merges:
             # Only what the row has changed since the export counts.
             if exported in with_same_points:
@@ -290,6 +293,12 @@ class _Check:
         if newest is not None and newest.version == grade.version:
             return newest
         return self._earlier_grades.get((attempt.number, grade.version))
+
+    @cached_property
+    def _missing_work_zeros(self) -> set[int]:
+        """The numbers of their submissions. Such a zero only says that there was no grade, so a row wins."""
+        zeros = MissingWorkZero.select(MissingWorkZero.submission)
+        return set(values(zeros.where(among(MissingWorkZero.submission, self._grades))))
 
     @cached_property
     def _outdone(self) -> set[int]:

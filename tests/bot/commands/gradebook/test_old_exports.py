@@ -144,6 +144,21 @@ async def test_a_first_grade_given_since_stays(grace: Chat, chat: Chats, form: s
     assert (await points(grace))["edsger"] == 14
 
 
+@pytest.mark.parametrize("form", ["csv", "download"])
+@pytest.mark.parametrize(("is_typed", "expected"), [(False, 13), (True, 0)])
+async def test_points_replace_the_zero_of_a_later_release_but_no_typed_one(
+    grace: Chat, chat: Chats, clock: Clock, form: str, is_typed: bool, expected: int
+) -> None:
+    edited, alan = saved(await exported(grace, form), edsger="13"), await chat("alan")
+    if is_typed:  # before the due date, so that it is no zero for missing work
+        await grace.lms.put_grade("for-edsger", "A1 edsger", 0, "", 0)
+    clock.pass_by(timedelta(days=2))
+    await grace.lms.release("release-clocks", "A1")
+    assert (await points(grace))["edsger"] == 0
+    await send(alan, edited)
+    assert (await points(grace))["edsger"] == expected
+
+
 @pytest.mark.parametrize(
     ("given", "expected"),
     [
