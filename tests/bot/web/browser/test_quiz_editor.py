@@ -101,20 +101,20 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     await grace.check_screen("editor-phone")
     await editor.press("Continue", "1 / 2 → 2 / 2")
 
-    await other.say("/changequiz Sums\nTwo and two?\n* five\n- four\n\nOne plus one?\n= 2")
+    await other.say("/changequiz Sums\nTwo and two?\n* five\n- four\n\nWhat is one and one?\n= 2")
     await other.press("Confirm")
     await editor.press("Save the changes", "both changes can stay")
-    await expect(editor.place).to_contain_text("One plus one?")
+    await expect(editor.place).to_contain_text("What is one and one?")
     await grace.check_screen("editor-colleague")
     await editor.press("Keep my edits")
-    await other.say("/changequiz Sums\nTwo adn two?\n* five\n- four\n\nOne plus one?\n= 2")
+    await other.say("/changequiz Sums\nTwo adn two?\n* five\n- four\n\nWhat is one and one?\n= 2")
     await other.press("Confirm")
     await editor.press("Continue", "your edits would replace theirs")
     await editor.press("Keep my edits")
     await editor.press("Continue", "1 / 2 → 2 / 2")
     await editor.press("Save the changes", "Statistics")
     stored = (await other.act("quiz_to_edit", {"assignment": "A1"}))["result"]["quiz"]["questions"]
-    assert [each["text"] for each in stored] == ["Two and two?", "One plus one?"]
+    assert [each["text"] for each in stored] == ["Two and two?", "What is one and one?"]
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
 
 
