@@ -57,8 +57,9 @@ class Scene:
         self.course.now_ms += hours * HOUR_MS
 
     def assignment(self, **fields: Any) -> lms.Item:
-        """It has 20 points, and is due in a day."""
+        """It has 20 points, is due in a day, and does not count unless it names a group."""
         new = {"title": "Essay", "instructions": "Why odd?", "points": 20, "due": self.hour(24), **fields}
+        new.setdefault("uncounted", "group" not in fields)
         return self.send(create_assignment=new).item
 
     def late_work(self, student: str) -> str:

@@ -132,6 +132,14 @@ def hidden_grades(scene: Scene) -> Write:
     return scene.by_staff(hide_grades={"assignment_id": id_, "students": scene.pick([], ["bob"])})
 
 
+@case("count_attempt")
+def earlier_attempt(scene: Scene) -> Write:
+    id_, work = _graded(scene)
+    student = scene.pick("ann", "cid", "dan")
+    scene.course.submission(student, id_)
+    return Write("grace", {"count_attempt": {"submission_id": work[student]}})
+
+
 @case("set_final_grade")
 def final_grade(scene: Scene) -> Write:
     group = {"name": "All", "weight": 100, "assignment_ids": [scene.assignment().id]}
