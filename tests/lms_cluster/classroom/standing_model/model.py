@@ -217,14 +217,16 @@ class Standing:
     # --- the course total ---
 
     def _withholds_letter(self, title: str, drafts: bool) -> bool:
-        """Staff wait for every grade. The student's total so far only waits for work."""
-        task = self.term.tasks[title]
-        if self.counting(title, drafts) or task.withdrawn or task.practice:
+        """Staff wait for every grade. The student's total only waits for work, until its term ends."""
+        task, counting = self.term.tasks[title], self.counting(title, drafts)
+        if task.withdrawn or task.practice:
             return False
         if not minutes_after(self.now, self.due[title]):
             return False
         if any(each.attempt for each in self.term.attempts(self.student, title)):
-            return drafts
+            return not counting and (drafts or bool(self.term.number))
+        if counting:
+            return self.score(counting, drafts) == 0 and self.has_held_work(title)
         return self.lacks_work(title) or self.has_held_work(title)
 
     def total(self, drafts: bool) -> int | None:
