@@ -138,14 +138,7 @@ def _with_result(exam: Assignment) -> set[str]:
 
 def held_work(assignments: Collection[int]) -> Pairs:
     """The work that waits for staff to accept it or turn it down. It is also that of the sender's team."""
-    is_held = (
-        among(Submission.assignment, assignments)
-        & (Submission.attempt < 0)
-        & (Submission.sent_ms > 0)
-        & (Submission.arrived_ms == 0)
-        & ~Submission.is_declined
-        & (Submission.set_aside_attempt == 0)
-    )
+    is_held = among(Submission.assignment, assignments) & Submission.awaits_acceptance()
     if not (held := set(tuples(Submission.select(Submission.assignment, Submission.student).where(is_held)))):
         return held
     rows = TeamMember.select(TeamMember.team, Team.assignment, TeamMember.student).join(Team)

@@ -698,9 +698,7 @@ def students_with_held_work(numbers: Sequence[int]) -> tuple[str, ...]:
         Submission.select().where(
             of_assignment,
             Submission.student.in_(Submission.select(Submission.student).where(named)),
-            (Submission.attempt < 0) & (Submission.sent_ms > 0) & (Submission.arrived_ms == 0),
-            ~Submission.is_declined,
-            Submission.set_aside_attempt == 0,
+            Submission.awaits_acceptance(),
         )
     )
     if held and not held[0].assignment.best_attempt:

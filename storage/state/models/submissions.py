@@ -90,6 +90,12 @@ class Submission(BaseModel):
         """The condition for rows that are not `is_recorded`."""
         return (cls.attempt > 0) | (cls.submitted_ms > 0)
 
+    @classmethod
+    def awaits_acceptance(cls) -> Expression:
+        """The condition for held work that staff have neither accepted nor turned down."""
+        is_held = (cls.attempt < 0) & (cls.sent_ms > 0) & (cls.set_aside_attempt == 0)
+        return is_held & (cls.arrived_ms == 0) & ~cls.is_declined
+
     class Meta:
         personal = Owned("student", Fate.EMPTIED)
 
