@@ -260,6 +260,7 @@ IN_GAPS = {"does not change", "equally fast"}
 """Choices for a gap in an English sentence of the materials."""
 IN_FILES = {
     "(read only)",
+    "Current Points at export",
     '<meta charset="utf-8">\n',
     "ID number",
     "Email address",

@@ -351,6 +351,7 @@ async def check_sheet(
         *reasons_shown,
         *([_("Scores are rounded to two decimals.")] if found.has_rounded else []),
         *_warnings(changed, book, sum(map(is_of_other, changed))),
+        *([_("These grades are imported:")] if reasons_shown else []),
         Listing([_change_row(chat, change, outcome, book) for change, outcome in shown[:CHANGES_SHOWN]]),
         *phrases.and_more(len(shown) - CHANGES_SHOWN),
         *left_out,
