@@ -98,11 +98,17 @@ class Change:
     """The row comes from a zero for missing work that has ended since the export."""
 
     def skip_reason(self, submission: str) -> Problem | None:
-        """The reason to skip the row: its zero has ended, or the student has a newer attempt than
-        `submission`."""
+        """The reason to skip the row: its zero has ended, its grade was removed, or the student has a newer
+        attempt than `submission`."""
         if self.is_for_ended_zero:
             reason = _(
                 "the 0 points of {student} were for missing work and have ended: to grade, use /grade",
+                student=self.found.student,
+            )
+            return Problem(self.found.line, reason)
+        if self.found.version and self.before is None and submission == self.newest != "":
+            reason = _(
+                "the grade of {student} was removed after the export: to grade, use /grade",
                 student=self.found.student,
             )
             return Problem(self.found.line, reason)

@@ -5,11 +5,12 @@ from __future__ import annotations
 import csv
 import io
 from datetime import timedelta
+from uuid import uuid4
 
 import pytest
 from openpyxl import load_workbook
 
-from bot.client import Grade, NewName, team_change
+from bot.client import Grade, NewName, NewReviewClaim, team_change
 from bot.commands.grading.rubric_input import Marks
 from bot.content.tables.exported_scores import COLUMN
 from bot.core.bad_values import BadValue
@@ -82,6 +83,28 @@ async def test_a_cell_that_nobody_has_edited_changes_nothing(grace: Chat, chat: 
     await regrade_ada(chat)
     await send(grace, saved(rows, linus="12.5"))
     assert await points(grace) == {"ada": 16, "linus": 12.5}
+
+
+@pytest.mark.parametrize("form", WITH_AGE)
+@pytest.mark.parametrize("is_graded_since", [False, True])
+async def test_a_median_that_was_removed_after_the_export_does_not_return(
+    chat: Chats, clock: Clock, form: str, is_graded_since: bool
+) -> None:
+    grace, ada, linus = await chat("grace"), await chat("ada"), await chat("linus")
+    await grace.run("newassignment", title="Clocks", points=20, due=clock() + timedelta(days=1), reviews=1)
+    for student in ada, linus:
+        await student.run("submit", assignment="A1", text="Ticks.")
+    clock.pass_by(timedelta(days=2))
+    for reviewer in linus, ada:
+        dealt = await reviewer.lms.post(uuid4().hex, NewReviewClaim(assignment_id="A1"))
+        await reviewer.lms.write_review(uuid4().hex, dealt.item, [("", 400)], "Weak.")
+    await grace.run("reviewgrades", assignment="A1", kind="median")
+    rows = await exported(grace, form)
+    await grace.run("hidereview", review="B1")
+    if is_graded_since:
+        await (await chat("alan")).run("grade", submission="S1", points=Marks(1600))
+    await send(grace, saved(rows, linus="12"))
+    assert await points(grace) == {"linus": 12} | ({"ada": 16} if is_graded_since else {})
 
 
 @pytest.mark.parametrize("form", WITH_AGE)
