@@ -14,7 +14,7 @@ from bot.commands.places.views import PlaceRequest
 from bot.core.messages import Button, Frontend
 from tests.main_buttons.checks import number
 from tests.main_buttons.model import Grade, Group, Model, View, Work
-from tests.main_buttons.people import STEPS_MAX, Campus, Person, buttons, main_button
+from tests.main_buttons.people import STEPS_MAX, Campus, Person, Stuck, buttons, main_button
 from tests.main_buttons.situations import Change
 
 FIRST_DAY = datetime(2026, 9, 7, tzinfo=UTC)
@@ -97,6 +97,8 @@ class Course:
         found = await self.teacher.client.get_all(
             Submission, assignment_id=await self.id_of(work), student=student, **filters
         )
+        if not found:
+            raise Stuck(f"{work.title} has no submission by {student} with {filters}")
         return max(found, key=lambda each: each.attempt).id
 
     def shuffled_students(self) -> list[str]:
