@@ -11,7 +11,6 @@ import pytest
 import pytest_asyncio
 
 from bot.client import NewAnnouncement
-from tests.bot.commands.conftest import Clock
 from tests.bot.terminal import TerminalProcess
 from tests.bot.test_pipe import Pipe
 from tests.bot.web.room import handed_in
@@ -261,26 +260,6 @@ async def test_a_persons_essay_can_have_several_messages(
         terminal.type(":reply And to last.\r")
         await terminal.shows("Remove “And to last.”")
     assert "Who leads?" not in terminal.written
-
-
-async def test_a_person_is_told_of_work_that_came_after_its_solution(tmp_path: Path) -> None:
-    clock = Clock()
-    clock.pass_by(datetime.now(UTC) - clock())
-    (tmp_path / "essay.md").write_text("Three of five.")
-    async with seated(clock) as classroom:
-        pipe = Pipe(classroom, tmp_path / "piped")
-        await pipe.console(f"{GRACE}/newassignment Essay 9 +1d Go.\nyes\n")
-        clock.pass_by(timedelta(days=3))
-        graded = await pipe.console(
-            f':as grace\n:file {tmp_path}/essay.md /upload "Essay: solutions" notify=no\n'
-            f"{ADA}/submit A1 Three.\n:press Hand in\n:as grace\n/grade S1 9\n"
-        )
-        assert "Published Essay: solutions" in graded.replies
-        async with Desk(classroom.address, tmp_path / "state").terminal(columns=200) as terminal:
-            await log_in(terminal, "grace")
-            terminal.type("/release S1\r")
-            await terminal.shows("may have come after its solution")
-        assert "Released the grade" in (await pipe.console(":as grace\n/release S1\n")).replies
 
 
 async def test_a_hand_in_takes_a_file_as_it_is_on_the_disk_or_else_as_it_was_attached(

@@ -89,7 +89,8 @@ def _work(course: Course) -> None:
     course.accepted("grace", grant_extension={"assignment_id": "A1", "student": HER, "due": later})
     course.accepted("grace", set_course_rules={"late_days": {"days": 3}})
     course.accepted("grace", grant_late_days={"student": HER, "days": 1})
-    course.accepted("grace", set_grade_weights={"groups": [{"name": "All", "weight": 100}]})
+    group = {"name": "All", "weight": 100, "assignment_ids": ["A1"]}
+    course.accepted("grace", set_grade_weights={"groups": [group]})
     course.accepted("grace", set_final_grade={"student": HER, "grade": {"letter": "I", "reason": "Ill."}})
     course.accepted("", remind_of_due={"assignment_id": "A1", "student": HER})
     tests = {
