@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, TypedDict
 
 from bot.arguments.total_groups import DOES_NOT_COUNT, find_group, likely_group, open_groups
 from bot.chat import Chat
@@ -48,16 +48,21 @@ async def choices_with_none(chat: Chat, values: object = None) -> list[Choice]:
     return [*await group_choices(chat), Choice(NONE, str(DOES_NOT_COUNT), is_extra=True)]
 
 
+class _NewWork(TypedDict):
+    title: str | None
+    group: str | None
+
+
 def arg(propose: Propose, choices: Choices = choices_with_none) -> Callable[[Calendar], Arg]:
     """The option for new work. Its field begins with the proposal, and a course without groups has none."""
 
-    async def known(chat: Chat, values: Any) -> str | None:
+    async def known(chat: Chat, values: object) -> str | None:
         return await propose(chat, values) or None
 
-    async def question(chat: Chat, values: Any) -> PartQuestion | None:
+    async def question(chat: Chat, values: _NewWork) -> PartQuestion | None:
         if values["group"] or await propose(chat, values) is not None:
             return None
-        return PartQuestion(which_group(values["title"]), str, whole=True)
+        return PartQuestion(which_group(values["title"] or ""), str, whole=True)
 
     hint = N_("Empty: the group that fits its title.")
     return GROUP.arg(SkippableChoice, choices=choices, known=known, parts=question, hint=hint)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial
 from typing import TypedDict
@@ -240,7 +240,7 @@ def _group_row(group: GradeGroup) -> Row:
 class WeightsArgs(Prepared):
     groups: str | None
     rules: str | None
-    others: Mapping[str, str] | None
+    others: dict[str, str] | None
 
 
 async def preview_weights(chat: Chat, values: WeightsArgs) -> Card | None:
