@@ -108,13 +108,3 @@ async def test_a_list_of_one_section_counts_and_releases_only_its_drafts(chat: C
     assert "Not released yet\n• Lab · 1 draft grade\n" in reply.text.plain
     assert reply.buttons[-1][-1].label.startswith("Release 1 grade")
     assert reply.buttons[-1][-1].data == "release:section=B:A1"
-
-
-async def test_the_gradebook_of_one_section_names_only_its_missing_work(chat: Chats, clock: Clock) -> None:
-    grace = await chat("grace")
-    await grace.run("newassignment", title="Lab", points=10, due=clock() + timedelta(hours=1))
-    await grace.run("sections", section="B", add=["linus"])
-    await (await chat("linus")).lms.submit("the-work-of-linus", "A1", "Done.", ())
-    clock.pass_by(timedelta(hours=2))
-    assert "too high" in (await grace.run("gradebook")).text.plain
-    assert "too high" not in (await grace.run("gradebook", section="B")).text.plain
