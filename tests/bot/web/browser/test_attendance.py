@@ -89,7 +89,7 @@ async def test_a_register_is_added_ticked_for_an_earlier_day_and_graded_by_butto
     await expect(grace.task).not_to_contain_text("K2")
     await grace.press("Continue", "Attendance: Labs")
     await grace.screenshot("attendance-registers")
-    await grace.press("Confirm", "The attendance in the gradebook is up to date.")
+    await grace.press("Confirm", "The grades follow the attendance from now on.")
     await grace.choose("Attendance settings")
     await page.get_by_role("radio", name="Labs").check()
     await grace.task.locator("form button.primary").first.click()
