@@ -97,6 +97,8 @@ class FoundGrade:
     rubric: tuple[RubricScore, ...] = ()
     """As in ImportedGrade."""
     since_export: SinceExport = field(default=SinceExport.UNKNOWN, compare=False)
+    was_exported_score: bool = field(default=False, compare=False)
+    """The cell had points when Homeroom exported it, so it is a score after the late penalty."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -206,7 +208,11 @@ class GradeReader:
             self.wrong(grade.line, "", problem)
             return False
         self._lines[place] = grade.line
-        self.found.append(replace(grade, since_export=self._since_export(grade)))
+        exported = self._exported.get(grade.student, {}).get(grade.assignment_id, "")
+        had_points = exported not in {"", "0", CANVAS_EXCUSED}
+        self.found.append(
+            replace(grade, since_export=self._since_export(grade), was_exported_score=had_points)
+        )
         return True
 
     def hundredths(

@@ -1,7 +1,7 @@
 """The scores of late work in a table, which may or may not include the late penalty.
 
 The names of columns cannot tell: an export may have been through another system, or have new points beside
-the exported scores.
+the exported scores. Only a cell of which the file records its exported score is known to include it.
 """
 
 from __future__ import annotations
@@ -41,7 +41,8 @@ async def late_scores(lms: LmsClient, found: Sequence[FoundGrade], book: Gradebo
     """Leaves out the unchanged columns of a table in which others were edited."""
     found = [each for each in found if each.since_export is not SinceExport.ONLY_GRADE_CHANGED]
     with_policy = {each.id for each in book.assignments if each.rules.late}
-    scores = [each for each in found if each.score_hundredths and each.assignment_id in with_policy]
+    in_doubt = [each for each in found if not each.was_exported_score]
+    scores = [each for each in in_doubt if each.score_hundredths and each.assignment_id in with_policy]
     changes = [each for each in await find_changes(lms, scores, book) if each.newest]
     late: set[str] = set()
     for assignment_id, students in students_by_assignment(each.found for each in changes).items():
@@ -67,7 +68,7 @@ def to_deduct(
         return list(found)
     kept = {each for each in found if _is_current_score(each, book)}
     kept = kept.difference(late.current) if choice is Deduct.ALL else kept.union(late.earlier)
-    return [each if each in kept else before_penalty(each) for each in found]
+    return [each if each in kept or each.was_exported_score else before_penalty(each) for each in found]
 
 
 def _is_edited(found: FoundGrade, book: Gradebook) -> bool:

@@ -164,7 +164,7 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     content = await grace.download(export)
     for option in ("", "deduct=no", "deduct=yes"):
         assert "all 2 grades are up to date" in await send(content, option)
-    if form in {"xlsx", "long"}:
+    if form in {"csv", "xlsx", "long"}:
         return
     for points, answer, score in ((b",70", "Deduct", b",60"), (b",40", "It is already", b",40")):
         question, _repeated = (await send(content.replace(b",55", points))).split("These repeat")
@@ -177,6 +177,32 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     await grace.press("Import")
     (again,) = (await grace.say(f"/gradebook {form}"))["files"]
     assert await grace.download(again) == content
+
+
+async def test_a_changed_score_of_the_own_export_includes_the_penalty_but_a_first_one_may_not(room):
+    async def send(content: bytes) -> str:
+        return text_of(await grace.say("/importgrades", files=[await grace.upload("grades.csv", content)]))
+
+    async def exported(form: str) -> bytes:
+        return await grace.download((await grace.say(f"/gradebook {form}"))["files"][0])
+
+    async def imported() -> list[int]:
+        await grace.press("Import")
+        return [int(row["score"]) for row in csv.DictReader((await exported("long")).decode().splitlines())]
+
+    grace, ada, linus = [await room.open(each) for each in ("grace", "ada", "linus")]
+    await confirm(grace, "/newassignment Essay 100 +1h late=10%/day Write.")
+    room.ahead_seconds = 2 * HOUR
+    for student in (ada, linus):
+        await confirm(student, "/submit A1 Late.", "Hand in")
+    await grace.say("/grade S1 65")
+    assert "Import 1 grade" in await send((await exported("csv")).replace(b",55", b",70"))
+    assert await imported() == [70]
+
+    question = await send(b"username,Essay,Current Points at export\nada,80,ada A1:70\nlinus,50,linus")
+    assert ("Linus" in question, "Ada" in question) == (True, False)
+    await grace.press("Deduct")
+    assert await imported() == [80, 40]
 
 
 @pytest.mark.parametrize(
