@@ -97,3 +97,38 @@ grace: /grade S6 5 | /grade S7 5
 """)
         assert "the same file or text, byte for byte: Ada, Linus." in await said(course, f"grace: {release}")
         assert "5 / 5" not in await said(course, "ada: /grades A7")
+
+
+async def test_a_student_whose_only_work_is_held_reads_that_it_waits():
+    async with mid_term() as course:
+        await course.play('clock: 14400\ngrace: newer.md /upload "Diary solutions" notify=no')
+        assert "Diary" in (await said(course, "ada: /grades")).partition("Still to come")[0]
+        assert "Stored your work" in await said(course, "ada: /submit A7 Copied. | [Hand in]")
+        missing, _heading, coming = (await said(course, "ada: /grades")).partition("Still to come")
+        assert "Diary" not in missing
+        assert re.search("Diary.*Waits for an instructor", coming)
+        assert "Your work: Waits for an instructor" in await said(course, "ada: /assignments A7")
+        reply = (await course.play("ada: /submissions A7"))[-1]
+        assert re.search(
+            "No submission counts yet.*waits for an instructor.*Diary", reply.text.plain, re.DOTALL
+        )
+        assert "To accept" not in [each.label for each in buttons(reply)]
+
+
+async def test_a_grade_for_held_work_leads_to_the_decision_and_then_to_the_attempt():
+    async with mid_term() as course:
+        held = re.search(r"Receipt: (S\d+)", await said(course, f"{COPIED}ada: [Hand in]"))[1]
+        grade = f"grace: /grade {held} clarity:5,proof:5"
+        refusal = (await course.play(grade))[-1]
+        assert "accept it first" in refusal.text.plain
+        assert [each.data for each in buttons(refusal)] == [f"submissions:{held}"]
+        await course.play(f"grace: /submissions {held} | [Accept despite the solution]")
+        refusal = (await course.play(grade))[-1]
+        assert refusal.text.plain.startswith("This work was accepted")
+        assert "Grade the newest attempt" in [each.label for each in buttons(refusal)]
+
+
+async def test_a_withdrawal_counts_the_grades_for_work_that_was_not_handed_in():
+    async with mid_term() as course:
+        await course.play("grace: /grade A7 ada 4 | /grade A7 linus 3")
+        assert "2 students have a grade." in await said(course, "grace: /withdrawassignment A7")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import math
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
@@ -32,29 +33,46 @@ class OwnWork:
     newest: Mapping[str, Submission] = field(default_factory=dict)
     drafts: frozenset[str] = frozenset()
     """The assignments for which something was collected and not handed in yet."""
+    held: frozenset[str] = frozenset()
+    """The assignments with work that counts only if an instructor accepts it."""
+
+    def waits(self, assignment: Assignment) -> bool:
+        """Whether all that the student has handed in is held."""
+        return assignment.id in self.held and assignment.past_due and not assignment.submissions
 
     def is_done(self, assignment: Assignment) -> bool:
         """Whether the student has handed it in, was graded or excused, or need not do it."""
         is_settled = assignment.id in self.newest or assignment.id in self.grades
         return (
             (is_settled and not assignment.is_owed)
+            or self.waits(assignment)
             or assignment.resit_needed is False
             or assignment.joined_later
         )
 
 
 async def own_work(chat: Chat, assignment_id: str = "") -> OwnWork:
-    """A student's released grades and newest attempts."""
+    """A student's released grades, newest attempts and held work."""
     if chat.role is not Role.STUDENT:
         return OwnWork()
-    grades = await chat.lms.get_all(Grade, assignment_id=assignment_id)
-    attempts = await chat.lms.get_all(Submission, assignment_id=assignment_id)
+    grades, attempts, held = await asyncio.gather(
+        chat.lms.get_all(Grade, assignment_id=assignment_id),
+        chat.lms.get_all(Submission, assignment_id=assignment_id),
+        with_held_work(chat, assignment_id),
+    )
     return OwnWork(
         # Lists are sorted by id: the newest attempt is last.
         {grade.assignment_id: grade for grade in grades if not grade.outdone},
         {attempt.assignment_id: attempt for attempt in attempts},
         frozenset(map(assignment_of, chat.drafts)),
+        held,
     )
+
+
+async def with_held_work(chat: Chat, assignment_id: str = "") -> frozenset[str]:
+    """The ids of the assignments for which the student has held work."""
+    waiting = await chat.lms.get_all(Submission, assignment_id=assignment_id, sent_earlier=True)
+    return frozenset(each.assignment_id for each in waiting if each.held)
 
 
 def assignment_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
@@ -88,7 +106,8 @@ def urgent_badge(chat: Chat, assignment: Assignment) -> Badge | None:
 def overdue_row(chat: Chat, assignment: Assignment, own: OwnWork) -> Row:
     """For a list whose heading says "Overdue"."""
     row = assignment_row(chat, assignment, own)
-    return replace(row, badge=None) if assignment.is_open and assignment.id not in own.grades else row
+    is_only_overdue = assignment.is_open and assignment.id not in own.grades and not own.waits(assignment)
+    return replace(row, badge=None) if is_only_overdue else row
 
 
 def state_of(chat: Chat, assignment: Assignment, own: OwnWork) -> tuple[Badge | None, list[str]]:
@@ -144,6 +163,9 @@ def _own_state(assignment: Assignment, own: OwnWork) -> tuple[Badge, list[str]]:
     grade, newest = own.grades.get(assignment.id), own.newest.get(assignment.id)
     has_draft = assignment.id in own.drafts
     details = [_("you have a draft")] if has_draft else []
+    if own.waits(assignment):
+        so_far = [_("so far {points}", points=grade_points(grade))] if grade else []
+        return Badge(_("Waits for an instructor"), Tone.WARNING), [*so_far, *details]
     if grade is not None and newest is not None and newest.graded and assignment.rules.best_attempt:
         return grade_badge(grade), [_("best attempt"), *details]
     if grade is not None and (newest is None or grade.id == newest.id):
@@ -164,7 +186,7 @@ def _without_work(assignment: Assignment, *, has_draft: bool) -> Badge:
     if assignment.joined_later:
         return Badge(_("Due before you joined"))
     if not assignment.is_open:
-        return Badge(_("Closed, not handed in"), Tone.BAD)
+        return Badge(_("Closed, not handed in here"), Tone.BAD)
     if assignment.past_due:
         return Badge(_("Overdue"), Tone.BAD)
     return Badge(_("Not handed in"), Tone.WARNING) if has_draft else Badge(_("To do"))

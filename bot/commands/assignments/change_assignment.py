@@ -436,6 +436,12 @@ def _points_follow_rubric(chat: Chat, assignment: Assignment, current: Assignmen
 
 
 def _kept(assignment: Assignment) -> list[str]:
+    if assignment.graded > assignment.submissions:
+        return unless_zero(
+            "{count} student has a grade. It is kept, but does not count toward the total.",
+            "{count} students have a grade. Work and grades are kept, but do not count toward the total.",
+            assignment.graded,
+        )
     return unless_zero(
         "{count} student has handed in. The work and its grade are kept, but do not count toward the total.",
         "{count} students have handed in. Their work and grades are kept, but do not count toward the total.",

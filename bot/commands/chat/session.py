@@ -583,15 +583,14 @@ async def cancel(chat: Chat, values: object) -> Reply:
             with suppress(LmsError, BadValue):  # the claim has ended already, or expires by itself
                 key = scope.key(claimed, await chat.lms.get(Assignment, item))
                 await chat.lms.claim(chat.request_id, key, stop=True)
+        stopped = _("Stopped. Your saved grades and comments are kept.")
         if (waiting := chat.registry.command_of(chat.expected)) and isinstance(
             waiting.listener, AnswerListener
         ):
+            stopped = _("Stopped. Your saved answers are kept.")
             with suppress(LmsError):
                 await waiting.listener.on_leave(chat, words_of_call(waiting, chat.expected))
-        left = card(
-            _("Stopped. Your saved grades and comments are kept."),
-            buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)],
-        )
+        left = card(stopped, buttons=[button(_("Continue"), command, item, *Scope(scope.part).words)])
         return left.ending_question()
     return offer_to_delete(chat.drafts) or card(
         _("There is nothing to cancel."), buttons=[menu_button("help")]

@@ -49,6 +49,9 @@ def question_about(late: LateScores, book: Gradebook) -> PenaltyQuestion:
     if late.repeated:
         lines += _repeated(late, book)
         labels |= {Deduct.NEW: _("Deduct from new points"), Deduct.ALL: _("Deduct from all")}
+    if late.repeated and all(book.grade_for(each.student, each.assignment_id) for each in late.new):
+        # The table has reduced scores, so its corrections most likely are such scores too.
+        labels = {Deduct.NONE: labels.pop(Deduct.NONE), **labels}
     if not late.new:
         del labels[Deduct.NEW]
     part = PartQuestion("\n".join(lines), lambda answer: parse_deduct(answer).value, whole=True)

@@ -69,6 +69,7 @@ from bot.replies.grade_lines import (
     grade_points,
     grading_buttons,
     is_from_tests,
+    open_work_button,
     release_one_button,
     version_word,
     whole_feedback,
@@ -173,13 +174,17 @@ async def release_button(chat: Chat, assignment: Assignment, count: int) -> Butt
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:
-    """The error with buttons for the newest attempt; None if the error has another cause.
+    """The error with buttons for the newest attempt, or for held work; None if the error has another cause.
 
     The typed grade is not reused, because it is about the older attempt.
     """
     if error.code != "FAILED_PRECONDITION" or not submission_id.startswith("S"):
         return None
     refused = await chat.lms.get(Submission, submission_id)
+    if refused.held and not refused.sent_accepted:
+        return replace(
+            card(error.message, buttons=[open_work_button(refused, for_staff=True).primary]), refused=True
+        )
     attempts = await newest_attempts(chat.lms, refused.assignment_id, [refused.student])
     newest = attempts.get(refused.student, refused)
     if newest.id == refused.id:
@@ -189,7 +194,9 @@ async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -
         *(each.primary for each in grading_buttons(_("Grade the newest attempt"), newest.id, None)),
         *([count_button(refused)] if refused.replaced_by and chat.roles & MAY_EXTEND else []),
     ]
-    return replace(card(error.message, buttons=buttons), refused=True)
+    accepted = _("This work was accepted, and has become a new attempt. Grade the newest attempt.")
+    is_accepted = error.reason == "SUBMISSION_HELD"
+    return replace(card(accepted if is_accepted else error.message, buttons=buttons), refused=True)
 
 
 @dataclass(frozen=True, slots=True)

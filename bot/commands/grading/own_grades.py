@@ -64,7 +64,13 @@ class OwnGrades:
         total = self.progress.total
         notes: list[Content] = [*set_by_hand(total.final_grade if total else None)]
         if if_missed := total_if_missed(self.progress):
-            notes.append(_("With 0 points for your missing work, you would have {total}.", total=if_missed))
+            # This must also be true of work that was handed in elsewhere and has a draft grade.
+            notes.append(
+                _(
+                    "If the work that is not handed in here gets 0 points, you will have {total}.",
+                    total=if_missed,
+                )
+            )
         return [*notes, *([Listing(self.warnings)] if self.warnings else [])]
 
     @property
@@ -83,7 +89,10 @@ class OwnGrades:
         return Listing(rows, _("Graded"))
 
     def without_grade(self, coming: Sequence[Row]) -> list[Listing]:
-        listings = Listing(self.missing, _("Missing")), Listing([*coming, *self.minimums], _("Still to come"))
+        listings = (
+            Listing(self.missing, _("Past due, no grade yet")),
+            Listing([*coming, *self.minimums], _("Still to come")),
+        )
         return [each for each in listings if each.rows]
 
 
@@ -124,7 +133,7 @@ async def own_grades(chat: Chat) -> OwnGrades:
 def _is_to_come(assignment: Assignment, work: OwnWork) -> bool:
     if assignment.id in work.grades or assignment.withdrawn or assignment.past_term:
         return False
-    if assignment.submissions:
+    if assignment.submissions or work.waits(assignment):
         return True
     if assignment.joined_later or assignment.resit_needed is False:
         return False

@@ -32,7 +32,7 @@ from bot.commands.announcements.news import (
     released_at,
     staff_answer,
 )
-from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge
+from bot.commands.assignments.assignment_lines import OwnWork, assignment_row, urgent_badge, with_held_work
 from bot.commands.assignments.rating_links import owed_ratings, ratings_to_do
 from bot.commands.course.terms import latest_term_name
 from bot.commands.materials.overview import current_week, material_row
@@ -92,12 +92,14 @@ class StudentOverview:
         self._term = Kept[str]()
         self._account = Kept[User]()
         self._ratings = Kept[list[TeamRatings]]()
+        self._held = Kept[frozenset[str]]()
 
     def note_event(self, event: Event) -> bool:
         item, topic = event.item, TOPIC_OF_EVENT.get(event.kind, "")
         parts: Sequence[Kept[Any]] = ()
         is_about_work = topic in {"assignments", "grades"} or event.kind in _ABOUT_EVERYTHING
         self._ratings.change(lambda kept: None if is_about_work else kept)
+        self._held.change(lambda kept: None if is_about_work else kept)
         if event.kind in _ABOUT_EVERYTHING:
             parts = (
                 self._assignments,
@@ -146,6 +148,7 @@ class StudentOverview:
         if command in _WITHOUT_WORK:
             return False
         self._ratings.forget()
+        self._held.forget()
         if isinstance(work, Assignment):
             self._assignments.change(lambda kept: _current(_with(kept, work)))
         else:
@@ -192,7 +195,9 @@ class StudentOverview:
         heading, listed = _this_week(materials, now)
         to_read = [_Dated(material_row(each, heading), each.published_at) for each in listed]
         material_rows = [_marked(each.row) if is_new(each) else each.row for each in to_read]
-        own = OwnWork({each.assignment_id: each for each in grades}, {}, _drafts(chat))
+        is_behind = any(each.is_missing for each in assignments)
+        held = await self._held.get(lambda: with_held_work(chat)) if is_behind else frozenset[str]()
+        own = OwnWork({each.assignment_id: each for each in grades}, {}, _drafts(chat), held)
         to_do = sorted((each for each in assignments if _is_to_do(each, own)), key=lambda each: each.due)
         to_review = reviews_to_write(assignments, chat.calendar)
         lists = [
@@ -305,8 +310,10 @@ def _drafts(chat: Chat) -> frozenset[str]:
 
 
 def _is_to_do(assignment: Assignment, own: OwnWork) -> bool:
-    if assignment.is_owed or assignment.begun or assignment.id in own.drafts:
+    if assignment.begun or assignment.id in own.drafts:
         return True
+    if assignment.is_owed:
+        return not own.waits(assignment)
     if assignment.resit_needed is False:
         return False
     return not (assignment.past_due or assignment.submissions or assignment.id in own.grades)

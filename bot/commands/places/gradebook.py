@@ -25,7 +25,7 @@ from bot.client import (
     ScoreEdit,
     Selection,
 )
-from bot.commands.assignments.staff_tasks import to_release
+from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import open_work
 from bot.commands.places import router
@@ -189,7 +189,7 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
             if any(each.drafts for each in waiting):
                 notes.append(_("* marks draft grades, which students do not see yet."))
             buttons = [button(each.label, "release", each.id) for each in waiting]
-            menu = GridMenu(notes, [*buttons, *release_all_button(len(waiting))])
+            menu = GridMenu(notes, [*(each.primary for each in release_all_button(len(waiting))), *buttons])
         elif request.menu == "hide":
             released = [each for each in await chat.lms.get_all(Assignment) if each.released_grades]
             note = (
@@ -200,6 +200,12 @@ async def gradebook_menu(chat: Chat, request: WhichMenu) -> GridMenu:
             menu = GridMenu([note], [button(each.label, "hidegrades", each.id) for each in released])
         else:
             notes, buttons = await open_work(chat)
+            if with_drafts := [
+                each for each in await to_release(chat, await chat.lms.get_all(Assignment)) if each.drafts
+            ]:
+                notes.append(_("Students do not see the draft grades yet, so their totals can differ."))
+                release = release_all_button(len(with_drafts)) or [release_assignment_button(with_drafts[0])]
+                buttons += [each for each in release if each not in buttons and chat.roles & MAY_RELEASE]
             if await chat.lms.grade_weights():
                 final = _("Final grades need no release: students see the total of their released grades.")
                 notes.append(final)

@@ -33,6 +33,7 @@ from bot.commands.routing import menu_button
 from bot.commands.submissions.submissions import (
     grade_of,
     not_counting,
+    own_waiting,
     own_with_title,
     submission_card,
     submission_list,
@@ -82,18 +83,18 @@ async def _own(chat: Chat, request: PlaceRequest) -> PlaceView:
     view = await _heading(chat, request.item)
     found = await own_with_title(chat, request.words, request.item)
     drafts, draft_buttons = await describe_drafts(chat)
-    waiting, waiting_buttons = await sent_earlier.waiting(chat, request.item)
+    waiting = [] if request.words else await own_waiting(chat, request.item)
     aside = [] if request.words else await not_counting(chat, request.item)
     return replace(
         view,
         facts=[_counted(len(found))] if found else [],
-        details=details(*waiting, *drafts),
+        details=details(*drafts),
         empty=None
         if found or aside or waiting or request.words
         else Empty(_("No submissions yet"), "", menu_button("assignments")),
-        buttons=[*waiting_buttons, *draft_buttons],
+        buttons=draft_buttons,
         search="" if request.item else _("Search by title"),
-        groups=[await submission_list(chat, found, of_assignment=bool(request.item)), *aside],
+        groups=[*waiting, await submission_list(chat, found, of_assignment=bool(request.item)), *aside],
     )
 
 

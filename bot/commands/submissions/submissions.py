@@ -189,11 +189,15 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
         nothing = _("No submission matches “{words}”.", words=phrases.shorten(words))
         return card(nothing, *named, *search, buttons=[menu_button("submissions", *of)])
     drafts, draft_buttons = await describe_drafts(chat)
-    waiting, waiting_buttons = await sent_earlier.waiting(chat, wanted)
+    waiting: Sequence[Content]
+    waiting, waiting_buttons = (
+        await sent_earlier.waiting(chat, wanted) if instructor else (await own_waiting(chat, wanted), [])
+    )
     aside = await not_counting(chat, wanted, student) if student or not instructor else []
     if not shown.total:
         buttons = [*waiting_buttons, *draft_buttons, menu_button("assignments")]
-        return card(_("No submissions yet."), *named, *aside, *waiting, *drafts, buttons=buttons)
+        nothing = _("No submission counts yet.") if waiting and not instructor else _("No submissions yet.")
+        return card(nothing, *named, *aside, *waiting, *drafts, buttons=buttons)
     reply = card(
         ngettext("{count} submission", "{count} submissions", shown.total),
         *named,
@@ -207,6 +211,13 @@ async def _list(chat: Chat, values: SubmissionsArgs, assignment: Assignment | No
         pager=shown.pager,
     )
     return reply if wanted and student else reply.at("submissions", wanted or student, words)
+
+
+async def own_waiting(chat: Chat, assignment_id: str) -> list[Listing]:
+    """A student's work that waits to be accepted."""
+    found = await sent_earlier.read_waiting(chat, assignment_id, count=PAGE_ITEMS)
+    rows = [_waiting_row(chat, each) for each in found.items]
+    return [Listing(rows, sent_earlier.headline(found.total))] if rows else []
 
 
 async def not_counting(chat: Chat, assignment_id: str, student: str = "") -> list[Listing]:

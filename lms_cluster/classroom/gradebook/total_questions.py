@@ -19,6 +19,7 @@ from lms_cluster.classroom.gradebook.letters import failing_letters, letter_for
 from lms_cluster.classroom.gradebook.totals import Totals
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.expectations import Expectations
+from lms_cluster.classroom.standing.missing_work import held_work
 from lms_cluster.classroom.standing.stored_rules import assignments_in, counted_by_rules
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
@@ -82,7 +83,7 @@ def _parts(
     totals: Totals, student: str, released: Mapping[int, Result], search: Search
 ) -> list[lms.TotalPart]:
     """The assignments of the total, except withdrawn ones. Practice quizzes and work from before the student
-    joined need a grade to be listed. Without groups, all assignments count."""
+    joined need a grade to be listed. Without groups, all assignments count. Held work is not missing."""
     counts = Assignment.withdrawn_ms.is_null() & (Assignment.past_term == search.past_term)
     assignments = (
         Assignment.select().where(counts, IS_PUBLISHED).order_by(Assignment.due_ms, Assignment.number)
@@ -92,6 +93,13 @@ def _parts(
     practice = {number for number, quiz in quizzes_of(numbers).items() if quiz.practice}
     extensions = Extensions(numbers, student).seen_by(search.principal)
     expectations = Expectations(list(rows.values()), [student], with_drafts=False)
+    missing = {
+        row.number
+        for row in rows.values()
+        if expectations.is_missing(row.number, student, extensions.due_ms(row, student), search.now_ms)
+    }
+    if missing:
+        missing -= {number for number, name in held_work(missing) if name == student}
 
     def part(group: str, row: Assignment) -> lms.TotalPart:
         result, due_ms = released.get(row.number), extensions.due_ms(row, student)
@@ -103,7 +111,7 @@ def _parts(
             earned=result.earned if result and not result.excused else None,
             deducted=result.deducted if result else 0,
             excused=bool(result and result.excused),
-            missing=expectations.is_missing(row.number, student, due_ms, search.now_ms),
+            missing=row.number in missing,
             extra_credit=row.number in totals.extra_credit,
             may_be_late=bool(row.late_percent) and has_passed_ms(due_ms, search.now_ms),
         )

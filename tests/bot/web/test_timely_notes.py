@@ -10,6 +10,8 @@ import pytest_asyncio
 
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.room import Room
+from tests.bot.web.test_overview import hand_in, overview
+from tests.bot.web.test_places import place, titles
 from tests.cards.course import _archive
 from tests.solo.classroom import seated
 
@@ -167,7 +169,11 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     if form in {"csv", "xlsx", "long"}:
         return
     for points, answer, score in ((b",70", "Deduct", b",60"), (b",40", "It is already", b",40")):
-        question, _repeated = (await send(content.replace(b",55", points))).split("These repeat")
+        edited = await grace.upload(export["name"], content.replace(b",55", points))
+        await grace.say("/cancel")
+        asked = await grace.say("/importgrades", files=[edited], blocks=True)
+        assert buttons_of(asked)[0]["label"] == "It is already deducted"
+        question, _repeated = text_of(asked).split("These repeat")
         assert ("Linus" in question, "Ada" in question) == (True, False)
         await grace.press(answer)
         await grace.press("Import")
@@ -181,7 +187,8 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
 
 async def test_a_changed_score_of_the_own_export_includes_the_penalty_but_a_first_one_may_not(room):
     async def send(content: bytes) -> str:
-        return text_of(await grace.say("/importgrades", files=[await grace.upload("grades.csv", content)]))
+        file = await grace.upload("grades.csv", content)
+        return text_of(await grace.say("/importgrades", files=[file], blocks=True))
 
     async def exported(form: str) -> bytes:
         return await grace.download((await grace.say(f"/gradebook {form}"))["files"][0])
@@ -282,3 +289,16 @@ async def test_a_word_becomes_a_student_only_where_one_is_expected(room):
         await grace.say("/cancel")
     assert "Polly Smith" in text_of(await grace.say("how is smtih doing"))
     assert "cannot make an exception" in text_of(await grace.say("release the essay grades except smtih"))
+
+
+async def test_held_work_is_neither_overdue_nor_unlisted(room) -> None:
+    grace = await room.open("grace")
+    await grace.say("/newassignment Essay 10 +1h Write about it.")
+    await grace.press("Confirm")
+    room.ahead_seconds = 2 * HOUR
+    ada = await room.open("ada")
+    await grace.say('/upload "Essay solution" notify=no', files=[await grace.upload("essay.md", b"So.")])
+    assert "Overdue" in text_of(await overview(ada))
+    await hand_in(ada)
+    assert "Overdue" not in text_of(await ada.request("GET", "api/overview?fresh=1"))
+    assert titles(await place(ada, "submissions")) == ["Essay"]

@@ -105,9 +105,12 @@ async def test_missing_work_is_listed_and_can_put_a_minimum_at_risk(chat: Chats,
     await course(chat, "minimum Sheets: 50%", 6)
     clock.pass_by(DUE + timedelta(days=1, hours=1) - clock())
     text = await shown(await chat("ada"))
-    assert text.startswith("Course total: 60%\nWith 0 points for your missing work, you would have 30%.")
-    assert "• Sheets · At risk · 60%" in text and "\nMissing\n• Two" in text
+    if_missed = "If the work that is not handed in here gets 0 points, you will have 30%."
+    assert text.startswith(f"Course total: 60%\n{if_missed}")
+    assert "• Sheets · At risk · 60%" in text and "\nPast due, no grade yet\n• Two" in text
     assert text.count("• Two") == 1
+    await (await chat("grace")).lms.put_grade("from-elsewhere", "A2 ada", 9, "", 0)
+    assert await shown(await chat("ada")) == text
 
 
 async def test_no_number_of_points_has_a_colour(chat: Chats) -> None:

@@ -142,7 +142,7 @@ function Choices({ menu, onClose }) {
     () => query("gradebook_menu", { menu, section: book.state.filter.conditions.section }),
     ({ notes, buttons }) => html`
       ${notes.map((note) => html`<p>${note}</p>`)}
-      <div class="buttons">${buttons.map(({ label, data }) => html`<button type="button" class="button" onClick=${() => press(data)}>${label}</button>`)}</div>
+      <div class="buttons">${buttons.map(({ label, data, weight }) => html`<button type="button" class="button ${weight ?? ""}" onClick=${() => press(data)}>${label}</button>`)}</div>
       ${menu !== "export" && buttons.length === 1 && html`<${OnlyChoice} take=${() => press(buttons[0].data)} />`}`,
   );
 }
