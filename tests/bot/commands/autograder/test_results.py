@@ -226,7 +226,7 @@ async def test_a_rerun_names_whose_points_change_and_the_statistics_the_hardest_
 
 async def test_a_release_asks_while_a_rerun_waits_even_with_the_expected_count(lab: Lab) -> None:
     await lab.hand_in(case("easy", passes=True))
-    values = {"item": "A1", "count": 1, "section": None}
+    values = {"item": "A1", "count": 1, "section": None, "withoutratings": None}
     assert await preview_release(lab.grace, values) is None
     await lab.grace.run("tests", assignment="A1", action="rerun")
     card = await preview_release(lab.grace, values)
@@ -243,7 +243,9 @@ async def test_the_staff_learn_of_a_result_that_would_replace_their_grade(lab: L
     await lab.hand_in(case("easy", passes=True))
     blocked = await lab.told(lab.grace, lms.EVENT_KIND_TESTS_BLOCKED)
     assert "1 submission would replace the grade" in blocked.text.plain
-    card = await preview_release(lab.grace, {"item": "A1", "count": 1, "section": None})
+    card = await preview_release(
+        lab.grace, {"item": "A1", "count": 1, "section": None, "withoutratings": None}
+    )
     assert "would replace the grade" in card.text.plain
 
 
@@ -422,7 +424,9 @@ async def test_releases_and_extensions_ask_after_shown_tests(lab: Lab, clock) ->
     clock.pass_by(timedelta(minutes=10))
     await lab.hand_in(case("easy", passes=True))
     for item in ("A1", "S2"):
-        card = await preview_release(lab.grace, {"item": item, "count": 1, "section": None})
+        card = await preview_release(
+            lab.grace, {"item": item, "count": 1, "section": None, "withoutratings": None}
+        )
         assert "after a release had shown further tests" in card.text.plain
     due = lab.grace.calendar.now() + timedelta(9)
     card = await preview_extension(lab.grace, {"assignment": "A1", "student": "ada", "due": due})

@@ -48,6 +48,11 @@ def close(course):
     course.classroom.run_scheduled()
 
 
+async def held_id(course, assignment):
+    (held,) = await lms(course, "grace").get_all(Submission, assignment_id=assignment, sent_earlier=True)
+    return held.id
+
+
 async def drafts(course):
     return [(each.question, each.text) for each in (await lms(course, "ada").get(Quiz, "A8")).drafts]
 
@@ -337,8 +342,9 @@ async def test_a_button_that_has_lost_its_text_asks_for_it_and_staff_decide(cour
     assert "send it again now" in (await course.press(chat, use))[0].text.plain
     await course.play(f"{chat}: {MORE_TIME} | [{USE}]")
     grace = lms(course, "grace")
-    await course.play("grace: /submissions accept=S7")
-    work = await grace.get(Submission, "S8")
+    await course.play(f"grace: /submissions accept={await held_id(course, 'A8')}")
+    newest = (await grace.get_all(Submission, assignment_id="A8", student="ada"))[-1]
+    work = await grace.get(Submission, newest.id)
     assert (MORE_TIME in work.text, AGAIN in work.text, work.late, work.graded) == (True, True, False, False)
     assert (FIRST in work.text) == (FIRST in begun)
 
@@ -494,10 +500,11 @@ async def test_a_choice_or_number_that_has_waited_for_the_bot_is_held(course, mo
     await course.play("ada: /quiz Sums | 2\nclock: 60")
     close(course)
     await course._send("ada", text=words, sent_at=sent_at)
-    assert "the right answers of the quiz" in await said(course, "grace: /submissions S7")
+    held = await held_id(course, "A9")
+    assert "the right answers of the quiz" in await said(course, f"grace: /submissions {held}")
     assert "Turned down" in await said(course, "grace: [Turn down]")
     assert "No work waits" in await said(course, "grace: /submissions waiting=yes")
-    assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")
+    assert "Grade: 2 / 2" in await said(course, f"grace: /submissions accept={held}")
     assert "Sums, 2 / 2" in await said(course, "ada: /quiz Sums")
 
 
@@ -520,7 +527,7 @@ async def test_a_delayed_letter_means_the_choice_that_the_student_saw(course, mo
     close(course)
     for words in ("b)", "4"):
         await course._send("ada", text=f"/quiz A9 question=2/1/0 {words}", sent_at=sent_at)
-    assert "Grade: 2 / 2" in await said(course, "grace: /submissions accept=S7")
+    assert "Grade: 2 / 2" in await said(course, f"grace: /submissions accept={await held_id(course, 'A9')}")
 
 
 EARLIER_QUIZ = b"Who?\n- me\n* you\n\nFar?\n= 5 km\n\nName?\n= Bo\n\nLast?\n= 1"
@@ -546,7 +553,7 @@ async def delayed_past_change(course, monkeypatch, new: bytes, answers) -> list[
 @pytest.mark.parametrize("answers", DELAYED)
 async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, answers):
     await delayed_past_change(course, monkeypatch, b"New?\n= 2 m\n\n" + EARLIER_QUIZ, answers)
-    text = (await lms(course, "grace").get(Submission, "S9")).text
+    text = (await lms(course, "grace").get(Submission, await held_id(course, "A9"))).text
     assert text.startswith("1. –")
     assert all(each in text for each in ("2. you", "3. 5 km", "4. Name?\nBo", "5. 1"))
 
@@ -555,15 +562,15 @@ async def test_delayed_answers_move_past_an_added_question(course, monkeypatch, 
 async def test_delayed_answers_that_fit_no_question_reach_the_instructors(course, monkeypatch, answers):
     replies = await delayed_past_change(course, monkeypatch, b"Far?\n= 5000 m\n\nTown?\n= Rome", answers)
     assert all("Your instructors have the whole answer" in each for each in replies)
-    (held,) = await lms(course, "grace").get_all(Submission, assignment_id="A9", sent_earlier=True)
-    text = (await lms(course, "grace").get(Submission, held.id)).text
+    text = (await lms(course, "grace").get(Submission, await held_id(course, "A9"))).text
     for question, words in (("b) you", "b)"), ("Far?\nUnit: km", "5"), ("Name?", "Bo"), ("Last?", "1")):
         assert (text.count(question), f"Answer: {words}" in text) == (1, True)
 
 
 async def test_an_unmatched_answer_prevents_a_zero_and_is_named_before_a_release(course, monkeypatch):
-    await delayed_past_change(course, monkeypatch, b"Far?\n= 5 km", ["b)"])
+    """With an essay, the close gives no zeros."""
+    await delayed_past_change(course, monkeypatch, b"Far?\n= 5 km\n\nWhy?\n[essay]", ["b)"])
     assert "Ada" in (await said(course, "grace: /missing A9")).partition("Left out")[2]
     await course.play("grace: /cancel | /grade A9 ada 0")
     assert "Ada has work that nobody has accepted" in await said(course, "grace: /release A9 count=1")
-    assert "Released 1 grade" in await said(course, "grace: [Confirm]")
+    assert "Released 5 grades of Sums\nThat includes 4 zeros" in await said(course, "grace: [Confirm]")
