@@ -77,6 +77,12 @@ async def opened(browser: Browser, url: str, **options) -> AsyncIterator[Tab]:
             await page.unroute_all(behavior="ignoreErrors")
 
 
+async def press_enter(control: Locator) -> None:
+    """A person would reach it with Tab. Without a key in between, the page ignores a quick second Enter."""
+    await control.page.keyboard.press("Shift")
+    await control.press("Enter")
+
+
 class Held(asyncio.Queue[Route]):
     async def get(self) -> Route:
         async with asyncio.timeout(SECONDS_MAX):

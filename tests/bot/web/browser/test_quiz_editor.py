@@ -9,7 +9,7 @@ from playwright.async_api import expect
 
 from tests.bot.course_folder.test_contents import zipped
 from tests.bot.quiz_formats.test_limits_groups_pictures import RED, item, qti
-from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.tabs import PHONE, press_enter
 from tests.bot.work_to_grade import points
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -23,7 +23,7 @@ class Editor:
         return self.place.get_by_label(label, exact=True)
 
     async def press(self, label: str, then: str = "") -> None:
-        await self.place.get_by_role("button", name=label).press("Enter")
+        await press_enter(self.place.get_by_role("button", name=label))
         await expect(self.place).to_contain_text(then)
 
     async def add(self, text: str, kind: str) -> None:

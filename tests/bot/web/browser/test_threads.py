@@ -6,7 +6,7 @@ import pytest
 from playwright.async_api import expect
 
 from bot.client import RosterRow
-from tests.bot.web.browser.tabs import PHONE
+from tests.bot.web.browser.tabs import PHONE, press_enter
 from tests.bot.web.documents import Course, png
 from tests.bot.web.test_threads import posts, result
 from tests.long_question import PROGRAM
@@ -50,7 +50,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(grace.view).to_contain_text("Is it right?")
     await expect(grace.view).not_to_contain_text("ada.png")
     await grace.check_screen("thread-staff")
-    await grace.view_button("Endorse").press("Enter")
+    await press_enter(grace.view_button("Endorse"))
     for tab in (grace, ada):
         await expect(tab.view.locator(".is-endorsed")).to_contain_text("Linus")
 
