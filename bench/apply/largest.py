@@ -86,6 +86,8 @@ def _large_team(course: Course, size: Size) -> None:
     case, members = "a large team", size.usernames[: size.team]
     team = lms.NewTeams(assignment_id=PROJECT, teams=[lms.NewTeam(members=members)])
     course.send(INSTRUCTOR, None, set_teams=team)
+    group = lms.NewAssignmentChange(assignment_id=PROJECT, assignment=essay(23, due_day=30), group="Essays")
+    course.send(INSTRUCTOR, None, change_assignment=group)
     work = lms.NewSubmission(assignment_id=PROJECT, text="Our project.", sent_at=on_day(TODAY - 1.25))
     id_ = course.send(members[0], case, submit=work).item.id
     course.send(
