@@ -267,10 +267,11 @@ async def test_who_has_handed_in_again_keeps_nobody_else_s_grade_out(
     await (await chat("linus")).run("submit", assignment="A1", text="Ticks and tocks.")
     changed = BOTH.replace(b"ada,8", b"ada,9").replace(b"linus,7", b"linus,6")
     card = await card_of(grace, changed)
-    assert card.reply.text.plain.splitlines()[1:5] == [
+    assert card.reply.text.plain.splitlines()[1:6] == [
         "0 new, 1 changed, 0 unchanged",
         "Skipped, because the file is out of date:",
         "line 3: the grade is for an earlier attempt, and linus has handed in again: use /grade S3",
+        "These grades are imported:",
         "• Ada, Clocks · Changed · 8 / 10 (Grace, Tue 3 Nov 2026 13:00 CET) → 9 / 10",
     ]
     await take(grace, changed, card.prepared)
