@@ -111,7 +111,7 @@ def test_everything_that_is_set_can_be_changed(course: Course) -> None:
     tested_elsewhere = {"final_grade", "quiz", "hundredths", "on_paper", "best_attempt", "late_days_max"}
     tested_elsewhere.add("awaited_week_id")  # test_weeks.py: a change ignores it
     tested_elsewhere.add("unpublished")  # a change ignores it; publishing is a write of its own
-    tested_elsewhere |= {"group", "resit"}  # test_total_groups.py: they are stored in the weights
+    tested_elsewhere |= {"group", "uncounted", "resit"}  # test_total_groups.py: the weights store them
     fields = set(NewAssignment.DESCRIPTOR.fields_by_name)
     assert {*changed, *tested_elsewhere} == fields, "give the new field a value in `changed`"
     item = change(course, **changed).item
