@@ -131,13 +131,18 @@ def needed_for_release(chat: Chat, assignment: Assignment) -> Reply:
     return replace(card(why, buttons=buttons), refused=True)
 
 
-async def place_column(chat: Chat, assignment_id: str) -> tuple[list[str], list[Button]]:
-    """Puts a calculated column that needs a group into the likely one. Returns a line that says so, or else
-    the button for the choice. The column is saved already, so a failure is no error."""
+async def for_column(chat: Chat, column_id: str, title: str) -> str:
+    """Returns the group that the card of a new calculated column proposes, or an empty text."""
+    return "" if column_id else await by_title(chat, title) or ""
+
+
+async def place_column(chat: Chat, assignment_id: str, name: str) -> tuple[list[str], list[Button]]:
+    """Puts a calculated column that needs a group into the one of its card. Returns a line that says so, or
+    else the button for the choice. The column is saved already, so a failure is no error."""
     column = await unless_failed(chat.lms.get(Assignment, assignment_id)) if assignment_id else None
     if not (column and column.needs_group and chat.roles & MAY_ASSIGN):
         return [], []
-    if name := await unless_failed(by_title(chat, column.title)):
+    if name:
         change = assignment_change(column.id, column.version, column.content, group=name)
         if await unless_failed(chat.lms.change_assignment(f"{chat.request_id}-group", change)):
             return [_("It counts in {group}.", group=name)], []

@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="c0be8ac07e1b82c0b8f16642c387a028e0a24187955e7b8b94b100accb45c546",
+    digest="7a8ec56a461efbb65b702534da6ac2a0cfa67d16b658599e1c922a013a3ddba3",
 )

@@ -25,7 +25,7 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row, Table, facts
 from bot.core.declarations.args import Arg, Choice
-from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -114,7 +114,7 @@ class GradesSoFar(TypedDict):
     kind: str
 
 
-class ReviewGradesArgs(GradesSoFar):
+class ReviewGradesArgs(GradesSoFar, Prepared):
     points: int
 
 
@@ -139,7 +139,7 @@ async def _request(chat: Chat, values: ReviewGradesArgs) -> NewReviewGrades:
     return NewReviewGrades(assignment_id=assignment.id, points=points, title=title)
 
 
-async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply:
+async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply | Card:
     new = await _request(chat, values)
     assignment, report = (
         await chat.lms.get(Assignment, new.assignment_id),
@@ -152,12 +152,14 @@ async def _preview(chat: Chat, values: ReviewGradesArgs) -> Reply:
         notes.append(_("Students can still review until {when}.", when=chat.calendar.deadline(end)))
     if new.points:
         column = phrases.item_label(report.column_id) if report.column_id else new.title
-        return card(
+        group = await total_group.for_column(chat, report.column_id, new.title)
+        reply = card(
             _("Give points for writing the reviews?"),
-            facts((_("Column"), column), (_("Points"), str(new.points))),
+            facts((_("Column"), column), (_("Group"), group), (_("Points"), str(new.points))),
             _("The grade is the share of reviews completed. Hidden reviews do not count."),
             *notes,
         )
+        return Card(reply, group)
     disputed = [", ".join(work.author_names) for work in report.works if work.disputed]
     too_few = [", ".join(work.author_names) for work in report.works if work.too_few]
     return card(
@@ -219,7 +221,7 @@ async def grade_reviews(chat: Chat, values: ReviewGradesArgs) -> Reply:
     column_id, count = receipt.item, receipt.changed
     notes = [_("Students see them when you release them.")] if count else []
     unreviewed = await _without_reviewer(chat, column_id) if values["kind"] == MEDIAN else []
-    in_total, to_group = await total_group.place_column(chat, column_id)
+    in_total, to_group = await total_group.place_column(chat, column_id, values.get(PREPARED, ""))
     return saved_card(
         receipt,
         ngettext(

@@ -22,7 +22,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.arg_kinds import ItemArg, SkippableChoice
 from bot.core.declarations.args import Arg
-from bot.core.declarations.confirmation import Confirmation
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.i18n import N_, _, percentage
 from bot.core.messages import Reply
@@ -81,13 +81,13 @@ async def _percent_of_column(chat: Chat, values: InRegister) -> str | None:
     return str(column.polls_percent) if (column := await _column(chat, values)) else None
 
 
-class GradeAttendanceArgs(InRegister):
+class GradeAttendanceArgs(InRegister, Prepared):
     points: int
     free: int | None
     answered: int | None
 
 
-async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
+async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Card:
     register = await _register(chat, values)
     column, points = register.column or AttendanceColumn(), str(values["points"])
     if column.assignment_id and column.points != values["points"]:
@@ -103,13 +103,13 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     required_polls = None
     if not await is_unused_poll_share(chat, str(percent)):
         required_polls = percentage(percent) if percent else _("at least one")
-    return card(
+    title = item_label(column.assignment_id) if column.assignment_id else await _title(chat, register)
+    group = await total_group.for_column(chat, column.assignment_id, title)
+    reply = card(
         _("Add the attendance to the gradebook?"),
         facts(
-            (
-                _("Column"),
-                item_label(column.assignment_id) if column.assignment_id else await _title(chat, register),
-            ),
+            (_("Column"), title),
+            (_("Group"), group),
             (_("Points"), points),
             (_("Absences allowed"), str(free)),
             (_("Polls to answer in each meeting"), required_polls),
@@ -120,6 +120,7 @@ async def _preview(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         ),
         _("The grade is the share of meetings attended. Excused absences do not count."),
     )
+    return Card(reply, group)
 
 
 @router.command(
@@ -167,7 +168,8 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
     )
     receipt = await chat.lms.post(chat.request_id, new)
     column = (await find_register(chat, register.id)).column
-    notes, to_group = await total_group.place_column(chat, column.assignment_id if column else "")
+    column_id = column.assignment_id if column else ""
+    notes, to_group = await total_group.place_column(chat, column_id, values.get(PREPARED, ""))
     return saved_card(
         receipt,
         _("The grades follow the attendance from now on."),
@@ -175,7 +177,7 @@ async def grade_attendance(chat: Chat, values: GradeAttendanceArgs) -> Reply:
         *notes,
         buttons=[
             button(_("Gradebook"), "gradebook"),
-            *([button(_("Release"), "release", column.assignment_id)] if column and not to_group else []),
+            *([button(_("Release"), "release", column_id)] if column and not to_group else []),
             *to_group,
         ],
     )

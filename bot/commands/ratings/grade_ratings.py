@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import NewRatingGrades, RatingGrades, TeamRatings
@@ -24,7 +22,7 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Table, facts
 from bot.core.declarations.arg_kinds import ItemArg
 from bot.core.declarations.args import Option
-from bot.core.declarations.confirmation import Confirmation, NoCard
+from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind, Parser
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import unless_failed
@@ -43,7 +41,7 @@ def _percent(least: int, most: int) -> Parser[int]:
     return Parser(parse, Input(Kind.NUMBER))
 
 
-class GradeRatingsArgs(TypedDict):
+class GradeRatingsArgs(Prepared):
     assignment: str
     column: int | None
     cap: int | None
@@ -65,14 +63,16 @@ async def _read(chat: Chat, values: GradeRatingsArgs) -> tuple[TeamRatings, NewR
     )
 
 
-async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
+async def _preview(chat: Chat, values: GradeRatingsArgs) -> Card | NoCard:
     ratings, request = await _read(chat, values)
     plan = (await chat.lms.previewing.post(chat.request_id, request)).item
     is_set_up = ratings.column_id if request.column_points else ratings.is_multiplied
     if is_set_up and not plan.changes:
         return NoCard("")
     title = phrases.item_label(ratings.id, ratings.assignment_title)
+    group = ""
     if request.column_points:
+        group = await total_group.for_column(chat, ratings.column_id, request.title)
         headline = _("Add the ratings of {assignment} as a separate grade?", assignment=title)
         rule = _("A factor of 1 or more earns all points.")
     else:
@@ -84,14 +84,15 @@ async def _preview(chat: Chat, values: GradeRatingsArgs) -> Reply | NoCard:
     warnings = []
     if ratings.is_open and not all(member.has_rated for member in members_of(ratings)):
         warnings.append(_("Some have not rated yet. Releasing these grades closes their team's ratings."))
-    return card(
+    reply = card(
         headline,
         rule,
-        facts((_("Weight of the ratings"), percentage(plan.weight_percent))),
+        facts((_("Weight of the ratings"), percentage(plan.weight_percent)), (_("Group"), group)),
         *_changes(ratings, plan, _("Points") if request.column_points else _("Team's grade")),
         *_left_out(ratings, plan),
         *map(bold, warnings),
     )
+    return Card(reply, group)
 
 
 def _changes(ratings: TeamRatings, plan: RatingGrades, base_label: str) -> list[Content]:
@@ -175,7 +176,7 @@ async def grade_ratings(chat: Chat, values: GradeRatingsArgs) -> Reply:
         target = (
             await unless_failed(chat.lms.get_first(TeamRatings, assignment_id=ratings.id)) or ratings
         ).column_id
-    notes, to_group = await total_group.place_column(chat, target)
+    notes, to_group = await total_group.place_column(chat, target, values.get(PREPARED, ""))
     release = [button(_("Release the grades"), "release", target).primary] if target else []
     return saved_card(
         receipt,

@@ -44,7 +44,7 @@ Students = Collection[str] | None
 class Updated(NamedTuple):
     submissions: Collection[int] = ()
     """Those whose grade has changed."""
-    outdated_ms: int | None = None
+    expires_ms: int | None = None
     """When the passing of time can next change a grade."""
 
 
@@ -59,7 +59,7 @@ _CALCULATORS: dict[int, Calculator] = {}
 
 _in_class = CompiledSelect(User.select(User.username).where(User.username.in_(LIST_PARAMETER), is_in_class()))
 _outdated_targets = CompiledSelect(
-    Calculation.select(Calculation.target).where(Calculation.outdated_ms <= PARAMETER)
+    Calculation.select(Calculation.target).where(Calculation.expires_ms <= PARAMETER)
 )
 _any_change = CompiledSelect(ChangedSource.select(ChangedSource.target).limit(1))
 
@@ -117,8 +117,8 @@ def _members(students: Students) -> list[str]:
 def _note(changes: Mapping[int, Students], now_ms: int) -> None:
     for target, students in sorted(changes.items()):
         if students is None:
-            is_current = Calculation.outdated_ms.is_null() | (Calculation.outdated_ms > now_ms)
-            Calculation.update(outdated_ms=now_ms).where(Calculation.target == target, is_current).execute()
+            is_current = Calculation.expires_ms.is_null() | (Calculation.expires_ms > now_ms)
+            Calculation.update(expires_ms=now_ms).where(Calculation.target == target, is_current).execute()
         else:
             keys = [(target, student) for student in _members(students)]
             delete_rows([ChangedSource.target, ChangedSource.student], keys)
@@ -140,17 +140,17 @@ def _update(changes: Mapping[int, Students], context: ApplyContext) -> set[int]:
                 updated = calculator.update(calculation, _members(students), context)
             changed.update(updated.submissions)
             _store_state(
-                calculation, basis, updated.outdated_ms if students is None else calculation.outdated_ms
+                calculation, basis, updated.expires_ms if students is None else calculation.expires_ms
             )
     return changed
 
 
-def _store_state(calculation: Calculation, basis: str, outdated_ms: int | None) -> None:
+def _store_state(calculation: Calculation, basis: str, expires_ms: int | None) -> None:
     """Writes only a difference, because a report says whether any row has changed."""
-    if (basis, outdated_ms) != (calculation.basis, calculation.outdated_ms):
-        row = basis, outdated_ms, calculation.target_id, calculation.source
+    if (basis, expires_ms) != (calculation.basis, calculation.expires_ms):
+        row = basis, expires_ms, calculation.target_id, calculation.source
         update_rows(
-            [Calculation.basis, Calculation.outdated_ms], [Calculation.target, Calculation.source], [row]
+            [Calculation.basis, Calculation.expires_ms], [Calculation.target, Calculation.source], [row]
         )
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from datetime import timedelta
 
 from peewee import fn
 
@@ -28,7 +29,7 @@ from storage.state.sets import among, grouped, tuples, values
 
 ABSENT_PERCENT = 10
 """If a larger share of a sitting has no result, its papers are probably still being graded."""
-_SENT_AGO_MAX_MS = 1000 * int(SENT_AGO_MAX.total_seconds())
+_SENT_AGO_MAX_MS = SENT_AGO_MAX // timedelta(milliseconds=1)
 
 
 class MissingWork:

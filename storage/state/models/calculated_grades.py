@@ -32,7 +32,7 @@ class Calculation(BaseModel):
     """The number of the register, or of the reviewed or rated assignment."""
     basis = impersonal(TextField(default=""))
     """The facts that all its grades depend on, as they were at the last update."""
-    outdated_ms = BigIntegerField(null=True)
+    expires_ms = BigIntegerField(null=True)
     """From this time on, any of its grades may be outdated. It can be in the future."""
 
     class Meta:

@@ -16,9 +16,12 @@ CLASSROOM = "lms_cluster.classroom"
 REVIEWED = {
     # The least common multiple of integers is exact.
     f"{CLASSROOM}.polls.attendance_credit.records_at": {"math.lcm"},
+    # It only counts integers.
+    f"{CLASSROOM}.grading.team_changes.is_alone_by_default": {"statistics.multimode"},
     # These divide Fractions.
     "protos.shared.answer_keys.is_right_number": {"float"},
     "protos.shared.answer_keys._is_rounded": {"float"},
+    f"{CLASSROOM}.old_logs.copied_grades._factor_in": {"float"},
     # Single operations on floats, which IEEE 754 defines exactly. None of them passes floats to `sum`, which
     # rounds differently since Python 3.12.
     f"{CLASSROOM}.materials.reextraction.Letters": {"float"},

@@ -203,8 +203,12 @@ async def test_work_cannot_both_count_and_not_count(chat: Chats) -> None:
 async def test_a_calculated_column_joins_the_group_that_fits(chat: Chats) -> None:
     grace = await weighted(chat, "Attendance 10:; Exams 90:")
     fitting, other = [await add_without_choice(grace, title) for title in ("Attendance", "Teamwork: Poster")]
-    assert await total_group.place_column(grace, fitting) == (["It counts in Attendance."], [])
-    assert len((await total_group.place_column(grace, other))[1]) == 1
+    proposals = [
+        await total_group.for_column(grace, "", title) for title in ("Attendance", "Teamwork: Poster")
+    ]
+    assert proposals == ["Attendance", ""]
+    assert await total_group.place_column(grace, fitting, "Attendance") == (["It counts in Attendance."], [])
+    assert len((await total_group.place_column(grace, other, ""))[1]) == 1
     assert await groups_of(grace) == {"Attendance": "Attendance", "Teamwork: Poster": ""}
 
 
