@@ -94,6 +94,7 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "people": [["ann"], ["bob", "cid"]],
         "sections": [["Lab"]],
         "not_arrived": [True],
+        "not_counting": [True],
         "own_share": [True],
         "comment_id": ["C1"],
         "proposal": [TotalProposal()],

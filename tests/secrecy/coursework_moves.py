@@ -45,8 +45,9 @@ def task_texts(story: Story, content: Content, author: Person | None) -> dict[st
     }
     if content.is_quiz:
         asked, right = story.mark(is_staff, was_open), story.mark(is_staff, is_closed)
+        partly = story.mark(is_staff, is_closed)
         kinds: list[dict[str, Any]] = [
-            {"short_text": True, "texts": [right]},
+            {"short_text": True, "texts": [right], "partial_credit": [{"answer": partly, "percent": "50"}]},
             {"choices": [asked, "no"], "right": [0]},
             {"number": "1", "unit": asked},
             {"essay": True, "points": 1},
@@ -69,7 +70,7 @@ def create_assignment(story: Story, group: str = "") -> None:
     author, content = story.author_for("create_assignment"), Content(is_quiz=story.chance(0.4))
     times = random_times(story)
     new = task_texts(story, content, author) | dates(*times)
-    item = story.send("create_assignment", author, group=group, **new).item
+    item = story.send("create_assignment", author, group=group, uncounted=not group, **new).item
     story.tasks.append(Task(item.id, story.term, content, *times))
 
 
@@ -350,7 +351,10 @@ def set_grade_weights(story: Story) -> None:
 def _send_weights(story: Story, **rule: Any) -> str:
     group = {"name": _course_rule(story), "weight": 100, "assignment_ids": [story.pick(running(story)).id]}
     rule["work"] = {"group_names": [group["name"]]}
-    story.send("set_grade_weights", groups=[group], rules={"rules": [rule]})
+    others = {
+        "assignment_ids": [task.id for task in running(story) if task.id not in group["assignment_ids"]]
+    }
+    story.send("set_grade_weights", groups=[group], rules={"rules": [rule]}, uncounted=others)
     return str(group["name"])
 
 

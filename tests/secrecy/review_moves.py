@@ -39,7 +39,7 @@ def _dealt(story: Story) -> Iterator[Review]:
     author = story.pick(story.students)
     reviewer, instructor = story.pick(each for each in story.students if each is not author), story.people[1]
     new = {"title": "Reviewed", "points": 3, "reviews": 1, "due": at(story.course.now_ms + MINUTE_MS)}
-    story.send("create_assignment", instructor, **new)
+    story.send("create_assignment", instructor, uncounted=True, **new)
     with _own_task(story) as task:
         review = Review(task, author, reviewer)
         own = is_staff, lambda reader: reader is author

@@ -34,7 +34,7 @@ ROUNDS_IN_TERM = 2
 FURTHER_ROUNDS_MAX = 12
 NO_TEXT = re.compile(
     r".*[._](ids?|sha256|hash|usernames?|students?|members|invited|graders|sections|code|model|media_type)"
-    r"|.*\.(number|tolerance|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files|MoveFiles\.to_bucket"
+    r"|.*\.(number|tolerance|percent|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files|MoveFiles\.to_bucket"
     r"|RecordModelServer\.host|CourseDetails\.(title|time_zone)"  # from cluster.toml
     r"|NewCourseDetails\.time_zone"  # a name of the tz database
     r"|Draft(Change|Entry)\.(key|removed|order)"

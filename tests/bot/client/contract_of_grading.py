@@ -95,6 +95,8 @@ class GradingContract:
         (own,) = await client.as_user(linus).get_all(Progress)
         assert own.total is not None
         assert (own.total.percent_hundredths, own.draft_total) == (10_250, None)
+        # The other tests share this classroom, and their work has no group.
+        await client.as_user(grace).set_grade_weights(fresh_id(), weights_change([]))
 
     async def test_a_grade_is_saved_and_released_in_one_act(self, client: LmsClient) -> None:
         _, submission = await handed_in(client)

@@ -55,7 +55,7 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
         await other.press("Confirm")
     tab = await site.open("grace")
     form = tab.page.locator("form.form")
-    await tab.say('/weights Homework 100: "Clocks"', "like this?")
+    await tab.say('/weights Homework 100: "Clocks" others=none', "like this?")
     await tab.button("Edit").click()
     await tab.button("Remove Clocks").click()
     await form.get_by_role("combobox").fill("l")
