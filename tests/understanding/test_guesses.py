@@ -56,7 +56,7 @@ async def test_below_the_floor_the_command_is_a_button(
     assert len(course.asked) == 1
     assert (await okonkwo.say("release the grades for hw1")).startswith("What do you mean?")
     course.saved.clear()
-    assert "Release 1 grade" in await okonkwo.press("Release grades")
+    assert "Release 5 grades of Clocks on paper" in await okonkwo.press("Release grades")
     assert course.saved == []
 
 

@@ -37,6 +37,7 @@ async def test_a_label_in_a_title_wins_over_the_same_id_except_in_a_command(cour
     for caption, name in (("here is my A3", "a.txt"), ("A3", "essay.txt"), ("", "a3_dmitri.txt")):
         assert "Hand in A3 Data exploration" in await student.say(caption, name)
         await student.press("Cancel")
+        await student.press("Delete the draft")
 
 
 async def test_files_are_for_the_assignment_that_they_surely_name(course: Course) -> None:
@@ -51,6 +52,8 @@ async def test_files_are_for_the_assignment_that_they_surely_name(course: Course
     ):
         assert expected in await student.say("", *names), names
         await student.say("/cancel")
+        if expected.startswith("Hand in"):
+            await student.press("Delete the draft")
 
 
 async def test_a_label_of_several_titles_never_falls_back_to_the_id(course: Course) -> None:
@@ -275,7 +278,9 @@ async def test_all_missing_work_needs_no_assignment(course: Course) -> None:
 @pytest.mark.parametrize("groups", ["assignments 60%, labs 40%", "labs 40%, assignments 60%"])
 async def test_work_goes_to_the_group_with_the_narrowest_name(course: Course, groups: str) -> None:
     staff = await _with_assignments(course, "Lab 1", "Lab 2")
-    assert "labs · 40% · Lab 1, Lab 2" in await staff.say(f"Grading: {groups}")
+    assert "does “Replication check” count?" in await staff.say(f"Grading: {groups}")
+    assert "does “Raft basics” count?" in await staff.press("assignments")
+    assert "labs · 40% · Lab 1, Lab 2" in await staff.press("assignments")
 
 
 async def test_further_values_are_no_further_request(course: Course) -> None:

@@ -13,6 +13,7 @@ import shutil
 import sys
 from collections import Counter
 from collections.abc import Callable
+from fractions import Fraction
 from pathlib import Path
 
 from mixed_cluster import (
@@ -51,6 +52,7 @@ class Upgrade(run.Simulation):
         await asyncio.gather(scene.play(), asyncio.to_thread(self._cluster.upgrade, node_id, python))
 
     async def _check(self) -> None:
+        await self._decide_skipped_quiz()
         await super()._check()
         await asyncio.to_thread(self._compare)
         last = asyncio.create_task(asyncio.to_thread(self._cluster.upgrade, "n3"))
@@ -62,6 +64,17 @@ class Upgrade(run.Simulation):
         await asyncio.to_thread(self._compare)
         if HAS_NEW_RULES:
             await self._check_old_node_stays_out()
+
+    async def _decide_skipped_quiz(self) -> None:
+        """The model of 0.9.0 expects a letter for everybody, but new nodes give none for missing work."""
+        model, instructor = self._course.model, self._course.instructors[0]
+        (quiz,) = (id_ for id_, each in model.assignments.items() if each.title == "quiz")
+        for student in self._course.students:
+            if (quiz, student.chat) not in model.grades:
+                await instructor.do(f"/grade {quiz} {student.username} 0")
+                model.graded_without_submission(quiz, student.chat, Fraction())
+                await instructor.do(f"/release {quiz}")
+                model.released(quiz)
 
     async def _write(self) -> None:
         for line in ("/announce The lab moves.", "/newassignment Essay 20 +2d Why?"):

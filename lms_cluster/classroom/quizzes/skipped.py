@@ -18,6 +18,7 @@ from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.missing_work import due_zeros
 from protos import lms_pb2 as lms
 from protos.command_pb2 import GiveQuizZeros
+from protos.shared.deadlines import first_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.quizzes import Quiz
 from storage.state.models.sections import SectionDue
@@ -39,7 +40,7 @@ def _newly_closed(now_ms: int) -> list[Assignment]:
         Assignment.select(Assignment.number, since_ms)
         .join(Quiz)
         .where(Assignment.past_term == 0, Assignment.withdrawn_ms.is_null(), IS_PUBLISHED)
-        .where(Assignment.cutoff_ms < now_ms)
+        .where(Assignment.cutoff_ms < first_ms(now_ms))
         .where((Assignment.cutoff_ms > since_ms) | fn.EXISTS(extensions) | fn.EXISTS(section_dates))
         .order_by(Assignment.number)
     )

@@ -270,7 +270,9 @@ async def test_the_card_of_a_release_says_that_a_late_penalty_is_undecided(
         await bot.handled(ada.tap(await ada.hears("an instructor can accept that time"), "Hand in"))
         await bot.handled(grace.say("/grade S1 5"))
         grace.say("/release A1")
-        assert "1 submission waits for an instructor" in (await grace.hears("Release 1 grade of Essay?")).text
+        assert (
+            "1 submission waits for an instructor" in (await grace.hears("Release 3 grades of Essay?")).text
+        )
 
 
 async def test_an_announcement_just_after_a_quiz_is_sent_with_one_more_press(
