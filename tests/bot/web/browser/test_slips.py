@@ -150,13 +150,27 @@ async def test_cancel_keeps_a_saved_draft(site: Site) -> None:
     assert await handed_in(site.client) == [("A majority elects the leader.", [])]
 
 
+async def test_the_button_stays_in_its_place_when_an_upload_ends(site: Site) -> None:
+    tab = await open_sheet(site, **NARROW)
+    uploads = await tab.hold("api/uploads?*")
+    await add_photos(tab, 1)
+    upload = await uploads.get()
+    await expect(tab.view.get_by_role("progressbar")).to_be_visible()
+    before = await tab.view_button("Hand in").bounding_box()
+    await upload.continue_()
+    await expect(tab.view.get_by_role("progressbar")).to_have_count(0)
+    assert await tab.view_button("Hand in").bounding_box() == before
+
+
 async def test_the_receipt_of_a_second_attempt_with_photos_is_plain(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     await add_photos(tab, 1, 2)
+    await expect(tab.view.locator(".hand-in li")).to_have_count(2)
     await tab.hand_in()
     await tab.button("Essay").tap()
     await tab.view.get_by_role("button", name="Hand in").tap()
     await add_photos(tab, 3, 4, 5)
+    await expect(tab.view.locator(".hand-in li")).to_have_count(3)
     await tab.view_button("Hand in").tap()
     await expect(tab.view).to_contain_text("Handed in Essay, attempt 2")
     await expect(tab.receipt).not_to_contain_text("Not in this attempt")
@@ -168,6 +182,7 @@ async def test_a_truncated_photo_stops_the_first_press_and_gets_no_green_receipt
     await add_photos(tab, 1)
     checks = await tab.hold("api/actions/check_work", times=9)
     await add_truncated_photo(tab)
+    await expect(tab.view.locator(".hand-in li")).to_have_count(2)
     await tab.view_button("Hand in").click()
     while "IMG_9" not in (check := await checks.get()).request.post_data:
         await check.continue_()

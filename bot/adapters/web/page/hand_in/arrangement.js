@@ -153,7 +153,7 @@ function Progress({ upload, name }) {
     <span class="sheet-progress">
       ${error ? html`<small class="error" role="alert">${error}</small>` : html`<small>${id ? size : text}</small>`}
       ${error && upload.file && html`<button type="button" class="button" onClick=${() => upload.start()}>${_("Try again")}</button>`}
-      ${!id && !error && html`<progress max=${upload.size} value=${sent} aria-label=${name} />`}
+      ${!error && html`<progress class=${id ? "finished" : ""} max=${upload.size} value=${sent} aria-label=${name} />`}
     </span>`;
 }
 
