@@ -43,6 +43,8 @@ IN_EVERY_RUN = {
 """What the web chat does in its own way: sessions, passwords, uploads, edited messages, languages."""
 IN_PRIVATE = [each for each in transcripts(IN_EVERY_RUN) if each.id not in ("groups", "due_dates")]
 """The web chat has no groups, and always an address for calendars, which test_calendar_feed.py tests."""
+DRAFT_NOTE = "\nSaved as a draft. It counts only when you hand it in."
+"""Only the page has this line on the card of a draft."""
 WEB_LINK = re.compile(rf"\n.*(\({PUBLIC}/manual/|{PUBLIC}/#device).*")
 """The course of the transcripts has no web address."""
 
@@ -91,7 +93,8 @@ class Speaker:
             )
             self.messages_by_data |= dict.fromkeys(data, message["id"])
             names = [file["name"] for file in message["files"]]
-            self._player.receive(self.name, shown(WEB_LINK.sub("", text_of(message)), labels, names), data)
+            text = WEB_LINK.sub("", text_of(message)).replace(DRAFT_NOTE, "")
+            self._player.receive(self.name, shown(text, labels, names), data)
 
 
 class WebStage:

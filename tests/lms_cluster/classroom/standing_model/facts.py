@@ -43,6 +43,8 @@ class Task:
     withdrawn: bool = False
     extensions: dict[str, int] = field(default_factory=dict)
     section_dates: dict[str, int] = field(default_factory=dict)
+    held_teams: list[set[str]] = field(default_factory=list)
+    """The students who share a held submission, which stays theirs if the team ends."""
     teams: list[set[str]] = field(default_factory=list)
     unfinished: dict[str, tuple[int, ...]] = field(default_factory=dict)
     """The choices so far in each student's unfinished attempt at a quiz."""

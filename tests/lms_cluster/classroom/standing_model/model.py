@@ -20,7 +20,8 @@ def partners(term: Term, task: Task, student: str) -> set[str]:
     """The student, their team, and everybody with whom they share work."""
     origins = {work.origin for work in term.attempts(student, task.title) if work.origin}
     sharing = {work.student for work in term.works if work.origin in origins}
-    return {student}.union(sharing, *(team for team in task.teams if student in team))
+    teams = (team for team in (*task.teams, *task.held_teams) if student in team)
+    return {student}.union(sharing, *teams)
 
 
 def due_date(term: Term, task: Task, student: str) -> int:

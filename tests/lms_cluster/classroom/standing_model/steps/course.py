@@ -281,7 +281,16 @@ class StartTerm(Step):
         if len(run.facts.terms) > 1:
             raise Skipped
         tasks = {
-            title: replace(task, due=due, version=0, extensions={}, section_dates={}, teams=[], unfinished={})
+            title: replace(
+                task,
+                due=due,
+                version=0,
+                extensions={},
+                section_dates={},
+                teams=[],
+                held_teams=[],
+                unfinished={},
+            )
             for title, task in old.tasks.items()
             if not task.withdrawn
         }

@@ -52,8 +52,11 @@ class HandIn(Step):
         )
         sent = None if self.sent is None else at(time_of(self.sent))
         new = {"assignment_id": task.id, "text": f"Work {len(run.course.log)}", "sent_at": sent}
-        if run.post(self.student, submit=new, made_ms=made).item.submission.held:
+        submission = run.post(self.student, submit=new, made_ms=made).item.submission
+        if submission.held:
             task.held.add(self.student)
+            members = (run.facts.student(each.username) for each in submission.team)
+            task.held_teams.append({name for name in members if name})
         run.learn_work(task, time)
 
 
