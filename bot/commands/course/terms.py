@@ -20,7 +20,6 @@ from bot.client import (
 )
 from bot.commands.course import router
 from bot.commands.routing import menu_button
-from bot.content.course_folder.names import is_named_as_solution
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone, facts
@@ -36,6 +35,7 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_l
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content, bold
 from bot.replies import button, card, saved_card
+from documents.file_names import is_named_as_solution
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called
 

@@ -21,7 +21,6 @@ from bot.commands.materials.captions import (
     recordings_named_like,
     stored_materials,
 )
-from bot.content.course_folder.names import is_named_as_solution
 from bot.content.files.caption_names import distance, is_captions
 from bot.core import phrases
 from bot.core.declarations.args import Choice, Option, PartQuestion
@@ -30,6 +29,7 @@ from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import recording_type
+from documents.file_names import is_named_as_solution
 
 OFFERED_MAX = 3
 

@@ -23,7 +23,6 @@ from bot.commands.materials.captions import (
 )
 from bot.commands.materials.materials import save_all
 from bot.commands.materials.outline import Outline, read_outline, set_week_title
-from bot.content.course_folder.names import is_named_as_solution
 from bot.content.course_folder.sent_files import (
     doubts_about_material,
     doubts_between_materials,
@@ -35,6 +34,7 @@ from bot.core.messages import Button, FileRef, Reply
 from bot.core.richtext import Text, bold, lines
 from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card, upload_files
+from documents.file_names import is_named_as_solution
 
 
 @dataclass(frozen=True, slots=True)

@@ -20,9 +20,9 @@ from bot.client import FileDecision, Origin
 from bot.content.course_folder.answers import Answer, Verb
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.kinds import SIDE_KINDS, Kind, is_common, is_for_figures, kind_of
-from bot.content.course_folder.names import is_syllabus
 from bot.content.course_folder.suggestions import is_about_the_course, is_for_staff, suggested_kinds
 from bot.content.course_folder.upgrade import is_about_upgrade
+from documents.file_names import is_syllabus
 from protos.limits import PATH_CHARACTERS_MAX
 
 MATERIALS = "materials"

@@ -19,7 +19,6 @@ from bot.arguments.weeks import Weeks, week_in
 from bot.client import Placement
 from bot.content.course_folder.choices import Choices
 from bot.content.course_folder.folder import Folder, FolderFile
-from bot.content.course_folder.names import Meant, is_private, meant_by
 from bot.content.course_folder.screening import Screening
 from bot.content.reading.blocks import Block, Kind, missing_files
 from bot.content.reading.reading import (
@@ -35,6 +34,7 @@ from bot.content.reading.reading import (
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from documents.addresses import FIGURES, find_by_path, is_picture, path_key
+from documents.file_names import Meant, is_private, meant_by
 from documents.formats import Format, format_of
 from documents.text_files import readable
 from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX

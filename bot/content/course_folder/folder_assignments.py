@@ -39,7 +39,6 @@ from bot.content.course_folder.entries import (
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_tests import TEST_KEYS, FolderTests, tests_of
 from bot.content.course_folder.kinds import kind_of
-from bot.content.course_folder.names import is_private
 from bot.content.course_folder.screening import Screening, is_meant_by
 from bot.content.course_folder.staff_files import personal_or_secret
 from bot.content.quiz_formats.pictures import Pictures
@@ -53,6 +52,7 @@ from bot.settings.kinds import FileDates
 from bot.settings.quizzes import NO_QUIZ, QUIZ_SETTINGS
 from bot.settings.setting import NONE
 from bot.settings.table import SettingTable
+from documents.file_names import is_private
 from documents.formats import Format, format_of
 from documents.student_copy import student_text
 from protos.limits import (

@@ -26,7 +26,6 @@ from bot.content.course_folder.entries import (
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_captions import admit_captions, find_captions
 from bot.content.course_folder.kinds import is_common, is_for_figures, kind_of
-from bot.content.course_folder.names import is_solution
 from bot.content.course_folder.screening import Screening, is_meant_by, names_exactly
 from bot.content.course_folder.staff_files import filled_in, personal_or_secret
 from bot.content.course_folder.suggestions import readme_as_syllabus
@@ -37,6 +36,7 @@ from bot.core.messages import file_too_large
 from bot.settings.kinds import FileDates
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from documents.addresses import is_picture
+from documents.file_names import is_solution
 from protos.limits import TITLE_CHARACTERS_MAX
 
 _KEYS = ("file", "id", "week", "published", *MATERIAL_SETTINGS.file_keys)

@@ -14,8 +14,8 @@ from bot.arguments.weeks import week_in
 from bot.content.course_folder.file_checks import texts_of
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.kinds import Kind, is_for_data, kind_of
-from bot.content.course_folder.names import any_of, is_private, words_of
 from bot.core.i18n import _
+from documents.file_names import any_of, is_private, words_of
 
 _GRADED = (
     r"hws?|home ?works?|psets?|problem ?sets?|assign(?:ment)?s?|assessments?|coursework|hausaufgaben?"

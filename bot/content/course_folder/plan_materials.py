@@ -29,7 +29,6 @@ from bot.content.course_folder.file_checks import notes_on_slides, scans_among
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.folder_materials import FolderMaterial
 from bot.content.course_folder.lines import Section, Step
-from bot.content.course_folder.names import is_named_as_solution
 from bot.content.course_folder.origins import (
     REMOVED,
     Differences,
@@ -58,6 +57,7 @@ from bot.core.phrases import title_among
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import recording_type
 from documents.errors import ExtractionError
+from documents.file_names import is_named_as_solution
 from documents.formats import format_of
 from documents.formats.subtitles import read_captions
 from protos.limits import FILE_BYTES_MAX

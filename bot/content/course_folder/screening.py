@@ -12,14 +12,15 @@ from bot.content.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, doubts_inside
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.lines import Line, Section
-from bot.content.course_folder.names import is_private, is_solution, reasons_in_names
 from bot.content.course_folder.places import Places
 from bot.content.course_folder.staff_files import marked_for_staff
 from bot.content.course_folder.upgrade import Upgrade
+from bot.content.files.doubtful_names import reasons_in_names
 from bot.content.files.doubtful_parts import explained, hidden_by_other_files
 from bot.core.i18n import _
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
+from documents.file_names import is_private, is_solution
 
 
 class Doubt(StrEnum):

@@ -12,9 +12,9 @@ from bot.chat import Chat
 from bot.client import Assignment, File
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX
 from bot.content.course_folder.folder import FolderFile
-from bot.content.course_folder.names import Meant, any_of, is_solution, meant_by, reason_in_path, words_of
 from bot.content.course_folder.staff_files import has_quiz_answers, paths_in
 from bot.content.files.code_pages import encoding_remarks
+from bot.content.files.doubtful_names import reason_in_path
 from bot.content.files.doubtful_parts import (
     QUOTE_CHARACTERS_MAX,
     doubt_inside,
@@ -29,15 +29,14 @@ from bot.core.phrases import shorten
 from bot.core.previews.rehearsal import REHEARSING
 from documents.doubts import Cause, Doubt, doubts_and_notes
 from documents.errors import CannotCheck
+from documents.file_names import Meant, announces_solutions, meant_by
 from documents.formats import Format, format_of
-from documents.hidden.conditions import SOLUTION
 from documents.large_files import Content
-from documents.solution_sections import TASKS, Genre, genre_of
+from documents.solution_sections import Genre, genre_of
 from documents.student_copy import findings_in
 from protos.shared.text_caches import text_cache
 
 FILES_CACHED = 2
-_AFTER_TASK = any_of(rf"(?:{TASKS}|week)(?: \d+)* (?:{SOLUTION}|sols?|solns?)")
 
 
 async def doubts_about_material(
@@ -146,7 +145,7 @@ def _sign_in(name: str, content: Content, meant: Meant) -> str:
     if meant is Meant.SOLUTIONS:
         return ""
     file = FolderFile(path, len(content), lambda: content)
-    if _announces_solutions(path):
+    if announces_solutions(name):
         sign = _("Its name suggests a solution.")
     elif genre_of(name) is not Genre.LECTURE and has_quiz_answers(file):
         sign = _("It looks like a quiz with its answers.")
@@ -156,15 +155,6 @@ def _sign_in(name: str, content: Content, meant: Meant) -> str:
         if format_ is not Format.ZIP and findings_in(format_, content).shows_all:
             return ""
     return sign
-
-
-def _announces_solutions(path: PurePosixPath) -> bool:
-    """Such as "trees_answers", unlike the subjects "Acids and solutions" and "Solutions for cities"."""
-    words = words_of(path.stem)
-    *_others, before, last = ["", "", *words.split()]
-    is_label = is_solution(last + path.suffix) and before not in {"and", "of", "in"}
-    is_of_tasks = genre_of(path.name) is Genre.SHEET or meant_by(path.stem) is Meant.SOLUTIONS
-    return is_solution(path.name) and (is_label or is_of_tasks or bool(_AFTER_TASK.search(words)))
 
 
 def _sign_among_members(content: Content, meant: Meant) -> str:

@@ -8,12 +8,12 @@ from contextlib import suppress
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.kinds import Kind
-from bot.content.course_folder.names import any_of, is_private, is_syllabus, words_of
 from bot.content.reading.reading import shown_text
 from bot.core.files.file_content import part_of
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from documents.archives import Archive, ArchiveError
+from documents.file_names import any_of, is_private, is_syllabus, words_of
 from documents.formats import Format, format_of
 from documents.formats.notebook.cells import sources_of
 from documents.large_files import Content

@@ -15,11 +15,11 @@ from pathlib import PurePosixPath
 from bot.arguments.weeks import task_number, week_in
 from bot.content.course_folder.folder import Folder
 from bot.content.course_folder.kinds import Kind, kind_of
-from bot.content.course_folder.names import any_of, is_private, words_of
 from bot.content.course_folder.places import is_named_as_graded
 from bot.content.course_folder.staff_files import has_quiz_answers
 from bot.content.course_folder.suggestions import generated_sites
 from bot.core.i18n import _
+from documents.file_names import any_of, is_private, words_of
 from protos.shared.pytest_files import PYTEST_FILE
 
 _TASK_KINDS = (Kind.DOCUMENT, Kind.PDF, Kind.NOTEBOOK)

@@ -9,8 +9,8 @@ from pathlib import PurePosixPath
 
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.kinds import SIDE_KINDS, Kind, is_for_data, is_for_figures
-from bot.content.course_folder.names import any_of, is_private, is_syllabus, words_of
 from bot.content.course_folder.places import holds_tasks, is_for_coursework
+from documents.file_names import any_of, is_private, is_syllabus, words_of
 from documents.solution_sections import TASKS
 
 _FOR_LESSONS = (

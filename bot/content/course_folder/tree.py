@@ -11,9 +11,9 @@ from bot.content.course_folder.answers import CHOOSE, Answer, Target, Verb, name
 from bot.content.course_folder.folder import natural_order
 from bot.content.course_folder.kinds import SIDE_KINDS, Kind, kind_of
 from bot.content.course_folder.lines import Line, Section
-from bot.content.course_folder.names import reason_in_path
 from bot.content.course_folder.steps import Plan
 from bot.content.course_folder.suggestions import is_for_staff
+from bot.content.files.doubtful_names import reason_in_path
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.phrases import shorten

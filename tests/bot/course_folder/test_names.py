@@ -11,9 +11,9 @@ import pytest
 from matplotlib.figure import Figure
 
 from bot.content.course_folder.folder import Folder, FolderFile
-from bot.content.course_folder.names import is_private
 from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.upgrade import Upgrade
+from documents.file_names import is_private
 from tests.bot.course_folder.test_contents import zipped
 from tests.lms_cluster.course_files import word_xml
 

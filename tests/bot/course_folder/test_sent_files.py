@@ -10,9 +10,9 @@ from datetime import timedelta
 import pytest
 
 from bot.client import Assignment
-from bot.content.course_folder.names import Meant, meant_by
 from bot.content.course_folder.screening import Doubt
 from bot.core.declarations.arg_kinds import FilesArg
+from documents.file_names import Meant, meant_by
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced

@@ -5,13 +5,13 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Collection, Mapping
-from enum import IntEnum
+from dataclasses import dataclass
+from enum import Enum, IntEnum, auto
 from pathlib import PurePosixPath
 
-from bot.core.i18n import _
 from documents.formats import Format, format_of
 from documents.hidden.conditions import SOLUTION
-from documents.solution_sections import KEYS, TASKS
+from documents.solution_sections import KEYS, TASKS, Genre, genre_of
 
 
 class Meant(IntEnum):
@@ -20,6 +20,22 @@ class Meant(IntEnum):
     NOTHING = 0
     EXAM = 1
     SOLUTIONS = 2
+
+
+class NameCause(Enum):
+    SOLUTION_NAME = auto()
+    EXAM_NAME = auto()
+    STAFF_NAME = auto()
+    FOLDER = auto()
+    """The quote is the name of a doubtful folder."""
+    SOLVES_SIBLING = auto()
+    """The quote is the path of the task."""
+
+
+@dataclass(frozen=True, slots=True)
+class NameDoubt:
+    cause: NameCause
+    quote: str = ""
 
 
 def any_of(*patterns: str) -> re.Pattern[str]:
@@ -81,6 +97,7 @@ _BLANK = ("blank", "empty", "student", "students", "starter", "skeleton", "stub"
 """What the name of a task adds to that of its solution."""
 _COMPLETED_FOLDER = re.compile(r"completed?|finished|done|master|ref|reference")
 
+_AFTER_TASK = any_of(rf"(?:{TASKS}|week)(?: \d+)* (?:{SOLUTION}|sols?|solns?)")
 _SYLLABUS = any_of(r"\w*syllabus\w*|course outline")
 _BACKUPS = frozenset({".bak", ".orig"})
 _TITLE_OF_SOLUTIONS = re.compile(
@@ -112,7 +129,7 @@ def is_named_as_solution(title: str, file_name: str) -> bool:
 
 def is_private(path: str) -> bool:
     """Whether the names in the path suggest that students must not get it by accident."""
-    return bool(reason_in_path(PurePosixPath(path)))
+    return bool(doubt_in_path(PurePosixPath(path)))
 
 
 def words_of(text: str) -> str:
@@ -130,17 +147,35 @@ def _names_solution(words: str) -> bool:
     return bool(_SOLUTION.search(_NO_SOLUTION.sub("other", words)))
 
 
-def reason_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> str:
-    """A sentence if its name or its folder is doubtful; otherwise empty."""
+def announces_solutions(file_name: str) -> bool:
+    """For a file that somebody has picked: "trees_answers" does, unlike the subjects "Acids and solutions"
+    and "Solutions for cities"."""
+    path = PurePosixPath(file_name)
+    words = words_of(path.stem)
+    *_others, before, last = ["", "", *words.split()]
+    is_label = is_solution(last + path.suffix) and before not in {"and", "of", "in"}
+    is_of_tasks = genre_of(path.name) is Genre.SHEET or meant_by(path.stem) is Meant.SOLUTIONS
+    return is_solution(path.name) and (is_label or is_of_tasks or bool(_AFTER_TASK.search(words)))
+
+
+def task_solved_by(file_name: str, other_names: Collection[str]) -> str:
+    """Returns the name of the task if the file is named like its solution, or an empty string."""
+    siblings = {_sibling_key(path): path for path in map(PurePosixPath, other_names)}
+    doubt = _by_sibling(PurePosixPath(file_name), siblings)
+    return doubt.quote if doubt else ""
+
+
+def doubt_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> NameDoubt | None:
+    """Judges the name of the file and those of its folders."""
     name = words_of(_stem(path.name))
     is_document = format_of(path.name) not in {None, Format.CODE, Format.CSV, Format.TEXT}
     may_be_exam = meant < Meant.EXAM and not _ABOUT_EXAMS.search(name)
     if meant < Meant.SOLUTIONS and _names_solution(name):
-        return _("Its name suggests a solution.")
+        return NameDoubt(NameCause.SOLUTION_NAME)
     if may_be_exam and (_EXAM.search(name) or (is_document and _EXAM_DOCUMENT.fullmatch(name))):
-        return _("Its name suggests an exam.")
+        return NameDoubt(NameCause.EXAM_NAME)
     if _PRIVATE.search(name) or path.suffix in _BACKUPS:
-        return _("Its name suggests that it is only for staff.")
+        return NameDoubt(NameCause.STAFF_NAME)
     for folder in path.parent.parts:
         words = words_of(folder)
         has_exams = _EXAM.search(words) or (is_document and _EXAM_DOCUMENT.fullmatch(words.removesuffix("s")))
@@ -148,14 +183,14 @@ def reason_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> str:
         is_exam = has_exams and (may_be_exam or has_problems) and not _ABOUT_EXAMS.search(words)
         has_solutions = meant < Meant.SOLUTIONS and _names_solution(words)
         if is_exam or has_solutions or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words):
-            return _("It is in the folder “{folder}”.", folder=folder)
-    return ""
+            return NameDoubt(NameCause.FOLDER, folder)
+    return None
 
 
-def reasons_in_names(paths: Collection[PurePosixPath]) -> dict[PurePosixPath, str]:
-    """Returns a sentence for each doubtful one among all paths of a folder."""
+def doubts_in_names(paths: Collection[PurePosixPath]) -> dict[PurePosixPath, NameDoubt]:
+    """Judges all paths of a folder, and returns the doubtful ones."""
     siblings = {_sibling_key(path): path for path in paths}
-    return {path: why for path in paths if (why := reason_in_path(path) or _by_sibling(path, siblings))}
+    return {path: why for path in paths if (why := doubt_in_path(path) or _by_sibling(path, siblings))}
 
 
 def is_syllabus(path: PurePosixPath) -> bool:
@@ -166,7 +201,7 @@ def _sibling_key(path: PurePosixPath) -> str:
     return f"{path.parent}/{re.sub(r'[-_. ()]', '', path.stem)}".lower()
 
 
-def _by_sibling(path: PurePosixPath, siblings: Mapping[str, PurePosixPath]) -> str:
+def _by_sibling(path: PurePosixPath, siblings: Mapping[str, PurePosixPath]) -> NameDoubt | None:
     key = _sibling_key(path)
     tasks = [key + ending for ending in _BLANK]
     if _COMPLETED.search(key):
@@ -177,5 +212,5 @@ def _by_sibling(path: PurePosixPath, siblings: Mapping[str, PurePosixPath]) -> s
     for task in filter(None, map(siblings.get, tasks)):
         # lab1.pdf is the task of lab1_starter.py, not its solution.
         if task.suffix == path.suffix or _COMPLETED.search(key):
-            return _("It may be the solution of {task}.", task=str(task))
-    return ""
+            return NameDoubt(NameCause.SOLVES_SIBLING, str(task))
+    return None
