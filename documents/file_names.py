@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 
 from documents.formats import Format, format_of
 from documents.hidden.conditions import SOLUTION
-from documents.solution_sections import KEYS, TASKS, Genre, genre_of
+from documents.solution_sections import KEYS, TASKS
 
 
 class Meant(IntEnum):
@@ -61,7 +61,14 @@ _TERM = (
 )
 
 _WORD = re.compile(r"HW|PS(?!et|ET)|[A-Z]+(?![a-z])|[A-Z]?[a-z]+|\d+")
+_FILLED_IN = (
+    rf"{TASKS}(?: \d+| [a-z])* ?(?:filled(?: in| out)?|completed|answered|worked(?: out)?$|ausgefue?llt)"
+    rf"|(?:filled(?: in| out)?|completed|answered) {TASKS}"
+)
+SOLUTION_WORD = any_of(_SOLUTION_WORDS, "sols?|keys?|solved|filled(?: in| out)?|completed|answered")
+"""Finds each word that can mean a solution, even where it has another meaning."""
 _SOLUTION = any_of(
+    _FILLED_IN,
     _SOLUTION_WORDS,
     r"solution\w+|\w*solns?|sols?|slns?|\w*answers|ans|solved",
     rf"{TASKS}(?:sols?|ans|answer|keys?|solved)|(?:sols?|key){TASKS}",
@@ -71,8 +78,12 @@ _NO_SOLUTION = any_of(
     r"(?:no|without|ohne|your|short) ?(?:sol|ans|lo)\w*|questions? (?:and )?answers?|sol gel",
     r"(?:answer|solution)s? (?:sheet|template|form|methods?|concepts?|space|chemistry)",
     r"(?:numerical|analytic\w*|series|general|exact|weak|aqueous|buffer|ideal|optimal|squares) solutions?",
-    rf"solutions? (?:of|to)(?!.*\b(?:{TASKS}|\d+)\b)",
+    rf"solutions? of(?!.*\b(?:{TASKS}|\d+)\b)",
+    r"solutions and (?:mixtures|solubility)|answers to (?:your|common|frequent\w*(?: asked)?) questions",
 )
+_NO_SOLUTION_IN_PHRASE = any_of(r"and solutions|solutions? (?:to|for)")
+"""Such as "Acids and solutions" and "Solutions for cities"."""
+_OF_COURSEWORK = any_of(TASKS, _EXAMS, r"\d+|examples?|notes|slides|hints|code|activity")
 _EXAM = any_of(_EXAMS, r"past ?papers?|(?:question|test) ?bank|(?:practice|sample|mock)final")
 _EXAM_DOCUMENT = re.compile(
     rf"(?:[a-z]+ \d\d+ )?(?:{_TERM} )*(?:finals?|test|prelim|(?:mid|mt) \d+)(?: {_TERM})*"
@@ -97,20 +108,19 @@ _BLANK = ("blank", "empty", "student", "students", "starter", "skeleton", "stub"
 """What the name of a task adds to that of its solution."""
 _COMPLETED_FOLDER = re.compile(r"completed?|finished|done|master|ref|reference")
 
-_AFTER_TASK = any_of(rf"(?:{TASKS}|week)(?: \d+)* (?:{SOLUTION}|sols?|solns?)")
 _SYLLABUS = any_of(r"\w*syllabus\w*|course outline")
 _BACKUPS = frozenset({".bak", ".orig"})
 _TITLE_OF_SOLUTIONS = re.compile(
     rf"(?:^|\d |\b(?:{TASKS}|{_EXAMS}|with|mit|model|sample|worked) )"
     rf"(?:{_SOLUTION_WORDS}|sols?|key)(?: \d+)*$"
     rf"|^(?!answer ){_SOLUTION_WORDS} (?:(?:to|for|of|the|zu[mr]?|d[eu]s?) )*"
-    rf"(?:week|chapter|{TASKS}|{_EXAMS}|(?:td |tp )?\d+)\b|^(?:{KEYS})\b"
+    rf"(?:week|chapter|{TASKS}|{_EXAMS}|(?:td |tp )?\d+)\b|\b(?:{KEYS}|{_FILLED_IN})\b"
 )
 
 
 def meant_by(title: str) -> Meant:
     """Reads the title of an item. "Sheet 2 (solutions on Friday)" does not announce solutions."""
-    words = _NO_SOLUTION.sub("other", words_of(title))
+    words = _without_subjects(title)
     label = words_of(re.split("[:(]", title)[-1])
     if _TITLE_OF_SOLUTIONS.search(words) or re.fullmatch(_SOLUTION_WORDS, label):
         return Meant.SOLUTIONS
@@ -120,11 +130,11 @@ def meant_by(title: str) -> Meant:
 
 def is_solution(path: str) -> bool:
     """Whether a name in the path suggests a solution."""
-    return any(_names_solution(words_of(_stem(part))) for part in PurePosixPath(path).parts)
+    return any(names_solution(_stem(part)) for part in PurePosixPath(path).parts)
 
 
 def is_named_as_solution(title: str, file_name: str) -> bool:
-    return _names_solution(words_of(title)) or is_solution(file_name)
+    return names_solution(title) or is_solution(file_name)
 
 
 def is_private(path: str) -> bool:
@@ -143,19 +153,16 @@ def _stem(name: str) -> str:
     return name if name.lower().endswith((".ans", ".soln", ".solution")) else PurePosixPath(name).stem
 
 
-def _names_solution(words: str) -> bool:
-    return bool(_SOLUTION.search(_NO_SOLUTION.sub("other", words)))
+def names_solution(name: str) -> bool:
+    """Whether a title, or one name of a path, suggests a solution."""
+    return bool(_SOLUTION.search(_without_subjects(name)))
 
 
-def announces_solutions(file_name: str) -> bool:
-    """For a file that somebody has picked: "trees_answers" does, unlike the subjects "Acids and solutions"
-    and "Solutions for cities"."""
-    path = PurePosixPath(file_name)
-    words = words_of(path.stem)
-    *_others, before, last = ["", "", *words.split()]
-    is_label = is_solution(last + path.suffix) and before not in {"and", "of", "in"}
-    is_of_tasks = genre_of(path.name) is Genre.SHEET or meant_by(path.stem) is Meant.SOLUTIONS
-    return is_solution(path.name) and (is_label or is_of_tasks or bool(_AFTER_TASK.search(words)))
+def _without_subjects(name: str) -> str:
+    """Returns the words of the name, without those in which "solution" or "key" has another meaning."""
+    words = _NO_SOLUTION.sub("other", words_of(name))
+    is_phrase = " " in name and not _OF_COURSEWORK.search(words)
+    return _NO_SOLUTION_IN_PHRASE.sub("other", words) if is_phrase else words
 
 
 def task_solved_by(file_name: str, other_names: Collection[str]) -> str:
@@ -170,7 +177,7 @@ def doubt_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> NameDoub
     name = words_of(_stem(path.name))
     is_document = format_of(path.name) not in {None, Format.CODE, Format.CSV, Format.TEXT}
     may_be_exam = meant < Meant.EXAM and not _ABOUT_EXAMS.search(name)
-    if meant < Meant.SOLUTIONS and _names_solution(name):
+    if meant < Meant.SOLUTIONS and names_solution(_stem(path.name)):
         return NameDoubt(NameCause.SOLUTION_NAME)
     if may_be_exam and (_EXAM.search(name) or (is_document and _EXAM_DOCUMENT.fullmatch(name))):
         return NameDoubt(NameCause.EXAM_NAME)
@@ -181,7 +188,7 @@ def doubt_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> NameDoub
         has_exams = _EXAM.search(words) or (is_document and _EXAM_DOCUMENT.fullmatch(words.removesuffix("s")))
         has_problems = meant < Meant.EXAM and "problems" in name
         is_exam = has_exams and (may_be_exam or has_problems) and not _ABOUT_EXAMS.search(words)
-        has_solutions = meant < Meant.SOLUTIONS and _names_solution(words)
+        has_solutions = meant < Meant.SOLUTIONS and names_solution(folder)
         if is_exam or has_solutions or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words):
             return NameDoubt(NameCause.FOLDER, folder)
     return None

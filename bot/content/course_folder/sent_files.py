@@ -29,7 +29,7 @@ from bot.core.phrases import shorten
 from bot.core.previews.rehearsal import REHEARSING
 from documents.doubts import Cause, Doubt, doubts_and_notes
 from documents.errors import CannotCheck
-from documents.file_names import Meant, announces_solutions, meant_by
+from documents.file_names import Meant, is_solution, meant_by
 from documents.formats import Format, format_of
 from documents.large_files import Content
 from documents.solution_sections import Genre, genre_of
@@ -145,7 +145,7 @@ def _sign_in(name: str, content: Content, meant: Meant) -> str:
     if meant is Meant.SOLUTIONS:
         return ""
     file = FolderFile(path, len(content), lambda: content)
-    if announces_solutions(name):
+    if is_solution(name):
         sign = _("Its name suggests a solution.")
     elif genre_of(name) is not Genre.LECTURE and has_quiz_answers(file):
         sign = _("It looks like a quiz with its answers.")

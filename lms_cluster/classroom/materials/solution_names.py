@@ -1,4 +1,4 @@
-"""Tells by its names whether a material is a solution, and which assignments it may solve."""
+"""Tells by its names which assignments a material may solve."""
 
 from __future__ import annotations
 
@@ -7,20 +7,12 @@ from collections.abc import Sequence
 from pathlib import PurePosixPath
 from typing import Final
 
-from documents.hidden.conditions import SOLUTION
-from documents.solution_sections import KEYS
+from documents.file_names import SOLUTION_WORD, Meant, meant_by, names_solution
 from lms_cluster.classroom.deadlines.opening import has_opened
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import first_ms
 from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 
-_WORD: Final = rf"(?:{KEYS}|{SOLUTION}|sols?|lsg|keys?)"
-_NAMED: Final = re.compile(rf"(?<![a-z]){_WORD}(?![a-z])")
-_OF_A_TASK: Final = re.compile(rf"(?:^|\d ){_WORD}$|^(?:{SOLUTION})\b.*\d$|\b(?:{KEYS})\b")
-_EVERYDAY: Final = re.compile(
-    r"\bsolution (?:method|concept|space|chemistry)|\bsolutions and (?:mixtures|solubility)"
-    r"|\banswers to (?:your|common|frequent\w*(?: asked)?) questions|\blecture \d+ keys$"
-)
 _FILLERS: Final = frozenset({"the", "to", "of", "for", "with", "zu", "zum", "zur", "mit", "sample", "model"})
 _SHORT_FORMS: Final = {"hw": "homework", "ps": "problem set", "pset": "problem set", "ex": "exercise"}
 _NUMBER_OF_TASK: Final = re.compile(r"(?<!week )(?<!woche )\b\d{1,2}\b")
@@ -28,8 +20,9 @@ _NUMBER_OF_TASK: Final = re.compile(r"(?<!week )(?<!woche )\b\d{1,2}\b")
 
 def solved_assignments(material: lms.NewMaterial, time_ms: int) -> list[Assignment]:
     """Neither an exam that the tutor must not quote solves any, nor a lecture on numerical solutions."""
-    names = [_words(material.title), _words(PurePosixPath(material.file.name).stem)]
-    if not any(map(_NAMED.search, names)):
+    written = [material.title, PurePosixPath(material.file.name).stem]
+    names = list(map(_words, written))
+    if not (any(map(SOLUTION_WORD.search, names)) or any(map(names_solution, written))):
         return []
     current = Assignment.select().where(Assignment.withdrawn_ms.is_null(), Assignment.past_term == 0)
     assignments = list(current.order_by(Assignment.due_ms, Assignment.number))
@@ -37,15 +30,11 @@ def solved_assignments(material: lms.NewMaterial, time_ms: int) -> list[Assignme
     if len(named) > 1 and not re.search(r"\d", names[0]):
         # "Homework solutions" does not mean every homework of the term.
         named = _guessed(names[1], named, time_ms) or named
-    telling = [name for name in names if _NAMED.search(_EVERYDAY.sub("", name))]
-    if any(material.unquotable or _OF_A_TASK.search(name) for name in telling):
+    telling = filter(names_solution, written)
+    if any(material.unquotable or meant_by(name) is Meant.SOLUTIONS for name in telling):
         return named or _guessed(names[0], assignments, time_ms)
     # "Buffer solutions" is the subject of "Lab 3: Buffer solutions".
-    return [each for each in named if not _NAMED.search(_words(each.title))]
-
-
-def is_named_as_solution(file_name: str) -> bool:
-    return _NAMED.search(_EVERYDAY.sub("", _words(PurePosixPath(file_name).stem))) is not None
+    return [each for each in named if not SOLUTION_WORD.search(_words(each.title))]
 
 
 def _words(name: str) -> str:
@@ -57,7 +46,7 @@ def _words(name: str) -> str:
 def _refers_to(name: str, title: str) -> bool:
     """Whether one contains the other, or the name has the title's beginning up to its number."""
     subject, task = (
-        " ".join(word for word in _NAMED.sub("", each).split() if word not in _FILLERS)
+        " ".join(word for word in SOLUTION_WORD.sub("", each).split() if word not in _FILLERS)
         for each in (name, title)
     )
     numbered = re.match(r"(\D+)(\d+)", task)

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import groupby
 
+from documents.file_names import is_solution
 from documents.model import Section
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import find_assignments
 from lms_cluster.classroom.context import Search
-from lms_cluster.classroom.materials.solution_names import is_named_as_solution
 from lms_cluster.classroom.operations import COLLECTIONS, collection
 from lms_cluster.classroom.permissions import READERS
 from lms_cluster.classroom.questions.tutoring import unquotable_materials
@@ -105,7 +105,7 @@ def _attached(assignment: int) -> list[Section]:
         .order_by(AssignmentFile.place)
     )
     for number, name in tuples(sheets):
-        if name.lower().endswith(SHEET_ENDINGS) and not is_named_as_solution(name):
+        if name.lower().endswith(SHEET_ENDINGS) and not is_solution(name):
             rows = SheetPassage.select(SheetPassage.heading, SheetPassage.text)
             rows = rows.where(SheetPassage.sheet == number).order_by(SheetPassage.number).limit(PASSAGES_MAX)
             return [

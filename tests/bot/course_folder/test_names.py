@@ -24,6 +24,7 @@ DOUBTFUL = """
     instructor/plan.md _drafts/a.md wip/a.md grades.csv hidden_tests.py Probeklausur.pdf sheet.tex.bak
     teacher-report.md question_ideas.tex 2018-Partiel.pdf partiel2026.pdf partiels/a.pdf
     analyse-partiel-2024.pdf interro3blanche.pdf interrogation-écrite.pdf exams/review_problems.pdf
+    worksheet_filled.pdf completed-lab3.docx solutions_to_recursion.md
 """
 ORDINARY = """
     example.md solver.py console.md aerosol.pdf resolution.pdf dissolution.md public-key.md key-concepts.md
