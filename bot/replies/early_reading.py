@@ -33,9 +33,13 @@ async def solutions_before_new_end(
 
 
 def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:
-    """Only its author knows whether the text of an exam on paper is the room or the questions."""
+    """Says when students get the instructions and the files of an exam on paper."""
     rules = content.rules
-    has_task = content.instructions or rules.files or has_files
-    if not (rules.on_paper and has_task and (rules.opens or now) <= now < content.due):
+    if not rules.on_paper or rules.opens:
         return []
-    return [_("Students get the instructions and files now. Add the questions only after the exam.")]
+    lines = []
+    if content.instructions and now < content.due:
+        lines.append(_("Students get the instructions now."))
+    if rules.files or has_files:
+        lines.append(_("Students get the files with their grade. For an earlier time, set when it opens."))
+    return lines

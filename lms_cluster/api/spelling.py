@@ -418,7 +418,7 @@ def _changed_texts() -> set[tuple[str, int]]:
 def _is_in_open_sheet(word: str) -> bool:
     now_ms = Applied.select(Applied.time_ms).scalar() or 0
     rows = Assignment.select().where(Assignment.past_term == 0, Assignment.number.in_(assignments_with(word)))
-    return any(has_opened(row, now_ms) for row in records(rows))
+    return any(has_opened(row, now_ms) and not row.on_paper for row in records(rows))
 
 
 def _assignments_and_faq() -> Iterator[tuple[str, str]]:

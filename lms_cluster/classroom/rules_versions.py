@@ -239,3 +239,5 @@ COUNTED_ATTEMPT_VERSION: Final = 16
 """Staff can let an earlier attempt count."""
 IDENTICAL_WORK_VERSION: Final = 16
 """Identical work of different students is an effect of releasing its grade."""
+CHECKED_PAPERS_VERSION: Final = 16
+"""The grade of a scanned paper with a doubtful page is released only after somebody has checked it."""

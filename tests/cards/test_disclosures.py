@@ -34,7 +34,7 @@ CASES = {
         ],
         ["/extend A7 ada +9d", "/changeassignment A2 due +2d", "/changeassignment A2 attempts=3"],
     ),
-    "Students get the instructions and files now.": (
+    "Students get the instructions now.": (
         ["/newassignment Final 10 +9d paper=yes Why?"],
         ["/newassignment Final 10 2026-11-01 paper=yes Why?", "/newassignment Final 10 +9d Why?"],
     ),

@@ -110,6 +110,9 @@ async def preview_releases(chat: Chat) -> Card:
         if assignment.needs_group:
             left_out.append(Row(assignment.label, body=plain(_("It needs a group in the course total."))))
             continue
+        if why := await unchecked_papers(chat, assignment):
+            left_out.append(Row(assignment.label, body=plain(why)))
+            continue
         with collecting_previews() as previews:
             count = (await chat.lms.previewing.release(chat.request_id, assignment.id)).item
         preview = Preview.sum_of(previews)
@@ -202,6 +205,20 @@ async def _why_unfinished(chat: Chat, assignment: Assignment, missing: Sequence[
         return _("Work waits under “To accept” in /pending.")
     if begun := [each for each in missing if each.has_begun]:
         return _("May have begun the quiz: {students}", students=_names(begun))
+    return ""
+
+
+async def unchecked_papers(chat: Chat, assignment: Assignment) -> str:
+    """Returns the nodes' reason if scanned papers keep the assignment's grades from being released."""
+    if not (assignment.rules.on_paper and assignment.drafts):
+        return ""
+    try:
+        with collecting_previews():
+            await chat.lms.previewing.release(chat.request_id, assignment.id)
+    except LmsError as error:
+        if error.reason != "UNCHECKED_PAPERS":
+            raise
+        return str(error.message)
     return ""
 
 

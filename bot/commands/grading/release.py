@@ -68,6 +68,9 @@ async def _open_decision(chat: Chat, assignment: Assignment, values: ReleaseArgs
     """Returns the question that staff must answer before they can release the assignment's grades."""
     if assignment.needs_group:
         return total_group.needed_for_release(chat, assignment)
+    if why := await all_assignments.unchecked_papers(chat, assignment):
+        scans = button(_("Scans"), "scans", assignment.id).in_page.primary
+        return replace(card(why, buttons=[scans]), refused=True)
     if values["withoutratings"] or not assignment.drafts:
         return None
     ratings = await unused_ratings(chat, assignment)
@@ -133,7 +136,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
 
 
 def _needs_look(effects: Preview) -> bool:
-    return any(map(effects.effect, ("RELEASES_UNCHECKED_PAPER", "IDENTICAL_WORK")))
+    return bool(effects.effect("IDENTICAL_WORK"))
 
 
 async def _with_effects[T](release: Awaitable[T]) -> tuple[T | None, Preview]:

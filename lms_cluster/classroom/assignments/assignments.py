@@ -450,7 +450,7 @@ def find_assignments(search: Search) -> list[lms.Item]:
     grades = count_grades(counted) if search.principal.is_staff else {}
     partly = count_partly_graded(counted) if search.principal.is_staff else {}
     shown = [row.number for row in rows if reads_task(row, search)]
-    files, rubrics = files_of(AssignmentFile.assignment, shown), rubrics_of(shown)
+    files, rubrics = files_of(AssignmentFile.assignment, with_readable_files(rows, search)), rubrics_of(shown)
     quizzes = quizzes_of(numbers)
     held = (
         {number for (number,) in _with_held_scores.tuples()} if quizzes and search.principal.is_staff else ()
@@ -561,8 +561,29 @@ def _mark_begun_quizzes(items: Sequence[lms.Item], student: str) -> None:
 
 
 def reads_task(assignment: Assignment, search: Search) -> bool:
-    """Whether a reader of the assignment gets its instructions, rubric and files."""
+    """Whether a reader of the assignment gets its instructions and rubric."""
     return not search.principal.sees_only_open or has_opened(assignment, search.now_ms)
+
+
+def with_readable_files(assignments: Iterable[Assignment], search: Search) -> list[int]:
+    """Returns the numbers of the assignments whose files the reader gets. The files of an exam on paper are
+    its questions, so a student gets them with their grade, unless staff have said when they open."""
+    opened = [row for row in assignments if reads_task(row, search)]
+    if not search.principal.sees_only_open:
+        return [row.number for row in opened]
+    exams = [row.number for row in opened if row.on_paper and row.opens_ms is None]
+    waiting = set(exams)
+    if exams:
+        waiting -= {number for (number,) in _with_released_grade.tuples(exams, search.principal.username)}
+    return [row.number for row in opened if row.number not in waiting]
+
+
+_with_released_grade = CompiledSelect(
+    Submission.select(Submission.assignment)
+    .join(GradeVersion, on=GradeVersion.submission == Submission.number)
+    .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student == PARAMETER)
+    .where(is_newest(released=True))
+)
 
 
 def readable_assignments(search: Search) -> ModelSelect[Assignment]:

@@ -57,12 +57,14 @@ def assignments_in_term(past_term: int) -> ModelSelect[Assignment]:
     return rows.order_by(Assignment.number)
 
 
-def _is_only_a_column(row: Assignment) -> bool:
-    """Such as the one for attendance. It takes no work and has no task, so there is nothing to open."""
-    if not row.on_paper or row.opens_ms is not None or row.instructions:
+def _gets_opening_date(row: Assignment) -> bool:
+    """A mere column, such as the one for attendance, has nothing to open. An exam on paper would give its
+    files away, which students otherwise get with their grade."""
+    if not row.on_paper or row.opens_ms is not None:
+        return True
+    if AssignmentFile.select().where(AssignmentFile.assignment == row.number).exists():
         return False
-    parts = (AssignmentFile, RubricLine)
-    return not any(part.select().where(part.assignment == row.number).exists() for part in parts)
+    return bool(row.instructions) or RubricLine.select().where(RubricLine.assignment == row.number).exists()
 
 
 def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInfo) -> lms.CopiedAssignment:
@@ -75,7 +77,7 @@ def _moved_dates(row: Assignment, starts: datetime, by: timedelta, zone: ZoneInf
         opens = starts  # Its publication decides.
     dates = lms.CopiedAssignment(assignment_id=ids.ASSIGNMENT.id(row.number))
     dates.due.FromDatetime(due)
-    if not _is_only_a_column(row):
+    if _gets_opening_date(row):
         dates.opens.FromDatetime(opens if opens < due else due - timedelta(weeks=1))
     if row.cutoff_ms is not None:
         dates.cutoff.FromDatetime(max(due, moved(utc(row.cutoff_ms), by, zone)))

@@ -22,6 +22,7 @@ from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached, file_message
 from lms_cluster.classroom.grading.missing_zeros import release_zeros, zeros_of_release
 from lms_cluster.classroom.grading.typed_totals import with_kept_scores
+from lms_cluster.classroom.grading.unchecked_papers import require_checked_papers
 from lms_cluster.classroom.names import shown_name, shown_names
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
@@ -292,6 +293,7 @@ def _release(drafts: Sequence[tuple[int, int, str]], context: ApplyContext) -> N
 
 def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyContext) -> None:
     require_group(submission.assignment, context.version)
+    require_checked_papers(submission.assignment, [submission.number], context.version)
     draft.released_ms = context.now_ms
     _release([(submission.number, draft.version, submission.student_id)], context)
 
@@ -508,6 +510,7 @@ def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     digest = _digest(drafts) if context.version >= DRAFTS_DIGEST_VERSION else 0
     if data.drafts_digest not in (0, digest):
         raise lms_error("DRAFTS_CHANGED")
+    require_checked_papers(assignment, [number for number, *_ in drafts], context.version)
     _release(drafts, context)
     count = len({student for *_, student in drafts} if context.version >= STANDING_VERSION else drafts)
     zeros = zeros_of_release(assignment, data.sections, context)

@@ -2,16 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.grading.effects import release_warning
 from lms_cluster.classroom.papers.matching import losing_their_students, paper_as_seen
-from lms_cluster.classroom.papers.stacks import students_with_doubtful_pages
 from lms_cluster.classroom.standing.stored_grades import grades_of
 from protos import lms_pb2 as lms
-from storage.state.models.assignments import Assignment
 
 
 @effects_of("match_paper")
@@ -28,11 +25,3 @@ def _change_papers_effects(data: lms.NewPaperChange, context: ApplyContext) -> I
     for sent in data.papers:
         if not sent.pages and paper_as_seen(sent.id, sent.seen_sha256).submission_id:
             yield Effect("DELETES_MARKED_PAPER")
-
-
-@release_warning("unchecked_papers")
-def _unchecked_papers(
-    assignment: Assignment, drafts: Mapping[int, str], context: ApplyContext
-) -> Iterator[Effect]:
-    doubtful = students_with_doubtful_pages(list(drafts)) if assignment.on_paper else []
-    return (Effect("RELEASES_UNCHECKED_PAPER", student=student) for student in doubtful)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import assignment_for_work
 from lms_cluster.classroom.context import ApplyContext, Search
@@ -20,10 +18,9 @@ from protos.limits import EXAM_PAGES_MAX, PAPER_PAGES_MAX, PAPERS_AT_ONCE, STACK
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile
 from storage.state.models.papers import Paper, Stack
-from storage.state.sets import among, tuples, values
+from storage.state.sets import among, values
 
 STACK = ids.IdKind("", "stack")
-_SURE = (lms.PAGE_FINDING_UNSPECIFIED, lms.PAGE_FINDING_BLANK, lms.PAGE_FINDING_TURNED)
 
 
 @command(
@@ -132,19 +129,6 @@ def _store(paper: Paper, sent: lms.NewPaper, context: ApplyContext) -> None:
         move_places(paper.submission_id, sent)
         if paper.student_id:
             attach_paper(paper, context)
-
-
-def students_with_doubtful_pages(submissions: Sequence[int]) -> list[str]:
-    """Where a page is missing or does not fit, the split may have joined the pages of two students."""
-    rows = Paper.select(Paper.student, Paper.pages).where(among(Paper.submission, submissions))
-    papers = ((student, lms.Paper.FromString(pages)) for student, pages in tuples(rows))
-    return sorted(
-        student
-        for student, paper in papers
-        if student
-        and not paper.checked
-        and any(not each.scan or each.finding not in _SURE for each in paper.pages)
-    )
 
 
 def delete_nameless_papers(past_term: int) -> None:

@@ -6,7 +6,11 @@ from functools import partial
 
 from documents.student_copy import student_text
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.assignments.assignments import readable_assignments, reads_task
+from lms_cluster.classroom.assignments.assignments import (
+    readable_assignments,
+    reads_task,
+    with_readable_files,
+)
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.search.found import Found, TitleSearch, WholeHit
 from lms_cluster.classroom.search.passages import PassageMatches, first_passage, with_passage
@@ -33,7 +37,7 @@ class Assignments:
         self._sheets = tuples(
             AssignmentFile.select(*attachment, first_passage(SheetPassage.sheet), AttachedSheet.passages)
             .join(AttachedSheet, on=IS_SHEET_OF_FILE)
-            .where(among(AssignmentFile.assignment, self._instructions))
+            .where(among(AssignmentFile.assignment, with_readable_files(self._rows.values(), search)))
             .order_by(AssignmentFile.assignment.desc(), AssignmentFile.place)
         )
 

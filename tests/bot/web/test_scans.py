@@ -10,7 +10,7 @@ import pytest
 from pypdf import PdfWriter
 
 from bench.copier import Copier, blank_exam, stack_of
-from bot.client import AssignmentRules, NewPaperMatch, Stack
+from bot.client import AssignmentRules, NewPaperMatch, Stack, Submission
 from bot.commands.scans import reading
 from bot.state.erased_people import ErasedPeople
 from protos.lms_pb2 import NewPaper
@@ -120,7 +120,7 @@ async def test_an_interrupted_stack_continues_and_an_erasure_leaves_no_copy_of_i
     assert (await stored_scans(grace, scans))[0] == [2, 3]
 
 
-async def test_a_release_asks_about_a_paper_with_an_extra_page_until_it_is_checked(room) -> None:
+async def test_a_paper_with_an_extra_page_is_not_released_until_it_is_checked(room) -> None:
     grace, page = await with_exam(room.classroom), await room.open("grace")
     sha256 = await reading.upload(grace, blank_exam(2))
     paper = {"sha256": sha256, "pages": [{"scan": 1}, {"scan": 2, "finding": "PAGE_FINDING_EXTRA"}]}
@@ -128,13 +128,15 @@ async def test_a_release_asks_about_a_paper_with_an_extra_page_until_it_is_check
     await grace.add_papers(uuid4().hex, "A1", stack, [NewPaper(**paper)])
     await grace.post(uuid4().hex, NewPaperMatch(id="X1", seen_sha256=sha256, student="ada"))
     await grace.put_grade(uuid4().hex, "S1", 17, "", 0)
-    assert (
-        "Nobody has checked the scan of Ada" in text_of(await page.say("/release *")).partition("Left out")[2]
-    )
+    why = "may have a page of another student: 1."
+    assert why in text_of(await page.say("/release *")).partition("Left out")[2]
     for command in ("/release A1", "/release A1 count=1", "/release S1"):
-        assert "Nobody has checked the scan of Ada" in text_of(await page.say(command))
+        assert why in text_of(await page.say(command))
         await page.say("/cancel")
+    ada = room.classroom.client.as_user(room.classroom.open_session("ada"))
+    assert not await ada.get_all(Submission)
     await grace.change_papers(uuid4().hex, [NewPaper(id="X1", seen_sha256=sha256, checked=True, **paper)])
     card = text_of(await page.say("/release A1"))
     assert "Release 1 grade" in card
-    assert "Nobody has checked" not in card
+    await page.press("Release")
+    assert [each.id for each in await ada.get_all(Submission)] == ["S1"]

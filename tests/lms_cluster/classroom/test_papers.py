@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from zoneinfo import ZoneInfo
 
 import pytest
 
+from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of
@@ -194,3 +196,65 @@ def test_an_erasure_deletes_the_file_that_a_paper_had_before_a_correction(exam: 
     exam.accepted("root", erase=preview.request)
     with exam.classroom.reading():
         assert not any(map(blobs.file_exists, (before, after)))
+
+
+@pytest.mark.parametrize("page", [{"scan": 2, "finding": "PAGE_FINDING_EXTRA"}, {"exam_page": 2}])
+def test_no_way_releases_a_paper_with_a_doubtful_page_before_it_is_checked(exam: Course, page: dict) -> None:
+    changed = {"id": "X1", "pages": [{"scan": 1}, page]}
+    changed["seen_sha256"] = changed["sha256"] = paper(exam, "X1").file.sha256
+    exam.accepted("grace", change_papers={"papers": [changed]})
+    mark(exam, submission := match(exam, "X1", "ann"))
+    ways = [
+        {"release": {"assignment_id": "A1"}},
+        {"release": {"submission_id": submission}},
+        {"grade": {"submission_id": submission, "points": 5, "version": 1, "release": True}},
+    ]
+    assert [exam.refused("grace", **way).reason for way in ways] == 3 * ["UNCHECKED_PAPERS"]
+    assert not routes(exam, "ann", "X1")
+    exam.accepted("grace", change_papers={"papers": [changed | {"checked": True}]})
+    exam.release("A1")
+    assert routes(exam, "ann", "X1") == ROUTES
+
+
+def has_questions(course: Course, student: str, sha256: str) -> bool:
+    is_listed = bool(course.one(student, lms.KIND_ASSIGNMENT, "A1").assignment.files)
+    with course.classroom.reading():
+        try:
+            file_of(principal_of(token(student)), "A1", sha256, course.now_ms)
+        except LmsError:
+            assert not is_listed
+        else:
+            assert is_listed
+    return is_listed
+
+
+def exam_with_questions(course: Course, **dates) -> str:
+    sha256 = course.upload("grace", b"Prove the theorem.").sha256
+    new = {"title": "Final", "points": 20, "on_paper": True, "instructions": "Room 12"}
+    files = [{"name": "sheet.txt", "sha256": sha256}]
+    course.accepted("grace", create_assignment=new | dates | {"files": files})
+    return sha256
+
+
+def test_the_files_of_an_exam_reach_a_student_with_their_grade(course: Course) -> None:
+    sha256 = exam_with_questions(course, due=at(course.now_ms - 60_000))
+    assert course.one("ann", lms.KIND_ASSIGNMENT, "A1").assignment.instructions == "Room 12"
+    assert [has_questions(course, each, sha256) for each in ("grace", "ann")] == [True, False]
+    course.accepted("grace", add_papers=stack(course, "a", b"first"))
+    mark(course, submission := match(course, "X1", "ann"))
+    assert not has_questions(course, "ann", sha256)
+    course.accepted("grace", release={"submission_id": submission})
+    assert [has_questions(course, each, sha256) for each in ("ann", "bob")] == [True, False]
+
+
+def test_an_opening_date_hands_out_the_files_of_work_on_paper(course: Course) -> None:
+    sha256 = exam_with_questions(course, due=at(course.now_ms + 86_400_000), opens=at(course.now_ms - 60_000))
+    assert has_questions(course, "ann", sha256)
+
+
+def test_a_new_term_sets_no_date_that_hands_out_the_files_of_an_exam(course: Course) -> None:
+    exam_with_questions(course, due=at(course.now_ms + 86_400_000))
+    term = lms.NewTerm(name="Next", starts=at(course.now_ms), move_weeks=20)
+    with course.classroom.reading():
+        move_dates(term, ZoneInfo("UTC"))
+    assert [each.HasField("opens") for each in term.assignments] == [False]
