@@ -6,6 +6,8 @@ from __future__ import annotations
 from collections.abc import Collection, Container, Mapping
 from functools import cached_property
 
+from peewee import fn
+
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search, without_index
 from lms_cluster.classroom.deadlines.due_dates import Extensions
@@ -17,6 +19,7 @@ from protos import lms_pb2 as lms
 from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
+from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission
 
 _due_before = CompiledSelect(
@@ -30,6 +33,22 @@ _handed_in = CompiledSelect(
         Submission.assignment.in_(LIST_PARAMETER),
         Submission.student.in_(LIST_PARAMETER),
         without_index(Submission.attempt) > 0,
+    )
+)
+_later = Submission.alias()
+_ungraded_last_attempts = CompiledSelect(
+    Submission.select(Submission.assignment, Submission.student).where(
+        Submission.assignment.in_(LIST_PARAMETER),
+        Submission.student.in_(LIST_PARAMETER),
+        without_index(Submission.attempt) > 0,
+        ~fn.EXISTS(GradeVersion.select().where(GradeVersion.submission == Submission.number)),
+        ~fn.EXISTS(
+            _later.select().where(
+                _later.assignment == Submission.assignment,
+                _later.student == Submission.student,
+                without_index(_later.attempt) > Submission.attempt,
+            )
+        ),
     )
 )
 
@@ -48,7 +67,12 @@ class UndecidedWork:
     ) -> None:
         """Adds the undecided work to the total of these results, and removes its letter. A total `so_far`
         keeps the letter until its term ends, if it only waits for grades of work that was handed in."""
-        ungraded = (row for row in self._past_due if not self._has_grade(row, student, results))
+        ungraded = [
+            row
+            for row in self._past_due
+            if not self._has_grade(row, student, results)
+            or (not so_far and self._has_ungraded_attempt(row, student, results))
+        ]
         undecided = [row for row in ungraded if self._is_awaited(row, student)]
         if not undecided or total.final_grade.HasField("percent_hundredths"):
             return
@@ -68,6 +92,14 @@ class UndecidedWork:
         if result is None:
             return False
         return bool(result.earned or result.excused) or key not in self._held or key in self._handed_in
+
+    def _has_ungraded_attempt(
+        self, assignment: Assignment, student: str, results: Mapping[int, Result]
+    ) -> bool:
+        """Whether the student has handed in again, so that their points may be those of replaced work."""
+        return (
+            not results[assignment.number].excused and (assignment.number, student) in self._handed_in_again
+        )
 
     def _is_awaited(self, assignment: Assignment, student: str) -> bool:
         """Whether the student's time is over, and they owe the work or have done it."""
@@ -107,6 +139,10 @@ class UndecidedWork:
     @cached_property
     def _handed_in(self) -> Pairs:
         return set(_handed_in.tuples(self._numbers, list(self._students)))
+
+    @cached_property
+    def _handed_in_again(self) -> Pairs:
+        return set(_ungraded_last_attempts.tuples(self._numbers, list(self._students)))
 
     @cached_property
     def _held(self) -> Pairs:

@@ -108,3 +108,17 @@ def test_without_weights_all_work_is_awaited(course: Course) -> None:
     (row,) = selected(course, usernames=["ann"]).rows
     assert (row.undecided, row.lacks_work) == (["A2"], True)
     assert usernames(selected(course, passed=True)) == []
+
+
+@pytest.mark.parametrize("best_attempt", [False, True])
+def test_a_newer_attempt_without_a_grade_is_undecided(course: Course, best_attempt: bool) -> None:
+    begin(course, best_attempt=best_attempt)
+    course.submission("ann", "A2")
+    record(course, "A2", "ann", points=1)
+    assert letters(course) == ("F", "A")
+    course.submission("ann", "A2")
+    total = progress(course).draft_total
+    assert (total.undecided, total.lacks_work, letters(course)) == (["A2"], False, ("", "A"))
+    newest = max(course.ids("grace", lms.KIND_SUBMISSION, filter={"student": "ann"}))
+    course.accepted("grace", grade={"submission_id": newest, "points": 20})
+    assert letters(course) == ("A", "A")

@@ -224,8 +224,10 @@ class Standing:
             return False
         if not minutes_after(self.now, self.due[title]):
             return False
-        if any(each.attempt for each in self.term.attempts(self.student, title)):
-            return not counting and (drafts or bool(self.term.number))
+        if handed_in := [each for each in self.term.attempts(self.student, title) if each.attempt]:
+            if counting:
+                return drafts and not handed_in[-1].grade(drafts) and not self.is_excused(title, drafts)
+            return drafts or bool(self.term.number)
         if counting:
             return self.score(counting, drafts) == 0 and self.has_held_work(title)
         return self.lacks_work(title) or self.has_held_work(title)
