@@ -14,6 +14,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from protos.shared.host_ports import HOST_PORT, is_address
+from protos.shared.plaintext import first_beyond_loopback, require_tls_setting
 from protos.shared.tls import CLIENT, Certificate
 from protos.shared.web_addresses import normalized_web_url
 
@@ -57,6 +58,7 @@ def from_file(path: Path) -> Config:
         table = tomllib.loads(path.read_text("utf-8-sig"))
         nodes = {node["id"]: _address(node["address"]) for node in table["nodes"]}
         time_zone = _zone(table["time_zone"])
+        require_tls_setting(table, nodes.values())
         is_encrypted = table.get("tls") and table.get("plaintext") != "use"
         certificate = Certificate(path.parent / table["tls"], CLIENT) if is_encrypted else None
         web_url = _web_url(str(table["web_url"])) if "web_url" in table else ""
@@ -103,6 +105,11 @@ def from_addresses(addresses: str) -> Config:
         raise ConfigError(str(error)) from None
     if not nodes:
         raise ConfigError("--nodes: there are no nodes")
+    if remote := first_beyond_loopback(nodes.values()):
+        raise ConfigError(
+            f"--nodes: {remote} is not a loopback address, and passwords would reach it unencrypted. Use "
+            "--config with the course's cluster.toml"
+        )
     return Config(nodes, ZoneInfo("UTC"))
 
 

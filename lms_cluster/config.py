@@ -4,7 +4,7 @@ title = "Distributed Systems"
 time_zone = "Asia/Kolkata"
 tutor = "127.0.0.1:50060"         # or a list: several servers share the questions
 secret_file = "cluster.secret"    # mode 0600, the same on every node
-tls = "tls"                       # a folder with certificates; false: connections are not encrypted
+tls = "tls"                       # a folder with certificates, or false; optional if all are on loopback
 plaintext = "accept"              # only while the cluster changes to TLS; see docs/operators/encryption.md
 submissions_per_hour = 30         # optional: of one student
 uploads_per_hour = 5000           # optional: of one user, in MB
@@ -60,6 +60,7 @@ from protos.limits import STORED_FILE_BYTES_MAX
 from protos.shared.host_ports import host_of, is_address, port_of
 from protos.shared.mail_addresses import is_mailable
 from protos.shared.model_server import ModelServerConfig, model_server_in
+from protos.shared.plaintext import is_encryption_off, require_tls_setting
 from protos.shared.tls import CLIENT, Certificate
 from protos.shared.web_addresses import is_loopback, normalized_web_url
 from raft.runtime.secret import ClusterSecret
@@ -73,7 +74,6 @@ MAIL_AFTER_MINUTES = 10
 MICROSOFT_SMTP_SCOPE = "https://outlook.office365.com/.default"
 BUCKET_REGION = "us-east-1"
 NODES_TABLE = "[[nodes]]"
-NO_TLS = "connections are not encrypted; see docs/operators/encryption.md"
 _ZONE_FILE = Path("/etc/localtime")
 _ANY_TABLE = re.compile(r"^\s*\[", re.MULTILINE)
 
@@ -112,8 +112,8 @@ class NodeConfig:
 
     @property
     def is_local(self) -> bool:
-        """Whether only processes on the same machine can reach it."""
-        return self.host == "localhost" or self.host.startswith("127.") or self.host == "::1"
+        """Whether its address is on loopback."""
+        return is_loopback(self.host)
 
 
 @dataclass(frozen=True, slots=True)
@@ -261,8 +261,6 @@ class ClusterConfig:
     """The folder with the certificates; None: connections are not encrypted."""
     plaintext: Plaintext = Plaintext.REFUSED
     """What remains unencrypted in spite of `tls`."""
-    needs_tls: bool = False
-    """Whether connections leave the machine unencrypted, although the file does not say `tls = false`."""
     web_url: str = ""
     """The public address of the web chat, which ends with a slash; empty if unknown."""
     checks_web_url: bool = False
@@ -376,19 +374,18 @@ class _Table:
             self._count("submissions_per_hour", DEFAULT_LIMITS.submissions),
             self._count("uploads_per_hour", 0) if "uploads_per_hour" in self.values else None,
         )
-        has_tls = self.values.get("tls", False) is not False
-        tls = self._path("tls", folder) if has_tls else None
+        tutors = self._addresses("tutor")
+        tls = self._tls(folder, nodes, tutors)
         web_url = self._web_url()
         return ClusterConfig(
             self._text("title"),
             self._zone(),
-            self._addresses("tutor"),
+            tutors,
             secret_file,
             nodes,
             hourly,
             tls,
             self._plaintext(tls),
-            "tls" not in self.values and not all(node.is_local for node in nodes),
             web_url=web_url,
             checks_web_url=self._is_on("check_web_url") and web_url.startswith("https://"),
             push_services=self._push_services(),
@@ -399,7 +396,7 @@ class _Table:
             ),
             sign_in=sign_in.sign_in(folder, web_url) if (sign_in := self.table("sign_in")) else None,
             mail=mail.mail(folder, self._text("title"), web_url) if (mail := self.table("mail")) else None,
-            bucket=bucket.bucket(folder, self.values.get("tls") is False)
+            bucket=bucket.bucket(folder, is_encryption_off(self.values))
             if (bucket := self.table("bucket"))
             else None,
         )
@@ -533,6 +530,16 @@ class _Table:
                 raise ConfigError(
                     f"{self.place}: {other.id} listens on {node.metrics}; use another metrics port"
                 )
+
+    def _tls(self, folder: Path, nodes: Sequence[NodeConfig], tutors: Sequence[str]) -> Path | None:
+        if self.values.get("tls", False) is not False:
+            return self._path("tls", folder)
+        of_nodes = (address for node in nodes for address in (node.address, node.listen) if address)
+        try:
+            require_tls_setting(self.values, [*of_nodes, *tutors])
+        except ValueError as error:
+            raise ConfigError(f"{self.place}: {error}") from None
+        return None
 
     def _plaintext(self, tls: Path | None) -> Plaintext:
         if (value := self.values.get("plaintext")) is None:

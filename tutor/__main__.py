@@ -7,6 +7,7 @@ import asyncio
 import ctypes
 import os
 import sys
+import tomllib
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
@@ -14,7 +15,9 @@ from typing import TYPE_CHECKING
 
 from protos.shared.logs import log_to_stderr
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS, PROMPT_TOKENS_MIN
+from protos.shared.plaintext import is_encryption_off
 from protos.shared.tls import TUTOR, Certificate
+from protos.shared.web_addresses import is_loopback
 from tutor.backends.base import INSTALL_TORCH
 from tutor.cancellation import Stop
 from tutor.errors import SetupError
@@ -63,7 +66,7 @@ def _add_serve_options(serve: argparse.ArgumentParser) -> None:
         help="with --tls: also accept unencrypted connections, while the cluster changes to TLS",
     )
     serve.add_argument(
-        "--config", type=Path, metavar="FILE", help="cluster.toml, whose [model_server] explains on request"
+        "--config", type=Path, metavar="FILE", help="cluster.toml, for [model_server] and tls = false"
     )
     serve.add_argument(
         "--backend",
@@ -244,6 +247,11 @@ def _invalid_combination(options: argparse.Namespace) -> str:
     """The problem with the options of `serve` taken together, if any."""
     if options.accept_plaintext and not options.tls:
         return "--accept-plaintext: only with --tls"
+    if not (options.tls or is_loopback(options.host.strip("[]")) or _turns_encryption_off(options.config)):
+        return (
+            f"--host {options.host} is not a loopback address, so its connections need encryption. Add "
+            "--tls DIR, or --config with a readable cluster.toml that has tls = false"
+        )
     if options.backend == "gpt2":
         remote = ("base_url", "context_length", "max_tokens", "reasoning_effort")
         given = [f"--{name.replace('_', '-')}" for name in remote if getattr(options, name)]
@@ -255,6 +263,15 @@ def _invalid_combination(options: argparse.Namespace) -> str:
     if context_length < max_tokens + PROMPT_TOKENS_MIN:
         return f"--context-length must be at least {max_tokens + PROMPT_TOKENS_MIN}, or --max-tokens less"
     return "--mode free is only available with --backend gpt2" if options.mode == "free" else ""
+
+
+def _turns_encryption_off(cluster_file: Path | None) -> bool:
+    if cluster_file is None:
+        return False
+    try:
+        return is_encryption_off(tomllib.loads(cluster_file.read_text(encoding="utf-8-sig")))
+    except OSError, ValueError:
+        return False
 
 
 def _lengths(options: argparse.Namespace) -> tuple[int, int]:

@@ -41,7 +41,7 @@ def _certificates(arguments: argparse.Namespace) -> None:
     print(f"Copy them and {AUTHORITY}.crt to their machines. Running processes use them without a restart.")
     if config.tls is None:
         print(
-            f'The cluster does not use them yet: add tls = "{TLS_FOLDER}" to cluster.toml, above the nodes.'
+            f'The cluster does not use them yet: set tls = "{TLS_FOLDER}" in cluster.toml, above the nodes.'
         )
 
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 import argparse
 from collections.abc import Iterator, Mapping, Sequence
 
-from lms_cluster.config import ID_IN_WORDS, NO_TLS, NODE_ID, ClusterConfig, load_config
+from lms_cluster.config import ID_IN_WORDS, NODE_ID, ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.operator_client import Views, leader_of, operator_client
 from protos import lms_pb2 as lms
 from protos.problems import NODE_DOWN, Survey, in_english
 from protos.shared.host_ports import is_address
+from protos.shared.plaintext import first_beyond_loopback
 
 NO_SHORT_ANSWERS = {
     lms.TUTOR_WRITER_UNREACHABLE: "GPT-2 and RoBERTa cannot be downloaded: huggingface.co cannot be reached",
@@ -189,8 +190,6 @@ def _status(arguments: argparse.Namespace) -> None:
     client = operator_client(config)
     views = client.statuses(with_state_hash=True)
     print("\n".join(status_table(config.addresses, views, client.survey(views))))
-    if config.needs_tls:
-        print(f"! {NO_TLS}")
     if not any(views.values()):
         raise CommandFailed("no node answers")
 
@@ -204,6 +203,12 @@ def _add(arguments: argparse.Namespace) -> None:
         raise CommandFailed(f"{arguments.node} is not in {arguments.config}; give its --address")
     if not is_address(address):
         raise CommandFailed(f'expected --address "host:port", got {address!r}')
+    members = config.addresses.values()
+    if not config.tls and first_beyond_loopback([address]) and not first_beyond_loopback(members):
+        raise CommandFailed(
+            f"{address} is not a loopback address, and the cluster has no encryption. First add the node to "
+            f"{arguments.config}: see docs/operators/encryption.md"
+        )
     _change(config, lms.ChangeMembershipRequest(add_learners={arguments.node: address}))
 
 

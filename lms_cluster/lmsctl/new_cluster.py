@@ -42,6 +42,7 @@ from lms_cluster.lmsctl.deploy.machines import (
 )
 from lms_cluster.lmsctl.errors import CommandFailed
 from protos.shared.host_ports import host_of, is_address, port_of
+from protos.shared.plaintext import first_beyond_loopback
 from protos.shared.web_addresses import is_loopback
 
 TEMPLATES: Final = Path(__file__).parent / "templates"
@@ -173,7 +174,8 @@ def _prepare(arguments: argparse.Namespace) -> None:
         nodes,
         time_zone=arguments.time_zone,
         data_folder=arguments.data,
-        tls=tls,
+        # Without `tls = false`, an address beyond loopback that is added later gets an error.
+        tls=None if arguments.local and not tls else tls,
         metrics=metrics,
         web_url=arguments.url,
     )
@@ -219,9 +221,11 @@ def _write_services(
     values |= {"prefix": installation.prefix, "label": f"Homeroom {installation.name}".strip()}
     # By default, Compose names the volumes after the folder, which may have the same name for two courses.
     values["project"] = f"name: {installation.prefix}\n\n" if installation.name else ""
-    values["runner_options"] = f"--nodes {','.join(nodes.values())}" + (
-        f" --tls {installation.folder}-runner" if tls else ""
-    )
+    values["runner_options"] = f"--nodes {','.join(nodes.values())}"
+    if tls:
+        values["runner_options"] += f" --tls {installation.folder}-runner"
+    elif first_beyond_loopback(nodes.values()):
+        values["runner_options"] += " --no-tls"
 
     def write(template: str, name: str, **further: str) -> None:
         target = folder / name.replace("homeroom", installation.prefix)

@@ -39,7 +39,7 @@ from lms_cluster.api.writes import Writes
 from lms_cluster.bucket.access import Bucket
 from lms_cluster.bucket.upkeep import BucketUpkeep
 from lms_cluster.classroom.permissions import STUDENT
-from lms_cluster.config import NO_TLS, ClusterConfig, Plaintext, read_secret
+from lms_cluster.config import ClusterConfig, Plaintext, read_secret
 from lms_cluster.mail.alerts import AlertMailer
 from lms_cluster.mail.mailer import Mailer
 from lms_cluster.node.backup_times import BackupRecord
@@ -258,8 +258,6 @@ class Node:
             asyncio.create_task(_restart_on_failure(name, run), name=name)
             for name, run in self._background.items()
         ]
-        if self._config.needs_tls:
-            _log.warning(NO_TLS)
         _log.info("serving", address=self._own.address, applied_index=self._classroom.applied().index)
 
     async def stop(self) -> None:

@@ -22,6 +22,7 @@ from lms_cluster.runner.slots import Runner
 from protos import runner_pb2 as api
 from protos.limits import DEFAULT_ENVIRONMENT, ENVIRONMENT_NAME, ENVIRONMENTS_MAX
 from protos.shared.logs import Logger, log_to_stderr
+from protos.shared.plaintext import first_beyond_loopback
 from protos.shared.tls import RUNNER, Certificate
 
 log = Logger(__name__)
@@ -48,6 +49,11 @@ def main() -> None:
     arguments = parser.parse_args()
     if not arguments.check and not (arguments.nodes and arguments.token_file):
         parser.error("--nodes and --token-file are required, except with --check")
+    if not (arguments.tls or arguments.no_tls) and (remote := first_beyond_loopback(arguments.nodes or ())):
+        parser.error(
+            f"{remote} is not a loopback address, so its connections need encryption. Add --tls DIR, or "
+            "--no-tls if cluster.toml has tls = false"
+        )
     log_to_stderr()
     try:
         sandboxes = _sandboxes(arguments)
@@ -74,7 +80,9 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(prog="homeroom-runner", description="Test submissions in a sandbox.")
     parser.add_argument("--nodes", type=_addresses, metavar="HOST:PORT,…", help="the nodes of the cluster")
     parser.add_argument("--token-file", type=Path, metavar="FILE", help="from lmsctl runners add")
-    parser.add_argument("--tls", type=Path, metavar="DIR", help="has ca.crt, runner.crt and runner.key")
+    encryption = parser.add_mutually_exclusive_group()
+    encryption.add_argument("--tls", type=Path, metavar="DIR", help="has ca.crt, runner.crt and runner.key")
+    encryption.add_argument("--no-tls", action="store_true", help="for a cluster with tls = false")
     parser.add_argument(
         "--environment",
         type=_environment,

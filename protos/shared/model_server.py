@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlsplit
 
+from protos.shared.plaintext import is_encryption_off
 from protos.shared.web_addresses import is_loopback
 
 TABLE: Final = "model_server"
@@ -54,7 +55,7 @@ def model_server_in(cluster: Mapping[str, Any], folder: Path) -> ModelServerConf
     values: dict[str, Any] = {"url": "", "model": "", **table}
     for key, value in values.items():
         _check(key, value)
-    values["url"] = _base_url(values["url"], allows_http=cluster.get("tls") is False)
+    values["url"] = _base_url(values["url"], allows_http=is_encryption_off(cluster))
     if "key_file" in values:
         if values["key_file"].startswith(("~", "$")):
             raise ValueError(f"{TABLE}.key_file: ~ and $ are not expanded; write the full path")

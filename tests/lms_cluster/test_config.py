@@ -23,6 +23,7 @@ title = "Distributed Systems"
 time_zone = "Asia/Kolkata"
 tutor = "127.0.0.1:50060"
 secret_file = "cluster.secret"
+tls = false
 
 [[nodes]]
 id = "n1"
@@ -119,9 +120,8 @@ def test_machines_may_use_the_same_folder_and_the_same_local_addresses(tmp_path:
 
 def test_says_whether_connections_should_be_encrypted(tmp_path: Path) -> None:
     def configured(lines: str) -> ClusterConfig:
-        return load_config(written(tmp_path, GOOD.replace("[[nodes]]", f"{lines}\n[[nodes]]", 1)))
+        return load_config(written(tmp_path, GOOD.replace("tls = false", lines)))
 
-    assert [configured(each).needs_tls for each in ("", "tls = false", 'tls = "tls"')] == [True, False, False]
     switching = configured('tls = "tls"\nplaintext = "use"')
     assert switching.plaintext is Plaintext.USED
     assert switching.certificate("n1") is None
