@@ -19,7 +19,8 @@ Installs what it needs into .venv on first use.
 ./cluster.sh runner                  test students' programs on this machine, from now on
 ./cluster.sh test [PYTEST ARGUMENTS] run the quick tests; with -m slow, the slow ones
 
-sudo ./cluster.sh install HOST       on a Debian or Ubuntu server, install a course at https://HOST/
+sudo ./cluster.sh install HOST       on a Debian or Ubuntu server, install a course at https://HOST/;
+                                     --backup-to PLACE names another machine or a bucket for its backups
 sudo ./cluster.sh upgrade            upgrade that server to this copy of Homeroom
 ./cluster.sh upgrade FOLDER          upgrade the servers of lmsctl prepare
 On that server, the commands act on the installed course, and need sudo.

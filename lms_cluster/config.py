@@ -19,6 +19,8 @@ push_services = ["https://push.example.org"]  # optional: see docs/operators/pus
 
 [bucket]                          # optional: see docs/operators/bucket.md
 
+[backup]                          # or backup = false; see docs/operators/backups.md
+
 [model_server]                    # optional: see docs/model-server.md
 
 [mail]                            # optional; see docs/operators/mail.md
@@ -55,6 +57,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 import tomli_w
 
+from lms_cluster.backup_repository import Repository, parse_repository
 from lms_cluster.push.services import KNOWN_SERVICES, is_service
 from protos.limits import STORED_FILE_BYTES_MAX
 from protos.shared.host_ports import host_of, is_address, port_of
@@ -74,6 +77,9 @@ MAIL_AFTER_MINUTES = 10
 MICROSOFT_SMTP_SCOPE = "https://outlook.office365.com/.default"
 BUCKET_REGION = "us-east-1"
 NODES_TABLE = "[[nodes]]"
+_BACKUP_SETTING = re.compile(
+    r"^[ \t]*(backup *= *false.*\n?|\[backup\].*\n?((?![ \t]*\[).*\n?)*)", re.MULTILINE
+)
 _ZONE_FILE = Path("/etc/localtime")
 _ANY_TABLE = re.compile(r"^\s*\[", re.MULTILINE)
 
@@ -248,6 +254,27 @@ class BucketConfig:
 
 
 @dataclass(frozen=True, slots=True)
+class BucketAccess:
+    access_key: str
+    secret_file: Path
+
+
+@dataclass(frozen=True, slots=True)
+class SshAccess:
+    key_file: Path
+    known_hosts_file: Path
+
+
+@dataclass(frozen=True, slots=True)
+class RemoteBackupConfig:
+    """The encrypted repository for backups, on another machine or in a bucket."""
+
+    repository: Repository
+    passphrase_file: Path
+    access: BucketAccess | SshAccess
+
+
+@dataclass(frozen=True, slots=True)
 class ClusterConfig:
     title: str
     time_zone: ZoneInfo
@@ -272,6 +299,9 @@ class ClusterConfig:
     push_services: tuple[str, ...] = KNOWN_SERVICES
     """Empty if Web Push is off."""
     model_server: ModelServerConfig | None = None
+    backup: RemoteBackupConfig | None = None
+    expects_backups: bool = True
+    """False if the operator has refused remote backups, so that their absence is no problem."""
 
     @property
     def allows_passwords(self) -> bool:
@@ -358,6 +388,7 @@ class _Table:
             "sign_in",
             "mail",
             "bucket",
+            "backup",
             "model_server",
             "nodes",
         )
@@ -377,6 +408,8 @@ class _Table:
         tutors = self._addresses("tutor")
         tls = self._tls(folder, nodes, tutors)
         web_url = self._web_url()
+        expects_backups = self.values.get("backup") is not False
+        backup = self.table("backup") if expects_backups else None
         return ClusterConfig(
             self._text("title"),
             self._zone(),
@@ -390,6 +423,8 @@ class _Table:
             checks_web_url=self._is_on("check_web_url") and web_url.startswith("https://"),
             push_services=self._push_services(),
             model_server=self._model_server(folder),
+            backup=backup.backup(folder) if backup else None,
+            expects_backups=expects_backups,
             file_mb=FileSizes(
                 self._file_mb("student_file_mb", DEFAULT_SIZES.student),
                 self._file_mb("staff_file_mb", DEFAULT_SIZES.staff),
@@ -507,6 +542,20 @@ class _Table:
             self._text("region", BUCKET_REGION),
             self._path("ca_file", folder) if "ca_file" in self.values else None,
         )
+
+    def backup(self, folder: Path) -> RemoteBackupConfig:
+        try:
+            repository = parse_repository(self._text("repository"))
+        except ValueError as error:
+            raise self._error("repository", str(error)) from None
+        access: BucketAccess | SshAccess
+        if repository.is_bucket:
+            self._only("repository", "passphrase_file", "access_key", "secret_file")
+            access = BucketAccess(self._text("access_key"), self._path("secret_file", folder))
+        else:
+            self._only("repository", "passphrase_file", "ssh_key_file", "known_hosts_file")
+            access = SshAccess(self._path("ssh_key_file", folder), self._path("known_hosts_file", folder))
+        return RemoteBackupConfig(repository, self._path("passphrase_file", folder), access)
 
     def _mail_oauth(self) -> MailOAuth:
         if "password_file" in self.values:
@@ -713,6 +762,12 @@ def set_text(path: Path, key: str, value: str) -> None:
     """Changes the title or the time zone. Raises ConfigError for an invalid value."""
     line = _as_toml(**{key: value}).rstrip("\n")
     _replace_file(path, re.sub(rf"(?m)^{key} *=.*", lambda _: line, path.read_text(encoding="utf-8-sig")))
+
+
+def set_backup(path: Path, table: Mapping[str, str] | None) -> None:
+    """Replaces `[backup]`. None writes `backup = false`. Raises ConfigError for an invalid table."""
+    rest = _BACKUP_SETTING.sub("", path.read_text(encoding="utf-8-sig")).strip("\n") + "\n"
+    _replace_file(path, f"{rest}\n{_as_toml(backup=table)}" if table else _as_toml(backup=False) + rest)
 
 
 def add_node_table(path: Path, node_id: str, address: str) -> None:

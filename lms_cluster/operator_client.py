@@ -252,11 +252,11 @@ class OperatorClient:
                 raise OperationRefused(reason, f"{node_id}{message}") from None
 
     def confirm_backup(self) -> None:
-        """Tells every node that a backup was stored. Those that miss it learn it from the others."""
+        """Tells every node that a remote backup was stored. Those that miss it learn it from the others."""
         for address in self._addresses.values():
             with suppress(grpc.RpcError), _stub(address, self._certificate) as stub:
                 stub.ConfirmBackup(
-                    lms.ConfirmBackupRequest(), timeout=STATUS_SECONDS, metadata=self._metadata
+                    lms.ConfirmBackupRequest(remote=True), timeout=STATUS_SECONDS, metadata=self._metadata
                 )
 
     def _ask[T](self, method: Method[T], request: object, seconds: float, *, is_idempotent: bool = True) -> T:

@@ -18352,21 +18352,21 @@ class BackupTimes(_message.Message):
 
     DESCRIPTOR: _descriptor.Descriptor
 
-    LAST_MS_FIELD_NUMBER: _builtins.int
     SINCE_MS_FIELD_NUMBER: _builtins.int
-    last_ms: _builtins.int
-    """The last backup of any node; 0 if none is known."""
+    REMOTE_MS_FIELD_NUMBER: _builtins.int
     since_ms: _builtins.int
     """When the nodes began to record backups."""
+    remote_ms: _builtins.int
+    """The last backup that reached another machine or a bucket; 0 if none is known."""
     def __init__(
         self,
         *,
-        last_ms: _builtins.int = ...,
         since_ms: _builtins.int = ...,
+        remote_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["last_ms", b"last_ms", "since_ms", b"since_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["remote_ms", b"remote_ms", "since_ms", b"since_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -18494,12 +18494,17 @@ Global___MoveFilesResponse: _TypeAlias = MoveFilesResponse  # noqa: Y015
 class ConfirmBackupRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    REMOTE_FIELD_NUMBER: _builtins.int
+    remote: _builtins.bool
+    """The backup is on another machine or in a bucket. Otherwise it does not count."""
     def __init__(
         self,
+        *,
+        remote: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["remote", b"remote"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

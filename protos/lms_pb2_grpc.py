@@ -1324,7 +1324,7 @@ class AdminServiceServicer:
         raise NotImplementedError('Method not implemented!')
 
     def ConfirmBackup(self, request, context):
-        """The caller has stored the result of Backup. The nodes report a problem after two days without a backup.
+        """The caller has stored the result of Backup. The nodes report a problem after two days without a remote backup.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -362,7 +362,7 @@ class AdminServiceStub:
     MoveFiles: _grpc.UnaryUnaryMultiCallable[_lms_pb2.MoveFilesRequest, _lms_pb2.MoveFilesResponse]
     """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret."""
     ConfirmBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]
-    """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
+    """The caller has stored the result of Backup. The nodes report a problem after two days without a remote backup."""
     SaveBackup: _grpc.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]
     """The same copy, saved on the node's disk, because it contains password hashes and who asked which question."""
     VerifyReceipt: _grpc.UnaryUnaryMultiCallable[_lms_pb2.VerifyReceiptRequest, _lms_pb2.VerifyReceiptResponse]
@@ -417,7 +417,7 @@ class AdminServiceAsyncStub(AdminServiceStub):
     MoveFiles: _aio.UnaryUnaryMultiCallable[_lms_pb2.MoveFilesRequest, _lms_pb2.MoveFilesResponse]  # type: ignore[assignment]
     """Starts a move of all files into the bucket or out of it, or only describes it. Needs the cluster secret."""
     ConfirmBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.ConfirmBackupRequest, _lms_pb2.ConfirmBackupResponse]  # type: ignore[assignment]
-    """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
+    """The caller has stored the result of Backup. The nodes report a problem after two days without a remote backup."""
     SaveBackup: _aio.UnaryUnaryMultiCallable[_lms_pb2.SaveBackupRequest, _lms_pb2.SaveBackupResponse]  # type: ignore[assignment]
     """The same copy, saved on the node's disk, because it contains password hashes and who asked which question."""
     VerifyReceipt: _aio.UnaryUnaryMultiCallable[_lms_pb2.VerifyReceiptRequest, _lms_pb2.VerifyReceiptResponse]  # type: ignore[assignment]
@@ -517,7 +517,7 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         request: _lms_pb2.ConfirmBackupRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_lms_pb2.ConfirmBackupResponse, _abc.Awaitable[_lms_pb2.ConfirmBackupResponse]]:
-        """The caller has stored the result of Backup. The nodes report a problem after two days without a backup."""
+        """The caller has stored the result of Backup. The nodes report a problem after two days without a remote backup."""
 
     @_abc_1.abstractmethod
     def SaveBackup(

@@ -139,6 +139,12 @@ def certificate_refusal(details: str) -> Text | None:
     return None
 
 
+def backup_age_hours(view: GetClusterStatusResponse) -> int | None:
+    """The age of the last remote backup that the node knows of; None if there is none."""
+    remote_ms = view.backups.remote_ms
+    return max(0, view.clock_ms - remote_ms) // 3_600_000 if remote_ms else None
+
+
 def leader_of(views: Views) -> GetClusterStatusResponse | None:
     """The leader of the newest term; None if no node leads."""
     leaders = [view for view in views.values() if view and view.role == NODE_ROLE_LEADER]

@@ -72,7 +72,7 @@ TEXTS: Mapping[str, str] = {
         "ask them to open /scheduled"
     ),
     "NOT_REPLICATING": "does not answer the leader",
-    "NO_BACKUP": "no backup was made since {date}: run lmsctl backup, or send /backup",
+    "NO_BACKUP": ("no backup has reached another machine since {date}: see docs/operators/backups.md"),
     "WEB_UNREACHABLE": "students cannot open the course ({cause}): check nginx and the firewall",
     "WEB_CERTIFICATE_REFUSED": (
         "students cannot open the course ({cause}): give nginx a valid certificate for this name, with its "

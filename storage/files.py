@@ -5,6 +5,7 @@ from __future__ import annotations
 import errno
 import fcntl
 import os
+import shutil
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
@@ -34,6 +35,15 @@ def remove(files: Iterable[Path]) -> None:
     """Delete those of the files that exist."""
     for file in files:
         file.unlink(missing_ok=True)
+
+
+def remove_trees(paths: Iterable[Path]) -> None:
+    """Delete the files, and the folders with their contents. Raises OSError."""
+    for path in paths:
+        if path.is_dir(follow_symlinks=False):
+            shutil.rmtree(path)
+        else:
+            path.unlink(missing_ok=True)
 
 
 def older_ones(newest: Path, patterns: Iterable[str], *, keep: int) -> list[Path]:

@@ -27,7 +27,7 @@ from peewee import SqliteDatabase
 from raft import Snapshot, SnapshotDamaged, StorageFailed
 from storage.files import exists, remove, replace_durably, side_files, sync
 from storage.integrity import load_verified_progress, verify_in_steps
-from storage.sqlite import connection, schema_version
+from storage.sqlite import connection, schema_version, vacuum
 from storage.state.connection import bound_to, open_database
 from storage.state.schema import SCHEMA
 
@@ -55,6 +55,14 @@ def write_snapshot(source: SqliteDatabase, path: Path) -> None:
     except BaseException:
         remove([path, *side_files(path)])
         raise
+
+
+def drop_deleted_rows(path: Path) -> None:
+    """Rewrite a snapshot without its free pages, if there is room. Raises OSError, PeeweeException."""
+    with closing(connection(path, {"journal_mode": "delete", "locking_mode": "exclusive"})) as database:
+        database.connect()
+        vacuum(database)
+    write_checksum(path)
 
 
 def read_snapshot(path: Path) -> Snapshot:

@@ -24,7 +24,7 @@ from bot.client.node_versions import RULES_VERSION_MIN
 from bot.client.types import from_message, text_from
 from bot.core.i18n import LazyText, _
 from protos import lms_pb2
-from protos.problems import Survey, sentences, survey
+from protos.problems import Survey, backup_age_hours, sentences, survey
 
 if TYPE_CHECKING:
     from protos.lms_pb2_grpc import AdminServiceAsyncStub
@@ -98,6 +98,8 @@ class NodeStatus:
     alarms: tuple[LazyText, ...] = field(default=(), metadata={"message": "alarm_texts"})
     """Descriptions of the node's problems."""
     rules_version: int = RULES_VERSION_MIN
+    backup_age_hours: int | None = None
+    """Of the last backup on another machine; None if there is none."""
     error: str = ""
 
 
@@ -140,6 +142,7 @@ class ClusterCalls(Calls):
                 voters=tuple(message.membership.voters),
                 learners=tuple(message.membership.learners),
                 lags={peer.node_id: peer.lag for peer in message.peers},
+                backup_age_hours=backup_age_hours(message),
             )
 
         return tuple(await asyncio.gather(*(ask(*node) for node in self._nodes.addresses.items())))

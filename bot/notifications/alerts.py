@@ -37,7 +37,7 @@ _ENDINGS = {
     problems.NO_MAJORITY: N_("the classroom has a majority again, and works"),
     problems.NODE_DOWN: N_("answers again"),
     problems.TUTOR_DOWN: N_("answers again"),
-    problems.NO_BACKUP: N_("a backup was made"),
+    problems.NO_BACKUP: N_("a backup has reached another machine"),
     problems.CERTIFICATE: N_("the certificate was renewed"),
     problems.WEB_CERTIFICATE: N_("the certificate was renewed"),
     problems.WEB_DOWN: N_("students can open the course again"),

@@ -219,7 +219,8 @@ class AdminService(AdminServiceServicer):
         self, request: lms.ConfirmBackupRequest, context: Context
     ) -> lms.ConfirmBackupResponse:
         self._require_secret(context)
-        self.backups.record.made()
+        if request.remote:
+            self.backups.record.made()
         return lms.ConfirmBackupResponse()
 
     @unary

@@ -13,17 +13,22 @@ from pathlib import Path
 from threading import Event
 
 from lms_cluster.api.limits import Admission, Deadline
-from lms_cluster.errors import lms_error
+from lms_cluster.backup_erasures import last_erasure_in, made_before
+from lms_cluster.classroom.people.erased_users import LastErasure, last_erasure
+from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import RESERVE_BYTES, RESUME_BYTES
+from lms_cluster.node.purge import purged_index
 from protos import lms_pb2 as lms
 from protos.shared.logs import Logger
-from raft import Snapshot, SnapshotDamaged
+from raft import Snapshot, SnapshotDamaged, StorageFailed
 from storage.backups.chunk_rows import external_chunks
 from storage.backups.single_file import FilesDamaged, write_single_file
 from storage.backups.source import FilesDeleted
-from storage.files import STATE_FILE, older_ones, remove, replace_durably
+from storage.errors import storage_errors
+from storage.files import STATE_FILE, older_ones, remove, remove_trees, replace_durably
+from storage.snapshots import drop_deleted_rows
 from storage.state.classroom import Classroom
 from storage.state.connection import bound_database
 
@@ -34,6 +39,7 @@ PREFIX = "backup-"
 KEPT_FOLDER = "backups"
 KEPT_MAX = 5
 """Older backups are deleted, so that they cannot fill the disk."""
+REPLACEMENT_SECONDS = 3600.0
 
 
 @dataclass(eq=False, repr=False)
@@ -50,7 +56,11 @@ class _OwnState:
         self._loop = asyncio.get_running_loop()
 
     def write_database(self, path: Path) -> None:
+        purged = purged_index(path.parent)
         self.state.write_snapshot(path)
+        if last_erasure_in(path).log_index != purged:  # the free pages may still have the erased rows
+            with storage_errors(path):
+                drop_deleted_rows(path)
         self.snapshot = self.state.read_snapshot(path)
 
     def read_chunks(self, keys: Sequence[bytes]) -> Mapping[bytes, bytes | None]:
@@ -95,7 +105,6 @@ class Backups:
         """Saves a backup in KEPT_FOLDER, for `lmsctl restore`. Raises the same errors as `backup`."""
         async with self._temporary_copy(deadline, RESUME_BYTES, database_only=False) as (path, header):
             kept = await asyncio.to_thread(self._keep, path, header.index)
-        self.record.made()
         return lms.SaveBackupResponse(
             node_id=self._node_id,
             path=str(kept.resolve()),
@@ -104,6 +113,45 @@ class Backups:
             size=header.size,
             sha256=header.sha256,
         )
+
+    def outdated(self) -> list[Path]:
+        """The copies in KEPT_FOLDER from before the last erasure."""
+        return made_before(self._last_erasure(), self._kept())
+
+    async def replace_outdated(self) -> bool:
+        """Saves a new copy, and deletes the outdated ones. If the new one fails, the newest stays until there
+        is a later remote backup. Returns False if it must be repeated."""
+        if not self._admission.is_idle:  # that copy may be outdated too
+            return False
+        if not (outdated := await asyncio.to_thread(self.outdated)):
+            return True
+        has_later = len(self._kept()) > len(outdated)
+        try:
+            await asyncio.to_thread(remove_trees, outdated[:-1])
+            has_later = has_later or await self._try_to_save()
+            if has_later or self.record.times.remote_ms > self._last_erasure().time_ms:
+                # The new copy can have the name of an outdated one, and stays.
+                await asyncio.to_thread(lambda: remove_trees(set(outdated) & set(self.outdated())))
+                return True
+        except OSError as error:
+            _log.error("a copy from before an erasure cannot be deleted", why=str(error))
+        return False
+
+    async def _try_to_save(self) -> bool:
+        try:
+            await self.require_room()
+            await self.save(Deadline.after(REPLACEMENT_SECONDS))
+        except (LmsError, StorageFailed) as error:
+            _log.warning("no new copy was saved after an erasure", why=str(error))
+            return False
+        return True
+
+    def _kept(self) -> list[Path]:
+        return list((self._folder / KEPT_FOLDER).glob("classroom-*"))
+
+    def _last_erasure(self) -> LastErasure:
+        with self._state.reading():
+            return last_erasure()
 
     async def require_room(self, reserve: int = RESUME_BYTES, *, database_only: bool = False) -> None:
         """A backup must leave enough space for the node to write. Raises LmsError NO_ROOM."""

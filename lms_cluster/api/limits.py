@@ -69,6 +69,10 @@ class Admission:
         self._retry_seconds = retry_seconds
         self._running: Counter[str] = Counter()
 
+    @property
+    def is_idle(self) -> bool:
+        return not any(self._running.values())
+
     @contextmanager
     def admitted(self, username: str = "") -> Iterator[None]:
         """With a `username`, the limit applies to each user. Raises LmsError with the `reason`."""

@@ -16,8 +16,10 @@ from functools import partial
 from pathlib import Path
 from typing import Final
 
+from lms_cluster.backup_erasures import last_erasure_in, made_before
 from lms_cluster.config import load_config
 from lms_cluster.errors import lms_error
+from lms_cluster.lmsctl import remote_backups
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.node.health import RESUME_BYTES
 from lms_cluster.operator_client import OperationRefused, OperatorClient, Views, leader_of, operator_client
@@ -45,7 +47,10 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         "--incremental", action="store_true", help="in a folder: share unchanged files with the last backup"
     )
     command.add_argument(
-        "--keep", type=int, metavar="N", help="in a folder: delete older backups, so that N are left"
+        "--keep",
+        type=int,
+        metavar="N",
+        help="in a folder: keep N backups, none from before an erasure; also send it to [backup]",
     )
     command.add_argument(
         "--node", metavar="ID", help="the node to copy from; a follower by default, to spare the leader"
@@ -93,16 +98,28 @@ def _backup(arguments: argparse.Namespace) -> None:
             raise CommandFailed(str(lms_error("BACKUP_INCOMPLETE"))) from None
         finally:
             _show("")
-        client.confirm_backup()
         state = (
             "verified" if node.header.verified else f"not verified, because {node.id} runs an earlier release"
         )
         print(f"{target}: the state of {node.id} at index {node.header.index}, {size}, {state}")
         if arguments.keep:
             # Each goes at once, so that no half of a backup has a backup's name.
-            for old in older_ones(target, {f"{BACKUPS}.db", BACKUPS + target.suffix}, keep=arguments.keep):
+            for old in _replaced_by(target, arguments.keep):
                 old.rename(work / old.name)
             sync(target.parent)
+    if arguments.keep and config.backup:
+        if (source := client.statuses()[node.id]) is None:
+            raise CommandFailed(f"{node.id} no longer answers, so no remote backup was made. Try again")
+        remote_backups.send(config.backup, target, arguments.config, source, arguments.keep)
+        client.confirm_backup()
+        print(f"{config.backup.repository.address} has an encrypted copy")
+
+
+def _replaced_by(new: Path, keep: int) -> set[Path]:
+    """The backups in the folder that are too many, or from before an erasure."""
+    others = {*new.parent.glob(BACKUPS), *new.parent.glob(f"{BACKUPS}.db")} - {new}
+    surplus = older_ones(new, {f"{BACKUPS}.db", BACKUPS + new.suffix}, keep=keep)
+    return {*surplus, *made_before(last_erasure_in(new), others)}
 
 
 def become_owner(folder: Path, secret_file: Path) -> None:

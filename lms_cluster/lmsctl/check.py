@@ -17,7 +17,16 @@ from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, l
 from lms_cluster.mail.check import check_mail
 from lms_cluster.operator_client import OperatorClient
 from lms_cluster.public_address import Visit, visit
-from protos.problems import NO_MAJORITY, WEB_CERTIFICATE, WEB_DOWN, Survey, Views, in_english, leader_of
+from protos.problems import (
+    NO_MAJORITY,
+    WEB_CERTIFICATE,
+    WEB_DOWN,
+    Survey,
+    Views,
+    backup_age_hours,
+    in_english,
+    leader_of,
+)
 from protos.shared.tls import CLIENT
 lazy from lms_cluster.openid.check import provider_problems
 
@@ -112,9 +121,9 @@ def _last_backup(views: Views) -> str:
     leader = leader_of(views)
     if leader is None:
         return ""
-    if not leader.backups.last_ms:
-        return "; no backup has been made yet"
-    return f"; the last backup is {max(0, leader.clock_ms - leader.backups.last_ms) // 3_600_000} h old"
+    if (hours := backup_age_hours(leader)) is None:
+        return "; there is no backup on another machine"
+    return f"; the last backup on another machine is {hours} h old"
 
 
 def check_caught_up(config: ClusterConfig, node_id: str) -> tuple[State, str]:

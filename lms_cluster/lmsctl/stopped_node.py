@@ -55,6 +55,7 @@ All sessions, sign-in links, invitations and runners' tokens have ended.
 {passwords}
 When the nodes run:
   - an administrator who cannot sign in gets a link with: lmsctl administrator reset USER
+  - an administrator repeats any later /erase, because this data may still have those people
   - an administrator repeats any /disable and imports the roster, which mail and university accounts need
   - others who cannot sign in get a link with /mailinvite newcomers or /linkcode newcomers
   - each runner gets a new token with: lmsctl runners add"""

@@ -1,4 +1,4 @@
-"""When the classroom was last backed up.
+"""When a backup last reached another machine or a bucket. One on a machine of the course does not count.
 
 A backup is made from any node, also without a majority, so this is not in the log. Each node keeps the time
 in a file, and learns later times from the status of the others.
@@ -26,7 +26,8 @@ class BackupRecord:
         self._clock = clock
         self._times = BackupTimes()
         with suppress(OSError, TypeError, ValueError):  # missing, or being written when the power failed
-            self._times = BackupTimes(**json.loads(self._file.read_bytes()))
+            stored = dict(json.loads(self._file.read_bytes()))
+            self._times = BackupTimes(remote_ms=stored.get("remote_ms"), since_ms=stored.get("since_ms"))
         self.learn(BackupTimes(since_ms=self._now_ms()))
 
     @property
@@ -34,19 +35,19 @@ class BackupRecord:
         return self._merged(BackupTimes())
 
     def made(self) -> None:
-        self.learn(BackupTimes(last_ms=self._now_ms()))
+        self.learn(BackupTimes(remote_ms=self._now_ms()))
 
     def learn(self, other: BackupTimes) -> None:
         if (times := self._merged(other)) != self._times:
             self._times = times
             with suppress(OSError):  # a full disk: the other nodes know it too
-                self._file.write_text(json.dumps({"last_ms": times.last_ms, "since_ms": times.since_ms}))
+                self._file.write_text(json.dumps({"remote_ms": times.remote_ms, "since_ms": times.since_ms}))
 
     def _merged(self, other: BackupTimes) -> BackupTimes:
         now, both = self._now_ms(), (self._times, other)
         possible = range(1, now + AHEAD_MS_MAX)
         return BackupTimes(
-            last_ms=max((each.last_ms for each in both if each.last_ms in possible), default=0),
+            remote_ms=max((each.remote_ms for each in both if each.remote_ms in possible), default=0),
             since_ms=min((each.since_ms for each in both if each.since_ms in possible), default=now),
         )
 

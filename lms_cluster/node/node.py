@@ -217,6 +217,7 @@ class Node:
             self._classroom,
             self._services.reader,
             self._services.upkeep,
+            self._services.backups,
             forget=self._services.forget_erased,
         )
         self._background: dict[str, Callable[[], Awaitable[None]]] = {
@@ -412,7 +413,7 @@ class Services:
             alarms,
             disk,
             tutor,
-            backups,
+            backups if config.expects_backups else None,
             certificate,
             clock,
             rules,
@@ -454,19 +455,13 @@ class Services:
             Calendars(self.reader, secret),
             PushRequests(self.reader, push_key.public, config.push_services),
         )
+        self.backups = Backups(raft_node.node_id, folder, classroom, contents, lambda: disk.free, backups)
         self._admin = AdminService(
             raft_node,
             proposer,
             self.reader,
             passwords,
-            Backups(
-                raft_node.status().node_id,
-                folder,
-                classroom,
-                self.reader.contents,
-                lambda: disk.free,
-                backups,
-            ),
+            self.backups,
             ClusterStatus(
                 raft_node,
                 self.reader,

@@ -45,7 +45,8 @@ class NodeProblems(Collector):
     alarms: Alarms
     disk: DiskMonitor
     tutor: TutorClient
-    backups: BackupRecord
+    backups: BackupRecord | None
+    """None if the operator has refused remote backups."""
     certificate: Certificate | None
     clock: Callable[[], float]
     rules: ClusterRules | None
@@ -93,8 +94,10 @@ class NodeProblems(Collector):
                 yield from expiry.problems(subject, self.clock())
 
     def _of_backups(self) -> Iterator[Problem]:
+        if self.backups is None:
+            return
         times = self.backups.times
-        since = (times.last_ms or times.since_ms) / 1000
+        since = (times.remote_ms or times.since_ms) / 1000
         if self.clock() - since > BACKUP_DAYS * DAY_SECONDS:
             yield problem(NO_BACKUP, "", translatable("NO_BACKUP", date=day_of(since)))
 

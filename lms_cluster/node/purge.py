@@ -1,7 +1,7 @@
 """Removes the data of erased people from a node's files.
 
 An erasure only changes rows. Their old content is still in the folder of files, in the log, in the free pages
-and write-ahead logs of both databases, in snapshots and in quarantined files.
+and write-ahead logs of both databases, in snapshots, in quarantined files and in the copies of /backup.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import KW_ONLY, dataclass
 from pathlib import Path
-from typing import Final
+from typing import Final, Protocol
 
 from lms_cluster.classroom.people.erased_users import last_erasure
 from lms_cluster.node.file_upkeep import FileUpkeep
@@ -31,8 +31,27 @@ SETTLE_SECONDS = 1.0
 STRAGGLER_SECONDS = 65.0
 """Longer than the deadline of a post. One that was under way can enter the log after the erasure."""
 RETRY_SECONDS_MAX = 60.0
+COPY_RETRY_SECONDS = 600.0
+"""A failed attempt may have copied all files."""
 
 _log = Logger(__name__)
+
+
+class KeptCopies(Protocol):
+    """The copies of the classroom that the node keeps in its folder."""
+
+    def outdated(self) -> list[Path]:
+        """Those from before the last erasure."""
+
+    async def replace_outdated(self) -> bool:
+        """Returns False if it must be repeated."""
+
+
+def purged_index(folder: Path) -> Index:
+    """The log index of the last erasure whose purge is complete. Raises OSError."""
+    file = folder / PURGED_FILE
+    text = file.read_bytes() if exists(file) else b""
+    return int(text) if text.isdigit() else 0
 
 
 @dataclass(eq=False, repr=False)
@@ -49,19 +68,20 @@ class Purger:
     classroom: Classroom
     reader: Reader
     upkeep: FileUpkeep
+    copies: KeptCopies
     _: KW_ONLY
     forget: Callable[[], Awaitable[None]]
 
     async def run(self) -> None:
-        file = self.folder / PURGED_FILE
-        purged = file.read_bytes() if exists(file) else b"0"
+        # Releases up to 0.9.0 have left the copies.
+        purged = 0 if await asyncio.to_thread(self.copies.outdated) else purged_index(self.folder)
         while True:
             erasure = self._last_erasure()
-            if b"%d" % erasure == purged:
+            if erasure == purged:
                 await asyncio.sleep(POLL_SECONDS)
             elif await self._purge(erasure):
-                purged = b"%d" % erasure
-                file.write_bytes(purged)
+                purged = erasure
+                (self.folder / PURGED_FILE).write_bytes(b"%d" % erasure)
 
     async def _purge(self, erasure: Index) -> bool:
         """Returns False if another erasure has interrupted the purge."""
@@ -73,14 +93,34 @@ class Purger:
         )
         await asyncio.to_thread(delete_quarantines, self.folder)
         await self._purge_log()
-        _log.info("erased data is purged from this node's files", erasure=erasure)
-        for _ in range(round(STRAGGLER_SECONDS / POLL_SECONDS)):
-            await asyncio.sleep(POLL_SECONDS)
-            if self._last_erasure() != erasure:
-                return False
+        is_purged = await self._replace_copies(erasure)
+        if not await self._stays_last(erasure, STRAGGLER_SECONDS):
+            return False
         await self.forget()
         await self._purge_files()
         await self._purge_log()
+        # The copies can wait for days, so they hold up neither the steps above nor the next erasure.
+        while not (is_purged or await self._replace_copies(erasure)):
+            if not await self._stays_last(erasure, COPY_RETRY_SECONDS):
+                return False
+        return True
+
+    async def _replace_copies(self, erasure: Index) -> bool:
+        """The last step of the purge. Returns False if it must be repeated."""
+        if await self.copies.replace_outdated():
+            _log.info("erased data is purged from this node's files", erasure=erasure)
+            return True
+        _log.warning(
+            "erased data is not purged yet", why="a backup is under way, or backups/ needs a new copy"
+        )
+        return False
+
+    async def _stays_last(self, erasure: Index, seconds: float) -> bool:
+        """Waits. Returns False as soon as there is another erasure."""
+        for _ in range(round(seconds / POLL_SECONDS)):
+            await asyncio.sleep(POLL_SECONDS)
+            if self._last_erasure() != erasure:
+                return False
         return True
 
     async def _purge_files(self) -> None:

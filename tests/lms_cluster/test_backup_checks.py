@@ -29,7 +29,7 @@ def operator_of(classroom: SoloClassroom) -> OperatorClient:
     return OperatorClient({NODE_ID: classroom.address}, ClusterSecret(classroom.secret))
 
 
-async def test_two_days_without_a_stored_backup_are_a_problem(tmp_path: Path) -> None:
+async def test_two_days_without_a_remote_backup_are_a_problem(tmp_path: Path) -> None:
     now = datetime.now(UTC)
     async with SoloClassroom(lambda: now) as classroom:
         classroom.seat("root", "Root", "administrator", PASSWORD)
@@ -50,7 +50,7 @@ async def test_two_days_without_a_stored_backup_are_a_problem(tmp_path: Path) ->
         assert await is_missed()
         token = (await classroom.client.login("root", PASSWORD)).token
         await classroom.client.as_user(token).save_backup()
-        assert not await is_missed()
+        assert await is_missed()  # that copy is on the node's own disk
 
 
 async def test_a_backup_that_could_not_be_restored_is_refused(tmp_path: Path) -> None:
@@ -67,6 +67,12 @@ async def test_a_backup_that_could_not_be_restored_is_refused(tmp_path: Path) ->
         assert not list(classroom.folder.glob("backup*"))
 
 
+def test_a_backup_that_an_earlier_release_has_recorded_does_not_count(tmp_path: Path) -> None:
+    (tmp_path / "last-backup.json").write_text('{"last_ms": 2000, "since_ms": 1000}')
+    times = BackupRecord(tmp_path, lambda: 3.0).times
+    assert (times.remote_ms, times.since_ms) == (0, 1000)
+
+
 def test_a_node_learns_of_backups_of_others_and_keeps_that_over_a_restart(tmp_path: Path) -> None:
     def record(name: str, seconds: float) -> BackupRecord:
         (tmp_path / name).mkdir(exist_ok=True)
@@ -76,4 +82,4 @@ def test_a_node_learns_of_backups_of_others_and_keeps_that_over_a_restart(tmp_pa
         record(name, seconds).made()
         record("n1", 2_000).learn(record(name, seconds).times)
     times = record("n1", 3_000).times
-    assert (times.last_ms, times.since_ms) == (1_000_000, 1_000_000)
+    assert (times.remote_ms, times.since_ms) == (1_000_000, 1_000_000)

@@ -34,7 +34,7 @@ async def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator
         yield new_site(cluster, people, tmp_path, monkeypatch)
 
 
-async def test_backups_share_files_and_an_erased_one_leaves_with_the_last(site: Site) -> None:
+async def test_backups_share_files_and_an_erased_one_leaves_with_the_next(site: Site) -> None:
     daily = ("--incremental", "--keep", "2")
     await site.back_up()
     first = await site.back_up(*daily)
@@ -44,10 +44,10 @@ async def test_backups_share_files_and_an_erased_one_leaves_with_the_last(site: 
     assert (site.backups, len(site.fetched), site.copies_of(SLIDES)) == ([first, second], 3, 1)
     assert await site.files_in(first) == {SCAN, SLIDES}
     await site.erase_ada()
-    await site.back_up(*daily)
+    await site.back_up("--incremental", "--node", "n1")
     assert not site.fetched
     assert await site.files_in(second) == {SCAN, SLIDES, LATER}
-    assert await site.files_in(await site.back_up(*daily)) == {SLIDES, LATER}
+    assert await site.files_in(await site.back_up(*daily, "--node", "n1")) == {SLIDES, LATER}
     assert [site.copies_of(each) for each in (SCAN, SLIDES, LATER)] == [0, 1, 1]
 
 

@@ -25,6 +25,6 @@ async def test_it_names_the_nodes_without_a_sandbox(
 
 async def test_it_says_when_no_backup_has_been_made() -> None:
     leader = lms.GetClusterStatusResponse(role=lms.NODE_ROLE_LEADER, clock_ms=10_000_000)
-    assert check._last_backup({"n1": leader}) == "; no backup has been made yet"
-    leader.backups.last_ms = 1
-    assert check._last_backup({"n1": leader}) == "; the last backup is 2 h old"
+    assert check._last_backup({"n1": leader}) == "; there is no backup on another machine"
+    leader.backups.remote_ms = 1
+    assert check._last_backup({"n1": leader}) == "; the last backup on another machine is 2 h old"

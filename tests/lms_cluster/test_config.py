@@ -128,7 +128,7 @@ def test_says_whether_connections_should_be_encrypted(tmp_path: Path) -> None:
     with pytest.raises(ConfigError, match=r"plaintext: expected accept or use, got 'yes'"):
         configured('tls = "tls"\nplaintext = "yes"')
     with pytest.raises(ConfigError, match="plaintext: only with tls"):
-        configured('plaintext = "use"')
+        configured('tls = false\nplaintext = "use"')
 
 
 def test_a_file_from_an_editor_that_marks_utf_8_is_read(tmp_path: Path) -> None:

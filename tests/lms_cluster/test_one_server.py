@@ -158,6 +158,18 @@ def test_a_runner_starts_only_with_a_sandbox_and_without_the_courses_files(folde
     assert {f"-{place}" for place in (*places, "/var/lib/homeroom-backups")} <= set(hidden)
 
 
+def test_the_first_remote_backup_is_made_by_its_service_and_a_failure_shows_its_log(folder, tmp_path, capfd):
+    (machine,) = plan(folder)
+    script(tmp_path / "bin/runuser", "")
+    remote.Remote(machine).run("send_backup")
+    assert (tmp_path / "calls").read_text() == "start homeroom-backup.service\n"
+    script(tmp_path / "bin/systemctl", "exit 1")
+    (tmp_path / "journal").write_text("wrong password\n")
+    with pytest.raises(CommandFailed, match="send_backup"):
+        remote.Remote(machine).run("send_backup")
+    assert "wrong password" in capfd.readouterr().err
+
+
 def test_a_token_stays_only_if_the_bot_starts_with_it(folder, tmp_path, monkeypatch, capsys) -> None:
     file, earlier = folder / "telegram.env", "TELEGRAM_BOT_TOKEN=1:old\nTELEGRAM_STANDBY=1\n"
     file.write_text(earlier)

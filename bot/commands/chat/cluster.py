@@ -22,7 +22,7 @@ from bot.core.i18n import N_, _, ngettext, percentage, unless_zero
 from bot.core.messages import Button, Reply, Role
 from bot.core.richtext import Content, code
 from bot.replies import button, card
-from protos.problems import MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, NO_MAJORITY
+from protos.problems import MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED, NO_BACKUP, NO_MAJORITY
 
 _NODE_ROLES = {
     "leader": N_("leader"),
@@ -64,6 +64,8 @@ async def status(chat: Chat, values: object) -> Reply:
         *_tutor_lines(nodes),
         *(f"⚠ {line}" for line in problem_lines(further)),
     ]
+    if all(each.kind != NO_BACKUP for each in problems):
+        details += _backup_lines(nodes)
     if any(each.kind in (MAIL_CONTENT, MAIL_GIVEN_UP, MAIL_UNDELIVERED) for each in problems):
         details += await _refused_mail_lines(chat)
     return card(_headline(nodes), *details, buttons=[refresh, menu_button("cluster")])
@@ -145,10 +147,10 @@ async def cluster(chat: Chat, values: ClusterArgs) -> Reply:
 
 async def preview_backup(chat: Chat, values: object) -> Reply:
     return card(
-        _("Save a backup of the whole classroom?"),
+        _("Save a copy of the whole classroom?"),
         _(
             "It contains all submissions and grades, password hashes, and who asked which question. It "
-            "stays on the server's disk and is not sent to a chat. The backup is recorded in the audit "
+            "stays on the server's disk and is not sent to a chat. The copy is recorded in the audit "
             "log."
         ),
     )
@@ -165,15 +167,31 @@ async def preview_backup(chat: Chat, values: object) -> Reply:
 async def backup(chat: Chat, values: object) -> Reply:
     saved = await chat.lms.save_backup()
     return card(
-        _("Saved a backup on {node}, up to entry {index}", node=saved.node_id, index=saved.index),
+        _("Saved a copy on {node}, up to entry {index}", node=saved.node_id, index=saved.index),
         facts(
             (_("File"), code(saved.path)),
             (_("Size"), phrases.format_size(saved.size)),
             ("SHA-256", saved.sha256),
         ),
-        _("The server keeps the five newest backups. Restore one with lmsctl restore."),
+        _("The server keeps five copies, which are lost with it. Restore one with lmsctl restore."),
+        *_backup_lines(await chat.client.status()),
         buttons=[menu_button("cluster"), menu_button("audit", saved.node_id)],
     )
+
+
+def _backup_lines(nodes: Sequence[NodeStatus]) -> list[str]:
+    if all(node.error for node in nodes):
+        return []
+    ages = [node.backup_age_hours for node in nodes if node.backup_age_hours is not None]
+    if not ages:
+        return [_("The course has no backup on another machine.")]
+    return [
+        ngettext(
+            "The last backup on another machine is {count} hour old.",
+            "The last backup on another machine is {count} hours old.",
+            min(ages),
+        )
+    ]
 
 
 def _headline(nodes: Sequence[NodeStatus]) -> str:

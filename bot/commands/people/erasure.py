@@ -61,8 +61,9 @@ async def preview_erasure(chat: Chat, values: EraseArgs) -> Card:
             "0.9. Their receipts stay, and so does a name that somebody has typed."
         ),
         _(
-            "Backups, downloaded files, sent e-mails, calendar apps and messages in Telegram do not change. "
-            "A phone deletes its offline copy when it next connects."
+            "The next daily backup replaces all earlier ones. Copies that an operator has made by hand, "
+            "downloaded files, sent e-mails, calendar apps and messages in Telegram do not change. A phone "
+            "deletes its offline copy when it next connects."
         ),
     )
     return Card(reply, erasure.request)
@@ -148,6 +149,6 @@ async def erase(chat: Chat, values: EraseArgs) -> Reply:
         receipt,
         ngettext("Erased {count} person", "Erased {count} people", receipt.item),
         _("The course servers now remove the data from their files. One that is down does so later."),
-        _("Older backups still have the data. Make a new one with /backup, and have the others deleted."),
+        _("The daily backups keep the data until the next one is made."),
         buttons=[menu_button("users")],
     )

@@ -67,6 +67,10 @@ def deploy(remotes: Sequence[Remote], folder: Path, *, is_new: bool) -> str:
     for remote in sorted(remotes, key=lambda each: "stopped" not in facts[each.machine.host]):
         remote.announce(f"starting {', '.join(remote.machine.services)}")
         remote.run("start")
+    if remotes[0].machine.sends_backups:
+        remotes[0].run("install_restic")
+        remotes[0].announce("sending a backup to another machine")
+        remotes[0].run("send_backup")
     print(state := remotes[0].run("check")[-1])
     return state
 

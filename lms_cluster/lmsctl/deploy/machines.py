@@ -49,6 +49,7 @@ class Machine:
     is_local: bool = False
     public_name: str = ""
     acme: str = ""
+    sends_backups: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,6 +118,7 @@ def plan(folder: Path) -> list[Machine]:
         machine.secret_file = str(PurePosixPath(target, table["secret_file"]))
         machine.services[f"{prefix}-node@{node.id}"] = node.listen or node.address
     machines[config.nodes[0].host].services[f"{prefix}-backup.timer"] = ""
+    machines[config.nodes[0].host].sends_backups = config.backup is not None
     for name, address in tutor_names(config.tutors).items():
         unit = f"{prefix}-{name}.service"
         give(address, [unit], [TUTOR], for_tutors).services[f"{prefix}-{name}"] = address

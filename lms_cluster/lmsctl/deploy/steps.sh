@@ -77,6 +77,21 @@ step_start() {
   done
 }
 
+step_install_restic() {
+  use_proxy
+  command -v restic >/dev/null || install_package restic
+  command -v ssh >/dev/null || install_package openssh-client
+} >&2
+
+# The timer's service makes it, so a mistake in the settings shows now and not at night.
+step_send_backup() {
+  wait_until_caught_up "${NODES[0]}"
+  if ! systemctl start "$COURSE-backup.service"; then
+    journalctl --no-pager --lines 10 --unit "$COURSE-backup"
+    return 1
+  fi
+} >&2
+
 step_check() {
   use_proxy
   until line=$(lmsctl check) || ((SECONDS > CHECK_SECONDS)); do

@@ -10,7 +10,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
+from urllib.parse import urlsplit
 
+from lms_cluster.backup_repository import EXAMPLES
+from lms_cluster.config import CLUSTER_FILE, load_config
 from lms_cluster.lmsctl.deploy import service_files
 from lms_cluster.lmsctl.deploy.command import build_packages, inspect
 from lms_cluster.lmsctl.deploy.installation import OWN_SERVER_FOLDER
@@ -88,8 +91,21 @@ def change_to(release: str, remotes: Sequence[Remote], folder: Path) -> None:
     for new in conflicts:
         print(f"You have edited {new.stem}, so it is unchanged. Copy what is new from {new}, and deploy.")
     print(f"All services run {release}. Upgrade any runners and bots on other machines by hand.")
+    if step := missing_backup_step(folder):
+        print(f"\nThe course has no backup on another machine. {step}")
     if state.startswith(("HOMEROOM CRITICAL", "HOMEROOM UNKNOWN")):
         raise CommandFailed("the upgrade is complete, but the check has found a problem")
+
+
+def missing_backup_step(folder: Path) -> str:
+    """How to set up remote backups; empty if the course has them, or the operator has refused them."""
+    config = load_config(folder / CLUSTER_FILE)
+    if config.backup or not config.expects_backups:
+        return ""
+    if folder != OWN_SERVER_FOLDER:
+        return "Add [backup] to cluster.toml, and deploy: see docs/operators/backups.md."
+    command = f"sudo ./cluster.sh install {urlsplit(config.web_url).hostname} --backup-to PLACE"
+    return f"Run {command}, with {EXAMPLES} as the PLACE."
 
 
 def _place(service: str, state: Sequence[str]) -> int:

@@ -9,7 +9,7 @@ from tempfile import TemporaryDirectory
 from typing import Final
 
 from lms_cluster.api.auth import digest, new_token
-from lms_cluster.config import CLUSTER_FILE, SECRET_FILE, load_config
+from lms_cluster.config import CLUSTER_FILE, SECRET_FILE, load_config, set_backup
 from lms_cluster.lmsctl import new_cluster
 from lms_cluster.lmsctl.backups import BACKUPS
 from lms_cluster.lmsctl.deploy.command import deploy
@@ -18,17 +18,18 @@ from lms_cluster.lmsctl.deploy.installation import OWN_SERVER_FOLDER, Installati
 from lms_cluster.lmsctl.deploy.machines import ACCOUNT_FILE, DEPLOY_FILE, HTTPS_FILES, plan, read_settings
 from lms_cluster.lmsctl.deploy.remote import connect
 from lms_cluster.lmsctl.errors import CommandFailed
-from lms_cluster.lmsctl.one_server import requirements
+from lms_cluster.lmsctl.one_server import backup_setup, requirements
 from lms_cluster.operator_client import operator_client
 from protos.limits import COURSE_TITLE_CHARACTERS_MAX
 from protos.problems import Views, leader_of
-from storage.files import STATE_FILE, write_atomically
+from storage.files import write_atomically
 
-_ONE_MACHINE: Final = """
-If this machine is lost, the course is lost with it. So copy the daily backups in /var/lib/homeroom-backups
-to another machine. To grow to three servers, deploy to them and restore a backup there: see
-docs/operators/one-server.md.
-
+_BACKED_UP: Final = """
+An encrypted backup goes to {address} every day.
+To restore it on a new server, you need that address and the passphrase: see docs/operators/backups.md."""
+_NOT_BACKED_UP: Final = """
+If this server is lost, the course is lost with it. To change that, run the command again with --backup-to."""
+_COMMANDS: Final = """
 sudo ./cluster.sh status    shows how the course is doing
 sudo ./cluster.sh runner    tests students' programs on this server
 sudo ./cluster.sh telegram  adds the Telegram bot
@@ -53,8 +54,8 @@ def _install(arguments: argparse.Namespace) -> None:
     name, installation = requirements.checked_name(arguments), Installation()
     account = read_account(arguments.eab) if arguments.eab else b""
     requirements.require(name)
-    url = f"https://{name}/"
-    has_data = any(Path(installation.default_data).glob(f"*/{STATE_FILE}"))
+    requirements.require_backup_choice(arguments)
+    url, has_data = f"https://{name}/", requirements.has_course()
     if has_data:
         _require_same_course(url)
     else:
@@ -77,11 +78,14 @@ def _install(arguments: argparse.Namespace) -> None:
         store_certificate(OWN_SERVER_FOLDER, name, *arguments.certificate)
     if account:
         write_atomically(OWN_SERVER_FOLDER / ACCOUNT_FILE, account, mode=0o600)
+    _choose_backups(arguments, has_course=has_data)
     server = connect(plan(OWN_SERVER_FOLDER)[0])
     server.run("close_setup")
     state = deploy([server], OWN_SERVER_FOLDER, is_new=not has_data)
-    print(_ONE_MACHINE)
-    if has_users(operator_client(load_config(OWN_SERVER_FOLDER / CLUSTER_FILE)).statuses()):
+    config = load_config(OWN_SERVER_FOLDER / CLUSTER_FILE)
+    print(_BACKED_UP.format(address=config.backup.repository.address) if config.backup else _NOT_BACKED_UP)
+    print(_COMMANDS)
+    if has_users(operator_client(config).statuses()):
         print(_EXISTS.format(url=url))
     else:
         code = new_token()
@@ -89,6 +93,15 @@ def _install(arguments: argparse.Namespace) -> None:
         print(_LINK.format(url=url, code=code))
     if not state.startswith("HOMEROOM OK"):
         raise CommandFailed("all services have started, but the check above has found a problem")
+
+
+def _choose_backups(arguments: argparse.Namespace, *, has_course: bool) -> None:
+    """Without either option, the course keeps its setting. Raises CommandFailed, ConfigError, OSError."""
+    if arguments.no_backup:
+        set_backup(OWN_SERVER_FOLDER / CLUSTER_FILE, None)
+    elif arguments.backup_to:
+        connect(plan(OWN_SERVER_FOLDER)[0]).run("install_restic")
+        backup_setup.set_up(OWN_SERVER_FOLDER, arguments.backup_to, has_course=has_course)
 
 
 def has_users(views: Views) -> bool:

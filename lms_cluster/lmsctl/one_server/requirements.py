@@ -13,11 +13,20 @@ import shutil
 import socket
 import subprocess
 import sys
+import tomllib
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.lmsctl.deploy.installation import LETS_ENCRYPT, NODE_PORT, TUTOR_PORT, WEB_PORT, Installation
+from lms_cluster.backup_repository import EXAMPLES, Repository, parse_repository
+from lms_cluster.lmsctl.deploy.installation import (
+    LETS_ENCRYPT,
+    NODE_PORT,
+    OWN_SERVER_FOLDER,
+    TUTOR_PORT,
+    WEB_PORT,
+    Installation,
+)
 from lms_cluster.lmsctl.errors import CommandFailed
 
 GB: Final = 10**9
@@ -36,6 +45,11 @@ _SERVICES: Final = {
     **{port: f"homeroom-node@{node_id}" for node_id, port in NODE_PORTS.items()},
 }
 _HOST_NAME: Final = re.compile(r"(?=.{,253}$)([a-z0-9][a-z0-9-]{0,62}\.)+[a-z][a-z0-9-]{1,62}")
+_NO_CHOICE: Final = """\
+name the place for the course's encrypted backups, which survive the loss of this server:
+  --backup-to sftp:USER@HOST:FOLDER          another machine, over SSH
+  --backup-to s3:https://HOST/BUCKET/FOLDER  a bucket
+To do without, add --no-backup. If 0.9.0 or earlier runs here, first run sudo ./cluster.sh upgrade"""
 
 
 def add_arguments(command: argparse.ArgumentParser) -> None:
@@ -55,6 +69,18 @@ def add_arguments(command: argparse.ArgumentParser) -> None:
     command.add_argument(
         "--eab", type=Path, metavar="FILE", help="the External Account Binding for the authority of --acme"
     )
+    backups = command.add_mutually_exclusive_group()
+    backups.add_argument(
+        "--backup-to", type=_repository, metavar="PLACE", help=f"for the encrypted backups: {EXAMPLES}"
+    )
+    backups.add_argument("--no-backup", action="store_true", help="the course is lost with this server")
+
+
+def _repository(address: str) -> Repository:
+    try:
+        return parse_repository(address)
+    except ValueError as error:
+        raise argparse.ArgumentTypeError(str(error)) from None
 
 
 def checked_name(arguments: argparse.Namespace) -> str:
@@ -74,6 +100,26 @@ def require(name: str) -> None:
     is_installed = Path(Installation().default_programs).exists()
     if found := list(obstacles(name, _SERVICES, is_installed=is_installed)):
         raise CommandFailed("\n- ".join(["this server is not ready, so nothing was installed:", *found]))
+
+
+def has_course() -> bool:
+    return any(Path(Installation().default_data).glob("*/classroom.db"))
+
+
+def require_backup_choice(arguments: argparse.Namespace) -> None:
+    """Raises CommandFailed unless backups will leave this server, or the operator has refused that."""
+    if repository := arguments.backup_to:
+        if any(map(is_own, addresses_of(repository.host))):
+            raise CommandFailed(f"{repository.host} is this server. Choose another machine for --backup-to")
+    elif not (arguments.no_backup or (has_course() and _has_backup_setting())):
+        raise CommandFailed(_NO_CHOICE)
+
+
+def _has_backup_setting() -> bool:
+    try:
+        return "backup" in tomllib.loads((OWN_SERVER_FOLDER / "cluster.toml").read_text(encoding="utf-8-sig"))
+    except OSError, ValueError:
+        return True  # the installation reports this mistake
 
 
 def _require_system() -> None:
@@ -139,6 +185,7 @@ if __name__ == "__main__":
     )
     add_arguments(parser)
     try:
-        require(checked_name(parser.parse_args()))
+        require(checked_name(given := parser.parse_args()))
+        require_backup_choice(given)
     except CommandFailed as refusal:
         sys.exit(f"lmsctl: {refusal}")

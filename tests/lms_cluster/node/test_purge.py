@@ -12,6 +12,7 @@ import pytest
 
 from lms_cluster.node import purge
 from protos import lms_pb2 as lms
+from storage.backups.reading import Backup
 from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, refusal
 from tests.markers import markers_below
 from tests.waiting import eventually
@@ -43,6 +44,8 @@ async def test_no_file_of_any_node_keeps_an_erased_person(
         question = lms.NewQuery(text="zqxquestion", recipient=lms.RECIPIENT_INSTRUCTOR)
         await ada.post(query=question)
         await ada.get("n3", kind=lms.KIND_QUERY)
+        for node_id in ("n1", "n3"):
+            await cluster.admin(node_id).SaveBackup(lms.SaveBackupRequest(), metadata=root.metadata)
         await cluster.stop_node("n3")
         shutil.copytree(tmp_path / "n3", tmp_path / "copy")
         (tmp_path / "copy").rename(tmp_path / "n3" / "damaged-1")
@@ -69,6 +72,9 @@ async def test_no_file_of_any_node_keeps_an_erased_person(
         await cluster.start_node("n3")
         await eventually(are_purged)
         assert markers_below(tmp_path) == {}
+        copies = await asyncio.to_thread(lambda: sorted(tmp_path.glob("*/backups/*")))
+        assert [copy.parts[-3] for copy in copies] == ["n1", "n3"]
+        Backup(copies[1]).verify()
         await root.post("n3", user=lms.NewUser(username="new", display_name="New", role=lms.ROLE_STUDENT))
 
         async def agree() -> bool:

@@ -18,7 +18,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 RESULTS = {
     "student": ("Replication quiz", "your total would be 90.89%", "each election timeout at random"),
     "instructor": ("Carmen Quispe", "Extend Five logs for Tavita Leota?", "10% of the points for every day"),
-    "administrator": ("course servers are up", "Audit log", "Save a backup"),
+    "administrator": ("course servers are up", "Audit log", "Save a copy"),
 }
 USERS = {"student": "amara", "instructor": "okonkwo", "administrator": "admin"}
 
