@@ -27,7 +27,9 @@ class BackupRecord:
         self._times = BackupTimes()
         with suppress(OSError, TypeError, ValueError):  # missing, or being written when the power failed
             stored = dict(json.loads(self._file.read_bytes()))
-            self._times = BackupTimes(remote_ms=stored.get("remote_ms"), since_ms=stored.get("since_ms"))
+            self._times = BackupTimes(
+                remote_ms=stored.get("remote_ms", 0), since_ms=stored.get("since_ms", 0)
+            )
         self.learn(BackupTimes(since_ms=self._now_ms()))
 
     @property
