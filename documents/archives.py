@@ -74,6 +74,7 @@ class Member:
     is_link: bool
     place: int
     """The position in the archive's list: two members can have the same path."""
+    is_executable: bool = False
 
     @property
     def is_folder(self) -> bool:
@@ -93,8 +94,9 @@ class Archive:
         self._bytes_max = bytes_max
         self._entries = [entry for entry in self._zip.infolist() if only is None or only(_path(entry))]
         self.members = [
-            Member(_path(entry), entry.file_size, stat.S_ISLNK(entry.external_attr >> 16), place)
+            Member(_path(entry), entry.file_size, stat.S_ISLNK(mode), place, bool(mode & stat.S_IXUSR))
             for place, entry in enumerate(self._entries)
+            for mode in [entry.external_attr >> 16]
         ]
         self._by_path = {member.path: member for member in self.members}
         self.unpacked_size = sum(member.size for member in self.members)

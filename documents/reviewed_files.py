@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from pathlib import PurePath
 
+from documents import tar_archives
 from documents.formats import Format, format_of
 from protos.limits import FILE_BYTES_MAX
 
@@ -19,6 +20,17 @@ _CLEANED_ENDINGS = frozenset(
         *(".jpg", ".jpeg", ".png", ".heic", ".heif"),
     }
 )
+_CLOSED_ARCHIVES = (".7z", ".rar", ".zst", ".zipx", ".dmg", ".iso", ".bundle")
+
+
+def is_project(name: str) -> bool:
+    """Whether it is an archive of which reviewers get a copy without its authors."""
+    return name.lower().endswith((".zip", *tar_archives.ENDINGS))
+
+
+def is_closed_archive(name: str) -> bool:
+    """Whether it is an archive that the nodes cannot open. Anonymous reviewers do not get it."""
+    return name.lower().endswith(_CLOSED_ARCHIVES)
 
 
 def is_named_as_text(name: str) -> bool:
@@ -27,6 +39,8 @@ def is_named_as_text(name: str) -> bool:
 
 def may_keep_metadata(name: str, size: int) -> bool:
     if format_of(name) is Format.CODE:  # it has none
+        return False
+    if is_project(name) or is_closed_archive(name):
         return False
     return size > FILE_BYTES_MAX or not (
         is_named_as_text(name) or PurePath(name.lower()).suffix in _CLEANED_ENDINGS

@@ -82,6 +82,7 @@ AREAS = (
             "tests/bot/quiz_formats/",
         ),
         always=(
+            "test_anonymous_projects",
             "test_covers",
             "test_embedded",
             "test_every_format",
@@ -91,6 +92,7 @@ AREAS = (
             "test_hidden_",
             "test_invisible_text",
             "test_java_marks",
+            "test_locations",
             "test_scans",
             "test_solution_sections",
             "test_stray_keys",

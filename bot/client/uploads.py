@@ -72,10 +72,12 @@ class UploadCalls(DownloadCalls):
                     self._nodes.running_uploads.pop((self._token, file.sha256), None)
         return file
 
-    async def upload_again(self, item_id: str, file: File) -> None:
-        """Makes a file of the item this user's own, so that their posts can have it. Raises LmsError."""
-        if not REHEARSING.get():
-            await self.upload(file.name, file.media_type, await self.content_of(item_id, file))
+    async def upload_again(self, item_id: str, file: File) -> File:
+        """Makes a file of the item this user's own, so that their posts can have it. The digest changes if
+        it is a teammate's picture with a location. Raises LmsError."""
+        if REHEARSING.get():
+            return file
+        return await self.upload(file.name, file.media_type, await self.content_of(item_id, file))
 
     async def content_of(self, item_id: str, file: File) -> Content:
         return await collected(self.read(StoredFile(item_id, file.sha256)))

@@ -11,8 +11,7 @@ from bot.core.dates import Calendar
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef
 from bot.replies import button
-from documents.formats import Format, format_of
-from documents.reviewed_files import may_keep_metadata
+from documents.reviewed_files import is_closed_archive, may_keep_metadata
 
 
 def reviews_button(item_id: str) -> Button:
@@ -65,7 +64,7 @@ def hand_in_notes(assignment: Assignment) -> list[str]:
 def metadata_warnings(assignment: Assignment, files: Sequence[FileRef]) -> list[str]:
     if not assignment.rules.reviews or assignment.rules.review_names:
         return []
-    return [_metadata_warning(file.name) for file in files if may_keep_metadata(file.name, file.size)]
+    return [warning for file in files if (warning := _metadata_warning(file))]
 
 
 def unwarned_authors(old: Assignment, new: Assignment) -> list[str]:
@@ -76,16 +75,17 @@ def unwarned_authors(old: Assignment, new: Assignment) -> list[str]:
     return [
         _(
             "Students who have already handed in were not told to leave out their names. Reviewers may find "
-            "them in the text, or in files such as zip archives."
+            "them in the text."
         )
     ]
 
 
-def _metadata_warning(name: str) -> str:
-    if format_of(name) is Format.ZIP:
+def _metadata_warning(file: FileRef) -> str:
+    if is_closed_archive(file.name):
+        return _("Reviewers cannot open {file}. Hand in a zip archive instead.", file=file.name)
+    if may_keep_metadata(file.name, file.size):
         return _(
-            "Reviewers can download {file} unchanged. Check that your name is not in the names of its "
-            "folders and files, in their properties, or in a Git history.",
-            file=name,
+            "Reviewers may get {file} with its properties. Check that your name is not in them.",
+            file=file.name,
         )
-    return _("Reviewers may get {file} with its properties. Check that your name is not in them.", file=name)
+    return ""

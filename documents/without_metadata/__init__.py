@@ -49,8 +49,12 @@ def write_text_for_review(content: Content, output: Output) -> None:
     stays as it is unless it is of another format."""
     data = whole(content)
     _type, bare = without_metadata(data, for_review=True)
-    is_other = _PDF_START.match(data) or _NO_TEXT.match(data) or _is_notebook(_text_of(data) or "")
-    output.write(bare if bare or is_other else data)
+    output.write(bare if bare or has_properties(data) else data)
+
+
+def has_properties(data: bytes) -> bool:
+    """Whether the content is of a format that can name its author."""
+    return bool(_PDF_START.match(data) or _NO_TEXT.match(data) or _is_notebook(_text_of(data) or ""))
 
 
 def without_metadata(content: Content, *, for_review: bool = False) -> tuple[str, bytes]:

@@ -16,12 +16,13 @@ from itertools import chain
 from documents.worker.limits import Limits
 from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.api.page_pictures import PagePictures
+from lms_cluster.api.student_copies import StudentCopy
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.api.upload_pace import CHUNKS_OF_NODE_MAX, UploadPace
 from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
 from lms_cluster.classroom import ids
-from lms_cluster.classroom.peer_review.items import shows_names
+from lms_cluster.classroom.peer_review.items import hidden_authors
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of, visible_files
@@ -169,16 +170,26 @@ class FileTransfers:
             return
         file, principal = await self._find(request, token_sha256)
         pieces = self._reader.contents.read(file.sha256, request.offset, request.length)
-        if (review := ids.REVIEW.number(request.item_id)) is not None:
-            is_named = self._reader.read_now(partial(shows_names, review))
-            copy = await self._student_files.for_reviewer(file, shows_names=is_named)
-        else:
-            copy = None if _gets_original(request, principal) else await self._student_files.copy_of(file)
-        if copy:
+        if copy := await self._copy_for(principal, request, file):
             file.sha256, file.size, pieces = copy.sha256, copy.size, copy.read(request.offset, request.length)
         yield lms.DownloadResponse(file=file)
         async for piece in pieces:
             yield lms.DownloadResponse(chunk=piece)
+
+    async def _copy_for(
+        self, principal: Principal, request: lms.DownloadRequest, file: lms.File
+    ) -> StudentCopy | None:
+        """What this user gets instead of the stored file, if anything. Raises LmsError."""
+        if (review := ids.REVIEW.number(request.item_id)) is not None:
+            authors = self._reader.read_now(partial(hidden_authors, review))
+            return await self._student_files.for_reviewer(file, authors)
+        if not _gets_hidden_parts(request, principal):
+            return await self._student_files.copy_of(file)
+        if not _is_personal(request):
+            return None  # staff edit, copy and sync the course's files
+        if self._reader.read_now(partial(owned_file_size, file.sha256, principal.username)):
+            return None
+        return await self._student_files.without_location(file)
 
     async def _find(self, request: lms.DownloadRequest, token_sha256: bytes) -> tuple[lms.File, Principal]:
         """The stored file that the request names, and who asks. Raises LmsError."""
@@ -188,7 +199,7 @@ class FileTransfers:
             principal = principal_of(token_sha256)
             if request.own_data:
                 return own_file(principal, digest), principal
-            if not digest or _gets_original(request, principal):
+            if not digest or _gets_hidden_parts(request, principal):
                 return file_of(principal, item_id, digest, now_ms), principal
             return list(chain(*visible_files(principal, item_id, now_ms))), principal
 
@@ -323,12 +334,15 @@ def require_size(name: str, size: int, bytes_max: int) -> None:
         raise lms_error("FILE_TOO_LARGE", file=name, mb=bytes_max // MB, violations=[wrong])
 
 
-def _gets_original(request: lms.DownloadRequest, principal: Principal) -> bool:
-    """Every kind of file is filtered, unless it is listed here."""
-    is_students_work = any(
-        kind.number(request.item_id) is not None for kind in (ids.SUBMISSION, ids.QUERY, ids.REVIEW)
-    )
-    return request.own_data or is_students_work or (principal.is_staff and not request.as_student)
+def _gets_hidden_parts(request: lms.DownloadRequest, principal: Principal) -> bool:
+    return _is_personal(request) or (principal.is_staff and not request.as_student)
+
+
+def _is_personal(request: lms.DownloadRequest) -> bool:
+    """Whether it asks for somebody's work, feedback or post. Every other kind of file is the course's, and
+    filtered for students."""
+    kinds = ids.SUBMISSION, ids.QUERY, ids.REVIEW
+    return request.own_data or any(kind.number(request.item_id) is not None for kind in kinds)
 
 
 def _responses(

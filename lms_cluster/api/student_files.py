@@ -1,8 +1,7 @@
 """The course's files as students know them: by the content, digest and size of their own version.
 
 The digest of an original would let a student find a short hidden answer by trial. So no item shows it to
-them, and no download accepts it from them. The exception is a file that was stored before version 11 of the
-rules: clients hold its digest already.
+them, and no download accepts it from them.
 
 Each node caches the digests of the copies, and none replicates them. A client can list a file on one node and
 download it from another, so all nodes must make the same copy.
@@ -14,7 +13,7 @@ import asyncio
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
-from functools import cache, partial
+from functools import cache
 from hashlib import sha256
 from typing import Any
 
@@ -23,7 +22,7 @@ from google.protobuf.message import Message
 
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
-from documents.reviewed_files import may_keep_metadata
+from documents.reviewed_files import is_project, may_keep_metadata
 from documents.student_copy import IN_PROCESS_BYTES_MAX, can_hide_parts
 from lms_cluster.api.student_copies import (
     WAITING_MAX,
@@ -33,7 +32,6 @@ from lms_cluster.api.student_copies import (
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
-from storage.state.blobs import public_digests
 
 DIGESTS_KEPT = 20_000
 
@@ -49,7 +47,6 @@ class StudentFiles:
     """Belongs to one event loop. Call `close` at the end."""
 
     def __init__(self, reader: Reader) -> None:
-        self._reader = reader
         self._copies = StudentCopies(reader.contents)
         self._versions = LRUCache[_Key, _Version | None](DIGESTS_KEPT)
         """None for a file that cannot be checked."""
@@ -66,8 +63,6 @@ class StudentFiles:
             if item.WhichOneof("data") not in _UNFILTERED_ITEMS
             for each in _with_names(item.id, files_in(item))
         ]
-        public = self._public_digests(file for file, _ in files)
-        files = [(file, name) for file, name in files if file.sha256 not in public]
         if tasks := {task for file, _ in files if (task := self._filter_soon(file))}:
             await asyncio.wait(tasks, timeout=seconds)
         for file, name in files:
@@ -75,9 +70,8 @@ class StudentFiles:
 
     async def find(self, item_id: str, files: Sequence[lms.File], digest: str, *, is_staff: bool) -> lms.File:
         """The original of the file that `describe` lists with this digest. Raises LmsError."""
-        knows_originals = is_staff or digest in self._public_digests(files)
         for file in files:
-            if file.sha256 == digest and (knows_originals or not _can_differ(file)):
+            if file.sha256 == digest and (is_staff or not _can_differ(file)):
                 return file
         named = list(_with_names(item_id, files))
         for file, name in named:
@@ -93,20 +87,31 @@ class StudentFiles:
         raise lms_error("NO_SUCH_FILE", item=item_id)
 
     async def copy_of(self, file: lms.File) -> StudentCopy | None:
-        """The file without its hidden parts, or None if it has none. Raises LmsError."""
+        """The file without its hidden parts and locations, or None if it has none. Raises LmsError."""
         try:
             return await self._copy(file)
         except CannotCheck:
             raise lms_error("FILE_NOT_CHECKED", file=file.name) from None
 
-    async def for_reviewer(self, file: lms.File, *, shows_names: bool) -> StudentCopy | None:
-        """None if the reviewer gets the original: it is code, the reviewer knows its author, or the hand-in
-        card has warned of it. Raises LmsError."""
-        if format_of(file.name) is Format.CODE:
-            return None
-        copy = await self._copies.without_metadata(file)
-        if copy or shows_names or not file.size or may_keep_metadata(file.name, file.size):
+    async def without_location(self, file: lms.File) -> StudentCopy | None:
+        """None if no picture in the file has one. Raises LmsError."""
+        return await self._copies.without_location(file)
+
+    async def for_reviewer(
+        self, file: lms.File, hidden_authors: tuple[str, ...] | None
+    ) -> StudentCopy | None:
+        """The copy for a reviewer, or None for the original. The author's metadata stays only if the review
+        shows names, or the hand-in card has warned of it. Raises LmsError."""
+        if is_project(file.name) and hidden_authors is not None:
+            copy = await self._copies.without_authors(file, hidden_authors)
+        elif is_project(file.name) or format_of(file.name) is Format.CODE:
+            return await self.without_location(file)
+        else:
+            copy = await self._copies.without_metadata(file)
+        if copy or not file.size:
             return copy
+        if hidden_authors is None or may_keep_metadata(file.name, file.size):
+            return await self.without_location(file)
         raise lms_error("FILE_NOT_ANONYMOUS", file=file.name)
 
     def forget_copies(self) -> None:
@@ -117,10 +122,6 @@ class StudentFiles:
             task.cancel()
         await asyncio.gather(*self._pending.values(), return_exceptions=True)
         await self._copies.close()
-
-    def _public_digests(self, files: Iterable[lms.File]) -> set[str]:
-        digests = [file.sha256 for file in files]
-        return self._reader.read_now(partial(public_digests, digests)) if digests else set()
 
     def _digest(self, file: lms.File) -> str | None:
         version = self._versions.get(_key(file))

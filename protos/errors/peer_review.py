@@ -29,12 +29,12 @@ ERRORS = {
     ),
     "FILE_NOT_PREPARED": (
         Code.FAILED_PRECONDITION,
-        "{file} could not be prepared for the review. Try again in a minute, or tell the instructors.",
+        "{file} could not be prepared. Try again in a minute, or tell the instructors.",
     ),
     "FILE_NOT_ANONYMOUS": (
         Code.FAILED_PRECONDITION,
-        "{file} is damaged or protected, so its author's name cannot be removed. Review the rest of the "
-        "work, or tell the instructors.",
+        "{file} cannot be opened to remove its author's name. Review the rest of the work, or tell the "
+        "instructors.",
     ),
     "WORK_NOT_REVIEWED": (
         Code.FAILED_PRECONDITION,

@@ -73,11 +73,6 @@ _owned_chunk = CompiledStatement(
     .join(FileOwner, on=FileOwner.file == FileChunk.file)
     .where((FileChunk.chunk == PARAMETER) & (FileOwner.user == PARAMETER))
 )
-_public_digests = CompiledSelect(
-    StoredFile.select(StoredFile.sha256).where(
-        StoredFile.sha256.in_(LIST_PARAMETER) & ~StoredFile.has_private_digest
-    )
-)
 
 
 @dataclass(slots=True)
@@ -195,11 +190,6 @@ def owned_files(sha256: Sequence[str], username: str) -> set[str]:
 def owns_chunk(key: bytes, username: str) -> bool:
     """Whether the chunk is in a file that `username` has uploaded."""
     return _owned_chunk.first(key, username) is not None
-
-
-def public_digests(sha256: Sequence[str]) -> set[str]:
-    """The digests among `sha256` of the stored files that have no private digest."""
-    return {digest for (digest,) in _public_digests.tuples(list(sha256))}
 
 
 def pieces(sha256: str, offset: int = 0, length: int = 0) -> list[tuple[bytes, slice]] | None:

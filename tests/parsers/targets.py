@@ -74,6 +74,9 @@ from tests.bot.quiz_formats import test_limits_groups_pictures as exams
 from tests.bot.quiz_formats import test_quiz_files as quizzes
 from tests.bot.test_commented_pdf import mark, written
 from tests.documents.reading import extract
+from tests.documents.test_anonymous_projects import reviewed
+from tests.documents.test_locations import cleaned, located
+from tests.documents.test_locations import zipped as zipped_bytes
 from tests.documents.test_without_metadata import (
     SIGNED_EMF,
     SIGNED_SVG,
@@ -390,6 +393,20 @@ PARSERS = (
         str,
     ),
     Parser("thread-title", title_of, ["Is $x_1$ in `f`?\n```c\nf()\n```"], str),
+    Parser(
+        "location",
+        lambda content: cleaned("picture", content),
+        [located(each).decode("latin-1") for each in ("JPEG", "PNG")],
+        lambda text: text.encode("latin-1", "replace"),
+    ),
+    Parser(
+        "reviewed-project",
+        lambda text: reviewed(
+            zipped_bytes({f"hw-1/{text[:200]}": b"", "hw-1/ada.py": text.encode(errors="replace")})
+        ),
+        ["import ada\nopen('/home/ada/hw-1/a')"],
+        str,
+    ),
     Parser("metadata", without_metadata, [samples.NOTEBOOK, drawn_pdf.document("").decode()]),
     Parser("metadata-docx", without_metadata, [samples.WORD], _as_member("word/document.xml")),
     Parser(

@@ -36,7 +36,7 @@ async def export(chat: Chat) -> Reply:
         ArchiveMember("README.txt", now, _readme().encode()),
         ArchiveMember("data.json", now, document.encode()),
     ]
-    division = divided(chat, [*texts, *files])
+    division = await divided(chat, [*texts, *files])
     for number, part in enumerate(division.parts, start=1):
         name = numbered(f"homeroom-{chat.username}", ".zip", number, len(division.parts))
         archive = await packed(chat, name, part)

@@ -90,7 +90,7 @@ async def download(chat: Chat, values: DownloadArgs) -> Reply:
         missing = await people.students_except(chat, {each.student for each in work})
     sheets = await _sheets(chat, assignment, folders[:chosen], missing)
     members = [file for each in files[:chosen] for file in each]
-    division = divided(chat, [*sheets, *members])
+    division = await divided(chat, [*sheets, *members])
     archives, size = division.parts, sum(file.size for file in members)
     summary = ngettext(
         "{count} student, {size}",

@@ -80,8 +80,8 @@ async def _parts(chat: Chat, work: Submission, file: File) -> list[FileRef]:
             )
             for page, (photo, turns) in enumerate(photos, 1)
         ]
-    await chat.lms.upload_again(work.id, file)  # a teammate may have uploaded it
-    return [replace(part(file), answers=tuple(answers))]
+    own = await chat.lms.upload_again(work.id, file)  # a teammate may have uploaded it
+    return [replace(part(own), answers=tuple(answers))]
 
 
 async def _photos(chat: Chat, work: Submission, pdf: File) -> list[tuple[File, int]]:

@@ -272,7 +272,7 @@ def _in_full(everything: Sequence[str], shown: Sequence[str]) -> list[OutgoingFi
 
 async def _export(chat: Chat) -> Reply:
     """In Telegram, a large course comes in several archives."""
-    division = divided(chat, await exported_files(chat.lms, chat.calendar))
+    division = await divided(chat, await exported_files(chat.lms, chat.calendar))
     *earlier, last = division.parts
     for number, members in enumerate(earlier, start=1):
         part = await packed(chat, f"course-{number}.zip", members)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
@@ -142,30 +143,18 @@ async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
 
 
 async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
-    """A camera's photo is encoded again, so that classmates do not get its location, and every browser can
-    show it. A damaged one stays as it is. Raises FileUnavailable if the server is too busy."""
+    """A camera's photo becomes a smaller JPEG, which every browser can show. If that fails, it stays."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
     for file in files:
         ready = await ready_file(chat, file)
         is_of_camera = _is_heic(file) or file.name.lower().endswith((".jpg", ".jpeg"))
-        if is_of_camera and (jpeg := await _without_location(file, ready.content)):
-            ready = ReadyFile(await described(_jpeg_name(file), JPEG, jpeg), jpeg, file)
+        with suppress(ExtractionError):
+            if is_of_camera and (jpeg := await _as_jpeg(ready.content)):
+                ready = ReadyFile(await described(_jpeg_name(file), JPEG, jpeg), jpeg, file)
         uploads.append(ready)
     return await upload_ready(chat, uploads)
-
-
-async def _without_location(file: FileRef, content: Content) -> Content:
-    try:
-        return await _as_jpeg(content)
-    except ExtractionError as error:
-        if error.may_be_temporary:
-            why = _(
-                "I could not remove the location from {name} just now. Please send it again.", name=file.name
-            )
-            raise FileUnavailable(why, file) from error
-        return b""
 
 
 @Replaceable

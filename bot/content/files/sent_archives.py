@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 import io
 import struct
 import zipfile
 from collections.abc import AsyncGenerator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
+from itertools import batched
 from typing import Any
 
 from bot.chat import Chat
@@ -15,10 +17,12 @@ from bot.client import LmsClient
 from bot.client.downloads import changed_meanwhile
 from bot.content.files.archives import ArchiveWriter, zip_entry
 from bot.core.messages import ArchiveMember, OutgoingFile, StoredFile, Stream
+from documents.locations import is_archive
 
 ARCHIVE_BYTES_MAX = 48 * 1024 * 1024
 """Telegram accepts files of 50 MB from bots."""
 MEDIA_TYPE = "application/zip"
+SIZES_AT_ONCE = 8
 
 _LOCAL_HEADER, _DESCRIPTOR, _DIRECTORY_ENTRY, _END, _ZIP64_END = 30, 16, 46, 22, 76
 """The sizes of the format's records."""
@@ -37,7 +41,9 @@ def fits_in_part(member: ArchiveMember) -> bool:
     return isinstance(member.content, bytes) or member.size <= ARCHIVE_BYTES_MAX
 
 
-def divided(chat: Chat, members: Sequence[ArchiveMember]) -> Division:
+async def divided(chat: Chat, members: Sequence[ArchiveMember]) -> Division:
+    """Raises LmsError."""
+    members = await _with_downloaded_sizes(chat.lms, members)
     if chat.streams_files:
         return Division([list(members)], [])
     division, used = Division([[]], []), 0
@@ -54,6 +60,19 @@ def divided(chat: Chat, members: Sequence[ArchiveMember]) -> Division:
         division.parts[-1].append(member)
         used += size
     return division
+
+
+async def _with_downloaded_sizes(lms: LmsClient, members: Sequence[ArchiveMember]) -> list[ArchiveMember]:
+    """The nodes repack an archive if a picture in it has a location, so they are asked for its size."""
+
+    async def sized(member: ArchiveMember) -> ArchiveMember:
+        if isinstance(member.content, bytes) or not is_archive(member.path):
+            return member
+        file, _start = await lms.read_range(member.content, 0, 1)
+        return replace(member, stored_bytes=file.size)
+
+    batches = batched(members, SIZES_AT_ONCE, strict=False)
+    return [member for batch in batches for member in await asyncio.gather(*map(sized, batch))]
 
 
 async def packed(chat: Chat, name: str, part: Sequence[ArchiveMember]) -> OutgoingFile:

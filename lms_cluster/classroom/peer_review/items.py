@@ -19,10 +19,11 @@ from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from storage.state.models.assignments import Assignment, is_of_published
 from storage.state.models.peer_review import PeerReview, ReviewScore
+from storage.state.models.people import User
 from storage.state.models.submissions import Submission, SubmissionFile
 from storage.state.sets import among, grouped, rows_by_key
 
-_ENDING = re.compile(r"\.(?:[a-z0-9]{1,4}|ipynb|swift|scala)$", re.IGNORECASE | re.ASCII)
+_ENDING = re.compile(r"(?:\.tar)?\.(?:[a-z0-9]{1,4}|ipynb|swift|scala|bundle)$", re.IGNORECASE | re.ASCII)
 
 
 def reviews_of(student: str) -> ModelSelect[PeerReview]:
@@ -31,13 +32,15 @@ def reviews_of(student: str) -> ModelSelect[PeerReview]:
     return PeerReview.select().where((PeerReview.reviewer == student) | is_received)
 
 
-def shows_names(review: int) -> bool:
-    return (
-        PeerReview.select()
-        .join(Assignment)
-        .where(PeerReview.number == review, Assignment.review_names)
-        .exists()
-    )
+def hidden_authors(review: int) -> tuple[str, ...] | None:
+    """The usernames and names that the reviewer must not read, or None if the review shows names."""
+    row = PeerReview.get_by_id(review)
+    if row.assignment.review_names:
+        return None
+    members = Submission.select(Submission.student).where(row.piece_id == PIECE)
+    authors = User.select().where(User.username.in_(members)).order_by(User.username)
+    names = ((each.username, each.display_name, each.sourced_id) for each in authors)
+    return tuple(name for of_author in names for name in of_author if name)
 
 
 def _is_about(student: str) -> Expression:

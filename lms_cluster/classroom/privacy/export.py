@@ -137,8 +137,10 @@ def _peer_reviews(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]
 def own_file(principal: Principal, sha256: str) -> lms.File:
     """Raises LmsError NO_SUCH_FILE, WRONG_ROLE."""
     for _, rows, _ in _own_rows(principal):
-        if any(rows.where(column == sha256).exists() for column in file_columns(rows.model)):
-            return lms.File(sha256=sha256, name=sha256, size=StoredFile.get_by_id(sha256).size)
+        for column in file_columns(rows.model):
+            if row := rows.where(column == sha256).first():
+                name = getattr(row, "name", sha256)
+                return lms.File(sha256=sha256, name=name, size=StoredFile.get_by_id(sha256).size)
     raise lms_error("NO_SUCH_FILE", item=principal.username)
 
 

@@ -53,7 +53,7 @@ class StoredFile(BaseModel):
     sha256 = impersonal(TextField(primary_key=True))
     size = BigIntegerField()
     has_private_digest = since(10, BooleanField(default=False))
-    """Students learn only the digest and size of their own version. False before rules 11."""
+    """Nothing reads it. It is false before rules 11, and part of the state that old logs must reproduce."""
 
 
 class FileChunk(BaseModel):

@@ -30,8 +30,10 @@ pytestmark = pytest.mark.slow
 def contents() -> dict[str, bytes]:
     with ZipFile(packed := BytesIO(), "w") as archive:
         archive.writestr("Ada Lovelace/main.py", "print(1)")
+        archive.writestr("Ada Lovelace/ada.py", "")
     return {
         "project.zip": packed.getvalue(),
+        "project.7z": b"7z Ada Lovelace",
         "essay.rtf": rb"{\rtf1{\info{\author Lovelace}}}",
         "essay.odt": signed_odt(part=b"a macro of Lovelace"),
         "essay.pdf": signed_pdf(),
@@ -62,14 +64,14 @@ async def handed_in(room, files: dict[str, bytes], *, review_names: bool = False
         except LmsError as error:
             return error.reason
 
-    return {name for name in files if f"download {name} un" in card or f"get {name} with" in card}, copy_of
+    return {name for name in files if f"get {name} with" in card}, copy_of
 
 
 async def test_a_reviewer_gets_a_name_only_after_a_warning(room, monkeypatch) -> None:
     monkeypatch.setattr(reviewed_files, "FILE_BYTES_MAX", 50_000)
     files = {**contents(), "long.txt": b"a" * 50_001}
     warned, copy_of = await handed_in(room, files)
-    assert warned == {"project.zip", "essay.rtf", "long.txt"}
+    assert warned == {"essay.rtf", "long.txt"}
 
     for reason in (TOO_SLOW, CRASHED):
 
@@ -81,7 +83,11 @@ async def test_a_reviewer_gets_a_name_only_after_a_warning(room, monkeypatch) ->
             assert {await copy_of(name) for name in files} == {"FILE_NOT_PREPARED"}
 
     assert {name for name in files if await copy_of(name) == files[name]} == {*warned, "notes.txt"}
-    assert await copy_of("broken.pdf") == "FILE_NOT_ANONYMOUS"
+    assert await copy_of("broken.pdf") == await copy_of("project.7z") == "FILE_NOT_ANONYMOUS"
+    assert parts_of(await copy_of("project.zip")) == {
+        "project/main.py": b"print(1)",
+        "project/unnamed1.py": b"",
+    }
     cleaned = [await copy_of("essay.pdf"), *parts_of(await copy_of("essay.odt")).values()]
     assert not any(NAME in each for each in cleaned)
 
@@ -89,6 +95,7 @@ async def test_a_reviewer_gets_a_name_only_after_a_warning(room, monkeypatch) ->
 async def test_a_review_with_names_needs_no_warning_and_withholds_nothing(room) -> None:
     warned, copy_of = await handed_in(room, contents(), review_names=True)
     assert (warned, await copy_of("broken.pdf")) == (set(), contents()["broken.pdf"])
+    assert "Ada Lovelace/main.py" in parts_of(await copy_of("project.zip"))
 
 
 async def test_the_instructor_is_told_of_authors_who_had_no_warning(room) -> None:

@@ -38,6 +38,7 @@ from bot.core.references import plain_titles, reference
 from documents.addresses import FIGURES, is_picture, path_key, recording_type, written_paths
 from documents.errors import TOO_BIG, ExtractionError
 from documents.formats import Format, format_of
+from documents.student_copy import can_hide_parts
 
 Work = Submission | PeerReview
 Item = Material | Scheduled | Assignment | Work
@@ -112,7 +113,10 @@ async def part_view(chat: Chat, item_id: str, sha256: str, place: Place) -> byte
     if sha256:
         file = await chat.lms.streamed_file(StoredFile(item_id, sha256, as_student=True))
         notes = []
-        if file.stream and file.stream.version != sha256 and chat.role is Role.INSTRUCTOR:
+        is_filtered = can_hide_parts(format_of(file.name)) and not (
+            is_item_id(item_id, "S") or is_item_id(item_id, "Q")
+        )
+        if is_filtered and file.stream and file.stream.version != sha256 and chat.role is Role.INSTRUCTOR:
             notes.append(_("Solutions and other hidden parts are left out, as for students."))
         address = f"api/view/download?item={item_id}&sha256={sha256}&student=yes&unnamed=yes"
         return await file_view(chat, file, place, address, notes)

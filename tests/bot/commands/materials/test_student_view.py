@@ -114,7 +114,7 @@ async def test_a_digest_works_on_every_node_and_before_the_file_is_filtered(
         assert contents == [b"How fast? ", b"Well. How fast? "]
 
 
-async def test_only_a_file_from_before_the_upgrade_keeps_the_digest_of_its_original(
+async def test_a_file_of_an_earlier_release_hides_the_digest_of_its_original_too(
     chat: Chats, clock: Clock, monkeypatch: pytest.MonkeyPatch, classroom: SoloClassroom
 ) -> None:
     grace, ada = await chat("grace"), await chat("ada")
@@ -128,11 +128,11 @@ async def test_only_a_file_from_before_the_upgrade_keeps_the_digest_of_its_origi
     async with SoloClassroom(clock, state=classroom.state()) as restored:
         for there in (ada.lms, restored.client.as_user(ada.token)):
             kept, own = (await there.get(Assignment, "A1")).rules.files
-            assert kept == old
-            assert (await there.download("A1", old.sha256))[1] == b"How fast? "
+            assert await there.download("A1", kept.sha256) == (kept, b"How fast? ")
             assert await there.download("A1", own.sha256) == (own, b"Well. How fast? ")
-            with pytest.raises(LmsError, match="has no such file"):
-                await there.download("A1", new.sha256)
+            for original in (old, new):
+                with pytest.raises(LmsError, match="has no such file"):
+                    await there.download("A1", original.sha256)
 
 
 async def test_a_file_that_cannot_be_checked_stays_with_the_staff(chat: Chats) -> None:

@@ -327,6 +327,3 @@ async def test_a_busy_server_sends_no_file_with_its_metadata(course: Course, mon
     await amara.say("/ask instructor How do I solve this?", "notes.txt")
     assert "could not remove your name from notes.txt just now" in await amara.press("Send")
     assert "ask" not in course.saved
-    bilal = await course.sign_in("bilal")
-    await bilal.say("/post Is this right?", "note.jpg")
-    assert "could not remove the location from note.jpg just now" in await bilal.press("Send under my name")
