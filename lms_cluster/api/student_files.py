@@ -22,7 +22,7 @@ from google.protobuf.message import Message
 
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
-from documents.reviewed_files import is_project, may_keep_metadata
+from documents.reviewed_files import is_closed_archive, is_project, may_keep_metadata
 from documents.student_copy import IN_PROCESS_BYTES_MAX, can_hide_parts
 from lms_cluster.api.student_copies import (
     WAITING_MAX,
@@ -104,6 +104,8 @@ class StudentFiles:
         shows names, or the hand-in card has warned of it. Raises LmsError."""
         if is_project(file.name) and hidden_authors is not None:
             copy = await self._copies.without_authors(file, hidden_authors)
+        elif is_closed_archive(file.name):
+            copy = None
         elif is_project(file.name) or format_of(file.name) is Format.CODE:
             return await self.without_location(file)
         else:

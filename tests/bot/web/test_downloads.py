@@ -236,7 +236,7 @@ async def test_an_assignment_opens_while_its_file_cannot_be_had(
 
 
 async def test_texts_can_be_read_while_the_bucket_is_down(room, course, monkeypatch):
-    async def refuse(*_):
+    async def refuse(*_, **_options):
         raise lms_error("BUCKET_DOWN", retry_seconds=0.1)
 
     ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
