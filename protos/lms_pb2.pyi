@@ -2471,7 +2471,7 @@ class File(_message.Message):
     sha256: _builtins.str
     """SHA-256 of the content in lower-case hexadecimal. Staff get the digest and size of the original, and students those of the
     version that they can download. If that is not known, the size is 0, and the digest only names the file for Download.
-    A file that was stored before all nodes were newer than 0.4.0 has those of the original for everybody.
+    A download lacks the location of a picture, so check its content against the digest in DownloadResponse.
     """
     name: _builtins.str
     media_type: _builtins.str

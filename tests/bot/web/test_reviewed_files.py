@@ -80,7 +80,7 @@ async def test_a_reviewer_gets_a_name_only_after_a_warning(room, monkeypatch) ->
 
         with monkeypatch.context() as busy:
             busy.setattr(worker, "run_async", fail)
-            assert {await copy_of(name) for name in files} == {"FILE_NOT_PREPARED"}
+            assert {await copy_of(name) for name in files.keys() - {"project.7z"}} == {"FILE_NOT_PREPARED"}
 
     assert {name for name in files if await copy_of(name) == files[name]} == {*warned, "notes.txt"}
     assert await copy_of("broken.pdf") == await copy_of("project.7z") == "FILE_NOT_ANONYMOUS"
