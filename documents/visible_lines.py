@@ -17,6 +17,7 @@ PICTURE = "\ufffc"
 
 _HEADING = re.compile(r"[ >]*+(#{1,6}) ")
 _HEADING_TAG = re.compile(r"<h([1-6])\b[^<>]*+>")
+_TITLE = re.compile(r"""(?m)^(?:sub)?title: *+["']?(.*?)["']?$""")
 _TAG = re.compile(r"<[a-z][^<>]*+>")
 _MARKUP = re.compile(
     r"</?(?!img|svg|iframe|video|embed|object|a [^<>]*?href)[a-z][^<>]*+>"
@@ -41,7 +42,7 @@ def visible_lines(parts: Iterable[Block | str]) -> Iterator[Line]:
     for part in parts:
         place = part.place if isinstance(part, Section) else ""
         text = _HEADING_TAG.sub(lambda tag: f"\n{'#' * int(tag[1])} ", _as_markdown(part))
-        text = "\n".join(re.sub("</h[1-6]>", "\n", text).splitlines())
+        text = _with_titles_as_headings("\n".join(re.sub("</h[1-6]>", "\n", text).splitlines()))
         # Outside Markdown, tildes underline or decorate a heading.
         for whole, in_code in fences.lines(text, fences.blocks(text, [fences.BACKTICKS])):
             line = _MARKUP.sub("", whole.removesuffix("\n"))[:LINE_CHARACTERS_MAX]
@@ -54,6 +55,14 @@ def visible_lines(parts: Iterable[Block | str]) -> Iterator[Line]:
                 line, level = _TAG.sub("", line[heading.end() :]), LEVEL_MAX if in_code else len(heading[1])
             if words := " ".join(line.replace("**", "").split()).strip("#> "):
                 yield Line(words, level, place)
+
+
+def _with_titles_as_headings(text: str) -> str:
+    """Rewrites the title and the subtitle in the front matter of Markdown."""
+    if not text.startswith("---\n"):
+        return text
+    front, end, body = text.partition("\n---")
+    return _TITLE.sub(r"# \1", front) + end + body
 
 
 def _as_markdown(part: Block | str) -> str:
