@@ -17,6 +17,7 @@ from documents.formats import Format, format_of
 from documents.formats.notebook.cells import Source, sources_of
 from documents.hidden.code import options_of
 from documents.solution_sections import EXERCISE, TITLE_LINES, Genre, genre_of
+from documents.text import with_line_feeds
 from documents.text_files import readable
 from documents.visible_lines import Line, visible_lines
 from protos.shared import fences
@@ -43,6 +44,7 @@ _GAP = re.compile(
 _EMPTY_VALUE = re.compile(r"(?:=|<-|\breturn) ?(?:None|NULL|NA|nothing|null|0|\"\"|\[\]);?$")
 """A gap only beside a placeholder."""
 _COMMENT = re.compile(r"(?:^|(?<=\s))(?:#|// |-- |/\*).*")
+_DISABLED_CODE = re.compile(r"(?m)^# ?(?:[\w.]++\(.*\)$|\w++ = \S)")
 _STRING = re.compile(r"""(?s:("{3}|'{3}).*?(?:\1|\Z))|"[^"\n]*+"|'[^'\n]*+'""")
 _PREPARATION = re.compile(
     r"\s*+(?:[%!?@]|[)\]}]++,?$|(?:import|from|using|def|class|assert\w*)\b|return(?: \w++)?$|\"\"$"
@@ -110,7 +112,10 @@ class _Task:
 def answers_in(name: str, content: bytes, *, is_task: bool = False) -> Answers:
     """Judges the students' copy of a file. `name` may have folders. `is_task`: the file belongs to an
     assignment, whatever it is called."""
-    format_, text = format_of(name), readable(content)
+    format_ = format_of(name)
+    if format_ not in {Format.CODE, Format.MARKDOWN, Format.NOTEBOOK}:
+        return Answers.UNKNOWN
+    text = with_line_feeds(readable(content))
     if format_ is Format.CODE:
         return Answers.BLANK if _has_gap(text) or _placeholder_in(text) else Answers.UNKNOWN
     cells = _cells_of(format_, text)
@@ -172,7 +177,7 @@ def _cells_of(format_: str | None, text: str) -> list[Source]:
             if isinstance(part, str) or _is_evaluated(part) or _has_gap(part.body)
         ]
     try:
-        return sources_of(text) if format_ is Format.NOTEBOOK else []
+        return sources_of(text)
     except ValueError:
         return []
 
@@ -227,7 +232,7 @@ def _kind_of(cell: Source, introduction: str) -> _Cell:
         # Without a result, the code can be the frame around the gap.
         return _Cell.ANSWERED if cell.has_output else _Cell.EMPTY if _ends_open(cell.text) else _Cell.GIVEN
     if not statements:
-        return _Cell.EMPTY
+        return _Cell.GIVEN if _DISABLED_CODE.search(cell.text) else _Cell.EMPTY
     comments = "\n".join(_COMMENT.findall(cell.text))
     return _Cell.WORK if has_work and not _GIVEN.search(f"{introduction}\n{comments}") else _Cell.GIVEN
 
@@ -239,7 +244,7 @@ def _statements(code: str) -> list[str]:
 
 
 def _has_gap(code: str) -> bool:
-    return any(map(_GAP.search, _statements(code)))
+    return '"..."' in code or any(map(_GAP.search, _statements(code)))
 
 
 def _placeholder_in(code: str) -> bool:

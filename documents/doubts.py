@@ -12,14 +12,16 @@ from itertools import takewhile
 from pathlib import PurePosixPath
 
 from documents import worker
+from documents.answers import Answers, answers_in
 from documents.archives import MEMBERS_MAX, Archive, sizes_in
 from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import in_memory
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
-from documents.hidden.conditions import SOLUTION
 from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Unseen
 from documents.hidden.markers import marker_in_any_text, marker_in_prose
+from documents.hidden.phrases import may_be_secret
+from documents.hidden.regions import marker_of_region
 from documents.large_files import Content, opened
 from documents.model import Block
 from documents.neighbours import Files, hidden_by_neighbours
@@ -41,15 +43,11 @@ TEXT_BYTES_MAX = 2 * 1024 * 1024
 """So much of a file of an unknown kind is searched for markers."""
 LIMITS = Limits(wall_seconds=120, cpu_seconds=60)
 """A book of 250 pages takes about 8 seconds of CPU time, and several times as long on a busy machine."""
-SENTENCE_WORDS_MIN = 4
 
-_ONLY_NOTED = frozenset({Unseen.SLIDES, Unseen.OBJECTS, Unseen.EMBEDDED})
 _DRAWN = frozenset({Format.PDF, Format.SLIDES, Format.PRESENTATION})
 """In these formats, designs, figures and formulas leave stray words out of sight."""
-_WORD = re.compile(r"[぀-鿿]{2}|(?<!\S)\W?[^\W\d_]{2,}+\W{0,2}(?!\S)")
-_VALUE = re.compile(r"(?<!\S)\W?(?:[^\W\d_]{3}[^\W\d_]*+|\d[\d.,/]*+[^\W_]{0,3}|[A-FT*✓✔])\W{0,2}(?!\S)")
+_VALUE = re.compile(r"(?<!\S)\W?(?!X{3})(?:[^\W\d_]{3}[^\W\d_]*+|\d[\d.,/]*+[^\W_]{0,3}|[A-FT*✓✔])\W{0,2}(?!\S)")
 """A word, a number or the mark of a choice, unlike a piece of a formula."""
-_STATED_ANSWER = re.compile(rf"(?i)(?:{SOLUTION})(?: \d+)?(?: ?[:=]| is) ?\S")
 _UNREADABLE = (
     *(".doc", ".ppt", ".pps", ".xls", ".key", ".pages", ".numbers"),
     *(".7z", ".rar", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz"),
@@ -85,6 +83,8 @@ class Doubt:
     """The line before the quote."""
     is_question: bool = False
     """The quote of SOLUTIONS is a question of a quiz instead of a heading."""
+    is_filled_in: bool = False
+    """The SOLUTIONS are the answer cells of a notebook, so there is no quote."""
     is_note: bool = False
     """It is no evidence of a secret, so it needs no yes."""
 
@@ -133,15 +133,17 @@ def _about_unseen(found: Sequence[Unseen | str], format_: str, genre: Genre) -> 
     texts = [each for each in found if isinstance(each, str) and re.search(r"[^\s.…_\u200b\ufeff-]", each)]
     stray = []
     if format_ in _DRAWN:
-        stray, texts = list(filter(_VALUE.search, texts)), list(filter(_is_sentence, texts))
+        stray, texts = list(filter(_VALUE.search, texts)), list(filter(may_be_secret, texts))
         if genre is Genre.SHEET:  # there, one word can be an answer
             texts = texts or stray
-    yield from _naming(parts - _ONLY_NOTED, texts, is_note=False)
-    yield from _naming(parts & _ONLY_NOTED, [] if texts else stray, is_note=True)
-
-
-def _is_sentence(text: str) -> bool:
-    return len(set(_WORD.findall(text))) >= SENTENCE_WORDS_MIN or bool(_STATED_ANSWER.search(text))
+    noted: frozenset[Unseen] = frozenset()
+    if Unseen.NARRATION in parts:
+        parts -= {Unseen.NARRATION}
+        if genre is Genre.SHEET:  # there, any note can be an answer
+            parts |= {Unseen.NOTES}
+        noted = frozenset({Unseen.NOTES}) - parts
+    yield from _naming(parts, texts, is_note=False)
+    yield from _naming(noted, [] if texts else stray, is_note=True)
 
 
 def _naming(parts: frozenset[Unseen], texts: Sequence[str], *, is_note: bool) -> Iterator[Doubt]:
@@ -234,9 +236,14 @@ class _Inspection:
         except Exception:  # what was found so far still counts
             lines = []
             yield Doubt(Cause.UNCHECKED)
+        if not findings.marker and (marker := marker_of_region([line.text for line in lines])):
+            yield Doubt(Cause.MARKER, marker[:QUOTE_CHARACTERS_MAX])
         genre = Genre.SHEET if self._is_task else genre_of(name, lines)
         yield from _about_unseen(unseen, reader.format, genre) if reader else ()
-        yield from _about_solutions(genre, lines, reader, content) if lines else ()
+        sections = list(_about_solutions(genre, lines, reader, content)) if lines else []
+        yield from sections
+        if not sections and answers_in(name, content, is_task=self._is_task) is Answers.FILLED_IN:
+            yield Doubt(Cause.SOLUTIONS, is_filled_in=True)
 
     def _in_archive(self, content: Content, depth: int) -> Iterator[Doubt]:
         if depth == ARCHIVE_DEPTH_MAX:

@@ -66,7 +66,7 @@ _SIGNED_AS_KEY = re.compile(
     r"(?= ?_(?![^\W_])|$| (?:\| )?\w++ ?[:_])"
 )
 """Teachers fill in their own sheet, and write "KEY" in the blank for the student's name."""
-_NO_HEADING = re.compile(r"^[-+*•–] |[=|;?\[{\"$]|\(\)|\w_\w|\. ?\. ?\.[ .]*+\d")
+_NO_HEADING = re.compile(r"^[-+*•–] |[=|;?\[{\"$]|^`|\(\)|\w_\w|\. ?\. ?\.[ .]*+\d")
 """An item, a row, a link, code, or an entry of a table of contents."""
 _LABEL = re.compile(r"((?<=^Final )[Ss]olution|^Solution|^Lösung)\b(?! [a-z])(.*)")
 """A marked heading can go on with any title, as in "Solution Using Loops"."""

@@ -17,6 +17,7 @@ from documents.formats.html import html_blocks
 from documents.formulas.markup import formula_text
 from documents.hidden.colours import BLACK, POINTS_MIN, WHITE, colour_of, looks_alike
 from documents.hidden.findings import Unseen
+from documents.hidden.slides import Slide, unshown_parts
 from documents.model import Element, Section, Styled
 from documents.office import (
     SLIDES_MAX,
@@ -76,8 +77,6 @@ _UNSEEN = frozenset(
     }
 )
 _SIGNS = {
-    Unseen.NOTES: rb'presentation:class="notes"[^<>]{0,500}+>(?:<(?:draw|text):[^<>]*+>){2,6}[^<]',
-    Unseen.SLIDES: rb'presentation:visibility="hidden"',
     Unseen.COMMENTS: rb"<office(?:ooo)?:annotation\b",
     Unseen.CHANGES: rb"<(?:text:changed-region|table:(?:cell-content-change|deletion))\b",
     Unseen.SHEETS: rb'table:display="false"',
@@ -86,6 +85,7 @@ _SIGNS = {
     Unseen.EMBEDDED: rb"<table:dde-link>",
     Unseen.OBJECTS: rb'draw(?:ooo)?:display="none"',
 }
+_FOOTERS = frozenset({"page-number", "date-time", "footer", "header"})
 _EMPHASES = (
     *(_FORMAT + name for name in ("font-weight", "font-style", "color", "background-color")),
     f"{_STYLE}text-underline-style",
@@ -139,10 +139,24 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     roots = [*map(parsed_xml, parts)]
     styles = _Styles(roots)
     for body in (body for root in roots for body in root.iter(f"{_OFFICE}body")):
+        yield from unshown_parts([_as_slide(page, styles) for page in body.iter(f"{_DRAW}page")])
         yield from [Unseen.TEXT] * _remove_hidden(body, styles)
         for markup in body.iter(f"{_TEXT}p", f"{_TEXT}h", f"{_TEXT}span"):
             if (words := "".join(markup.xpath("text()"))) and _is_invisible(styles.around(markup)):
                 yield words
+
+
+def _as_slide(page: etree._Element, styles: _Styles) -> Slide:
+    lines: list[str] = []
+    notes: list[str] = []
+    for paragraph in page.iter(f"{_TEXT}p", f"{_TEXT}h"):
+        around = list(paragraph.iterancestors())
+        if not any(each.get(f"{_PRESENTATION}class") in _FOOTERS for each in around):
+            is_note = any(each.tag == f"{_PRESENTATION}notes" for each in around)
+            if text := "".join(paragraph.itertext()).strip():
+                (notes if is_note else lines).append(text)
+    has_picture = next(page.iter(f"{_DRAW}image", f"{_DRAW}object", f"{_DRAW}path"), None) is not None
+    return Slide(lines, notes, has_picture, bool(_hides(styles.of(page)) or _hides(page)))
 
 
 def visible_parts(content: bytes) -> dict[str, bytes]:

@@ -25,6 +25,8 @@ class Unseen(Enum):
     """A part that its author may not see, and that stays in the students' copy."""
 
     NOTES = auto()
+    NARRATION = auto()
+    """Speaker notes without any sign of a secret. Only readers tell them from NOTES."""
     SLIDES = auto()
     COMMENTS = auto()
     CHANGES = auto()
@@ -37,6 +39,8 @@ class Unseen(Enum):
     """A table of which a chart or a pivot table shows only a part."""
     STYLED = auto()
     """Visible text in a style named like "Solution", which its author may have forgotten to hide."""
+    REVISIONS = auto()
+    """Deleted text that an editor has left in the file."""
 
 
 @dataclass(slots=True)

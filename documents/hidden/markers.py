@@ -37,6 +37,8 @@ _AROUND_SUBJECT = re.compile(
     "|notes?|tests?|hw|homework|pset|lab|title|name|below|follows"
 )
 """A marker has no other words, unlike "your answer here" and "the solution of the system"."""
+_BEGINNING = frozenset({"begin", "begins", "start", "starts"})
+_CAPITALS = re.compile(r"\W*+(?:[A-ZÄÖÜ]{3,}+[ _]?)++(?=[(,–-]| ?(?:for|to|of|part|zu|für)\b|\d)")
 _PEOPLE = re.compile("instructors?|teachers?|staff")
 _PLACEHOLDER = re.compile(
     r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|todo|(?:here|hier)(?!'s| ist?\b| are| we))\b"
@@ -144,6 +146,19 @@ def is_marker(phrase: str) -> bool:
     return mentions_secrets(" ".join(words)) and all(map(mentions_secrets, subjects)) and not is_a_heading
 
 
+def _begins_region(line: str) -> bool:
+    """Whether a removed comment begins with a marker such as "begin answer", whatever follows that."""
+    words = words_of(line)
+    openings = (words[:2], words[:3])
+    return any(is_marker(" ".join(each)) and _BEGINNING.intersection(each) for each in openings)
+
+
+def _capitals_of(label: str) -> str:
+    """Returns "SOLUTION" for "SOLUTION for the second pond". "ANSWER the question" has no such label."""
+    found = _CAPITALS.match(label)
+    return found[0] if found else ""
+
+
 def is_placeholder(text: str) -> bool:
     """Whether the text only shows students where to write."""
     return all(_PLACEHOLDER.match(line[:LINE_CHARACTERS_MAX]) for line in text.split("\n"))
@@ -154,7 +169,12 @@ def marker_in_comment(comment: str) -> str:
     lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
     if not lines or re.search(r"\\(?!begin)", lines[-1]):
         return ""  # a command that is switched off
-    if is_marker(lines[-1]) or _FOR_A_SCRIPT.fullmatch(lines[-1]):
+    if (
+        is_marker(lines[-1])
+        or is_marker(_capitals_of(lines[-1]))
+        or _begins_region(lines[-1])
+        or _FOR_A_SCRIPT.fullmatch(lines[-1])
+    ):
         return lines[-1]
     # A long comment is text that was set aside. Only its end can announce what follows.
     words = " ".join(lines if len(lines) <= SHORT_COMMENT_LINES else lines[-1:])
@@ -246,6 +266,8 @@ def _marks_code(line: str, following: str) -> bool:
     if comment is None:
         return False
     label, _, answer = comment["text"].partition(":")
+    if is_marker(capitals := _capitals_of(label)) and not line[: comment.start()].strip():
+        label = capitals
     if not is_marker(label):
         return bool(_FOR_A_SCRIPT.fullmatch(comment["text"]) or _FOR_STAFF.search(comment["text"].lower()))
     if any(map(_OPENING.fullmatch, words_of(label))):

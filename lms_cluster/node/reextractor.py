@@ -31,7 +31,9 @@ FILTERED_EXTRACTION = 3
 """The first version of the extraction that left out hidden parts."""
 FULLY_FILTERED_EXTRACTION = 7
 """The last version of the extraction that left out more hidden parts than the one before."""
-_NEVER_LOST = frozenset({Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DATA})
+_NEVER_LOST = frozenset(
+    {Unseen.NOTES, Unseen.COMMENTS, Unseen.CHANGES, Unseen.EMBEDDED, Unseen.DATA, Unseen.REVISIONS}
+)
 """Every version of the extraction treats these alike."""
 
 _log = Logger(__name__)

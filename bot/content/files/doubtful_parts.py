@@ -24,6 +24,7 @@ _UNSEEN = {
     Unseen.EMBEDDED: N_("embedded files"),
     Unseen.DATA: N_("all the data behind a chart or table"),
     Unseen.STYLED: N_("text in a style for solutions"),
+    Unseen.REVISIONS: N_("earlier versions of the file"),
 }
 
 
@@ -54,6 +55,8 @@ def hidden_by_other_files(files: Files) -> dict[str, str]:
 
 
 def _about_solutions(doubt: Doubt, words: str) -> str:
+    if doubt.is_filled_in:
+        return _("Its answers seem to be filled in.")
     if doubt.is_question:
         return _("It seems to show the right answer to “{words}”.", words=words)
     kind, _blank, number = doubt.place.partition(" ")

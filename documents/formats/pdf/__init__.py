@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import islice
 
+from documents.errors import ExtractionError
 from documents.formats import PDF_SIGNATURE, Format, Reader
 from documents.hidden.findings import Unseen
 from documents.large_files import PDF_BYTES_MAX, Content, require_at_most
@@ -17,12 +18,15 @@ lazy import documents.formats.pdf.page_picture as pictures
 lazy from documents.formats.pdf.emphasis import styled_lines
 lazy from documents.formats.pdf.invisible import invisible_parts
 lazy from documents.formats.pdf.reader import opened_pdf, read_pdf
+lazy from documents.formats.pdf.revisions import deleted_lines
 
 _PDF_OBJECTS = re.compile(rb"/ObjStm\b[^>]{0,300}+>>\s*+stream\r?\n")
 _SIGNS = {
     Unseen.TEXT: rb"/OFF\s*+\[\s*+\d|/BaseState\s*+/OFF",  # layers that are switched off
-    Unseen.EMBEDDED: rb"/EF(?:\s*<<|\s+\d+\s+\d+\s+R)",
+    Unseen.EMBEDDED: rb"/Subtype\s*+/FileAttachment\b",
 }
+_SETTINGS = (".joboptions", ".xmp", ".icc")
+"""The programs that make PDFs attach such files by themselves."""
 OBJECT_BYTES_MAX = 50 * 1024 * 1024
 
 
@@ -67,7 +71,19 @@ def _object_streams(content: bytes) -> Iterator[bytes]:
 
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     yield from signs_in([content, *_object_streams(content)], _SIGNS)
+    if not all(name.lower().endswith(_SETTINGS) for name in _attachments(content)):
+        yield Unseen.EMBEDDED
     yield from invisible_parts(content)
+    if deleted := next(deleted_lines(content), ""):
+        yield from (Unseen.REVISIONS, deleted)
+
+
+def _attachments(content: bytes) -> list[str]:
+    try:
+        document = opened_pdf(content)
+    except ExtractionError:
+        return []
+    return [document.get_attachment(at).get_name() for at in range(document.count_attachments())]
 
 
 def _styled(content: bytes) -> Iterator[Styled]:

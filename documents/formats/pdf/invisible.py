@@ -1,24 +1,32 @@
-"""Finds words of a PDF at whose place the page is blank, because they are white, tiny or under a box.
+"""Finds words that a PDF does not show: white, tiny, covered, cropped away, or beside the page.
 
 Drawing every page would take too long. So colours and positions give the suspects, and only their pages are
 drawn. The text layer of a scan and overlapping shapes leave no blank place.
+
+Ordinary documents lose text too: a figure is cut out of a paper, a list runs over the edge of its slide,
+and an animation lays a picture over it. Such text counts only with a label such as "Solution:".
 """
 
 from __future__ import annotations
 
 import ctypes
+import math
 import re
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
+from enum import Enum, auto
+from functools import cache, partial
 from typing import Any, NamedTuple
 
-from PIL import ImageChops
+from PIL import Image, ImageChops
 from pypdfium2 import PdfDocument, PdfiumError, PdfMatrix, PdfPage, PdfTextPage, raw
 
 from documents.formats.pdf.runs import text_object
 from documents.formats.pdf.shapes import FORMS_DEEP_MAX, Box, annotations_on
 from documents.hidden.colours import BLACK, CONTRAST_MIN, POINTS_MIN, WHITE, Colour, looks_alike
 from documents.hidden.findings import Unseen
+from documents.hidden.phrases import begins_answer
 
 SIDE_PIXELS = 800
 EDGE_SHARE_MIN = 0.05
@@ -29,6 +37,13 @@ MARGIN_SHARE = 0.1
 """A design often hides the page number in this share of the page."""
 LINE_LETTERS_MIN = 4
 """A shorter line is on another page by chance."""
+OVERFLOW_POINTS = 25
+"""Text so near to the edge of its page has run over it."""
+SCAN_SHARE_MIN = 0.5
+"""A picture that takes this share of the page is a scan, which may have its text below it."""
+ALPHA_MIN = 13
+"""Text with a lower opacity, of 255, has no ink."""
+_WITHOUT_INK = frozenset({raw.FPDF_TEXTRENDERMODE_INVISIBLE, raw.FPDF_TEXTRENDERMODE_CLIP})
 _NOTES = frozenset(
     {
         raw.FPDF_ANNOT_TEXT,
@@ -49,6 +64,31 @@ class _Object(NamedTuple):
     box: Box
     colour: Colour | None
     """None for a picture, and for text without ink."""
+    is_clipped: bool = False
+    """It is outside the frame of its figure."""
+
+
+class _Layout(NamedTuple):
+    texts: list[_Object]
+    areas: list[_Object]
+    """The opaque ones, with the topmost first."""
+    cut: list[_Object]
+    """The texts outside the page or their frame, with their whole boxes."""
+
+
+class _Reason(Enum):
+    FAINT = auto()
+    """It is hidden if its place is blank."""
+    REMOVED = auto()
+    """It is certainly hidden."""
+    LOST = auto()
+    """It is certainly hidden, but probably by the layout."""
+
+
+class _Word(NamedTuple):
+    text: str
+    reason: _Reason
+    has_ink: bool
 
 
 class _Line(NamedTuple):
@@ -62,13 +102,15 @@ def invisible_parts(content: bytes) -> Iterator[Unseen | str]:
     found, is_dark = {}, False
     for number, page in pages_of(content):
         yield from _notes(page)
-        texts, areas = _objects(page)
+        texts, areas, cut = _layout(page)
         # Pictures are slow to draw. One page shows whether white is the design's colour for text on them.
         is_white = 2 * sum(looks_alike(each.colour, WHITE) for each in texts) > len(texts)
         of_pictures = BLACK if is_white and is_dark else WHITE
-        suspects = [each for each in texts if _is_suspect(each, texts, areas, of_pictures)]
-        found[number] = list(_in_blank_places(page, number + 1, suspects)) if suspects else []
-        is_dark |= is_white and bool(suspects) and not found[number]
+        faint = [each for each in texts if _is_suspect(each, texts, areas, of_pictures)]
+        suspects = [(each, _Reason.FAINT) for each in faint]
+        suspects += [*_under_pictures(page, texts, areas), *_cut_away(page, texts, cut)]
+        found[number] = list(_hidden_lines(page, number + 1, suspects)) if suspects else []
+        is_dark |= is_white and bool(faint) and not found[number]
     lines = [line for own in found.values() for line in own]
     unshown = {line.whole for line in lines}
     for number, page in pages_of(content) if lines else ():
@@ -76,6 +118,44 @@ def invisible_parts(content: bytes) -> Iterator[Unseen | str]:
         shown = {line for line in unshown if len(line) >= LINE_LETTERS_MIN and line in text}
         unshown -= {line for line in shown if not any(line in each.whole for each in found[number])}
     yield from (line.hidden for line in lines if line.whole in unshown)
+
+
+def _cut_away(
+    page: PdfPage, kept: Sequence[_Object], cut: Sequence[_Object]
+) -> Iterator[tuple[_Object, _Reason]]:
+    """Somebody has cropped the page or moved the text away, unless a frame cuts it or the page overflows."""
+    paper = page.get_mediabox()
+    near = (*(side - OVERFLOW_POINTS for side in paper[:2]), *(side + OVERFLOW_POINTS for side in paper[2:]))
+    reaches_edge = any(each.box[2] >= paper[2] or each.box[1] <= paper[1] for each in kept)
+    is_near = any(_size(_common(each.box, near)) for each in cut if not _is_within(each.box, paper))
+    for text in cut:
+        has_overflown = (reaches_edge or is_near) and not _is_within(text.box, paper)
+        yield text, _Reason.LOST if text.is_clipped or has_overflown else _Reason.REMOVED
+
+
+def _under_pictures(
+    page: PdfPage, texts: Sequence[_Object], areas: Sequence[_Object]
+) -> Iterator[tuple[_Object, _Reason]]:
+    """A picture can be transparent, so the page is drawn with and without the text."""
+    largest = SCAN_SHARE_MIN * _size(page.get_bbox())
+    pictures = [each for each in areas if each.colour is None and _size(each.box) < largest]
+    covered = [
+        text
+        for text in texts
+        if text.colour
+        and any(each.place > text.place and _is_within(text.box, each.box) for each in pictures)
+    ]
+    if not covered:
+        return
+    whole, to_pixels = _drawn(page)
+    for text in covered:
+        raw.FPDFPageObj_SetIsActive(text.handle, False)
+    changes = ImageChops.difference(whole, _drawn(page)[0]).convert("L")
+    is_slide = page.get_width() > page.get_height()
+    for text in covered:
+        raw.FPDFPageObj_SetIsActive(text.handle, True)
+        if _is_even(changes, to_pixels(text.box)):
+            yield text, _Reason.LOST if is_slide else _Reason.REMOVED
 
 
 def _notes(page: PdfPage) -> Iterator[Unseen]:
@@ -103,11 +183,11 @@ def pages_of(content: bytes) -> Iterator[tuple[int, PdfPage]]:
                 page.close()
 
 
-def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
-    """Returns the texts that are not cropped away, and the opaque areas with the topmost first. A plot can
-    have 100,000 small objects."""
+def _layout(page: PdfPage) -> _Layout:
+    """A plot can have 100,000 small objects."""
     texts: list[_Object] = []
     areas: list[_Object] = []
+    cut: list[_Object] = []
     x0, y0, x1, y1 = (ctypes.c_float() for _ in range(4))
     red, green, blue, alpha = (ctypes.c_uint() for _ in range(4))
     fill, stroke, own = ctypes.c_int(), ctypes.c_int(), raw.FS_MATRIX()
@@ -133,18 +213,23 @@ def _objects(page: PdfPage) -> tuple[list[_Object], list[_Object]]:
         has_colour = (is_text or is_path) and raw.FPDFPageObj_GetFillColor(handle, red, green, blue, alpha)
         colour, place = (red.value, green.value, blue.value) if has_colour else None, len(texts) + len(areas)
         if is_text:
-            has_ink = alpha and raw.FPDFTextObj_GetTextRenderMode(handle) != raw.FPDF_TEXTRENDERMODE_INVISIBLE
-            if _size(kept := _common(box, _clipped(handle, outer, frame))) > _size(box) / 2:
+            has_ink = (
+                alpha.value >= ALPHA_MIN and raw.FPDFTextObj_GetTextRenderMode(handle) not in _WITHOUT_INK
+            )
+            framed = _common(box, _clipped(handle, outer, frame))
+            if _size(kept := _common(framed, shown)) > _size(box) / 2:
                 texts.append(_Object(handle, place, kept, colour if has_ink else None))
+            else:
+                cut.append(_Object(handle, place, box, colour, is_clipped=_size(framed) <= _size(box) / 2))
         elif not has_colour or alpha.value == 255:
             areas.append(_Object(handle, place, box, colour))
 
-    frame = page.get_bbox()
+    shown, frame = page.get_bbox(), (-math.inf, -math.inf, math.inf, math.inf)
     for at in range(raw.FPDFPage_CountObjects(page.raw)):
         add(raw.FPDFPage_GetObject(page.raw, at), None, frame, FORMS_DEEP_MAX)
     for box in annotations_on(page):
         areas.append(_Object(None, len(texts) + len(areas), box, BLACK))
-    return texts, areas[::-1]
+    return _Layout(texts, areas[::-1], cut)
 
 
 def _clipped(handle: Any, outer: PdfMatrix | None, frame: Box) -> Box:
@@ -175,6 +260,11 @@ def _size(box: Box) -> float:
     return max(0, box[2] - box[0]) * max(0, box[3] - box[1])
 
 
+def _is_within(inner: Box, outer: Box) -> bool:
+    """Whether most of the inner box is in the outer one."""
+    return _size(_common(inner, outer)) > _size(inner) / 2
+
+
 def _is_tiny(text: _Object) -> bool:
     left, bottom, right, top = text.box
     return top - bottom < POINTS_MIN / 2 and right - left > top - bottom
@@ -201,10 +291,12 @@ def _is_suspect(
     return _is_tiny(text) or text.colour is None or looks_alike(text.colour, WHITE)
 
 
-def _in_blank_places(page: PdfPage, number: int, suspects: Sequence[_Object]) -> Iterator[_Line]:
+def _hidden_lines(page: PdfPage, number: int, suspects: Sequence[tuple[_Object, _Reason]]) -> Iterator[_Line]:
     characters = page.get_textpage()
-    owners = {ctypes.addressof(each.handle.contents): each for each in suspects}
-    text, is_blank = text_by_index(characters), _blankness(page)
+    owners = {ctypes.addressof(each.handle.contents): (each, reason) for each, reason in suspects}
+    text, blankness = text_by_index(characters), cache(partial(_blankness, page))
+    lines: list[tuple[str, list[_Word]]] = []
+    without_ink: Counter[bool] = Counter()
     for line in re.finditer(r"[^\r\n]+", text):
         hidden = []
         for word in re.finditer(r"[^\s_]+", line[0]):
@@ -212,27 +304,50 @@ def _in_blank_places(page: PdfPage, number: int, suspects: Sequence[_Object]) ->
             own = {at: owner for at in places if (owner := owners.get(text_object(characters.raw, at)))}
             if not own:
                 continue
-            first, boxes = own[min(own)], map(characters.get_charbox, own)
+            (first, reason), boxes = own[min(own)], map(characters.get_charbox, own)
             box = _around(corner for each in boxes for corner in (each[:2], each[2:]))
-            is_page_number = word[0] == str(number) and box[3] < MARGIN_SHARE * page.get_height()
-            is_tiny = any(text[at].isalnum() and _is_tiny(own[at]) for at in own)  # a minus is flat too
-            if not is_page_number and _size(_common(box, first.box)) and (is_tiny or is_blank(box)):
-                hidden.append("".join(text[at] for at in own))
-        if hidden:
-            yield _Line(" ".join(hidden), "".join(line[0].split()))
+            if word[0] == str(number) and box[3] < MARGIN_SHARE * page.get_height():
+                continue
+            if reason is _Reason.FAINT:
+                is_tiny = any(
+                    text[at].isalnum() and _is_tiny(own[at][0]) for at in own
+                )  # a minus is flat too
+                is_hidden = bool(_size(_common(box, first.box))) and (is_tiny or blankness()(box))
+                without_ink[is_hidden] += first.colour is None
+                if not is_hidden:
+                    continue
+            hidden.append(_Word("".join(text[at] for at in own), reason, has_ink=first.colour is not None))
+        lines.append(("".join(line[0].split()), hidden))
+    # Recognised handwriting is text without ink, of which a few words miss their strokes.
+    is_recognised = without_ink[False] > without_ink[True]
+    for whole, hidden in lines:
+        words = [each for each in hidden if each.has_ink or not is_recognised]
+        if not begins_answer(" ".join(each.text for each in words)):
+            words = [each for each in words if each.reason is not _Reason.LOST]
+        if words:
+            yield _Line(" ".join(each.text for each in words), whole)
+
+
+def _drawn(page: PdfPage) -> tuple[Image.Image, Callable[[Box], Box]]:
+    """Returns a picture of the page, and a function that gives the pixels of a box."""
+    bitmap = page.render(SIDE_PIXELS / max(page.get_size()))
+    picture, to_bitmap = bitmap.to_pil(), bitmap.get_posconv(page).to_bitmap
+
+    def to_pixels(box: Box) -> Box:
+        left, top, right, bottom = _around([to_bitmap(*box[:2]), to_bitmap(*box[2:])])
+        return _common((left, top, right + 1, bottom + 1), (0, 0, *picture.size))
+
+    return picture, to_pixels
 
 
 def _blankness(page: PdfPage) -> Callable[[Box], bool]:
     """Returns whether a box of the page is blank. Only changes from left to right count, because a white
     answer often stands on a line."""
-    bitmap = page.render(SIDE_PIXELS / max(page.get_size()))
-    picture, to_pixels = bitmap.to_pil(), bitmap.get_posconv(page).to_bitmap
+    picture, to_pixels = _drawn(page)
     edges = ImageChops.difference(picture, ImageChops.offset(picture, 1, 0)).convert("L")
+    return lambda box: _is_even(edges, to_pixels(box))
 
-    def is_blank(box: Box) -> bool:
-        left, top, right, bottom = _around([to_pixels(*box[:2]), to_pixels(*box[2:])])
-        pixels = _common((left, top, right + 1, bottom + 1), (0, 0, *edges.size))
-        counts = edges.crop(pixels).histogram() if _size(pixels) else []
-        return sum(counts[CONTRAST_MIN // 2 :]) < EDGE_SHARE_MIN * sum(counts)
 
-    return is_blank
+def _is_even(differences: Image.Image, pixels: Box) -> bool:
+    counts = differences.crop(pixels).histogram() if _size(pixels) else []
+    return sum(counts[CONTRAST_MIN // 2 :]) < EDGE_SHARE_MIN * sum(counts)

@@ -12,18 +12,16 @@ from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, PackagePa
 from documents.formats.powerpoint.invisible import invisible_parts
 from documents.formulas.markup import formula_text, index_text
 from documents.hidden.findings import Unseen
+from documents.hidden.slides import Slide, unshown_parts
 from documents.layout import CELL_BORDER, HEADER, struck_text
 from documents.model import Section
 from documents.office import HIDDEN_SHAPE, name_of, open_archive, parsed_xml, parts_named, signs_in
 
 BODIES = ("body", "obj")
-_WEB_ADDRESS = re.compile(r"https?://\S+")
-"""Notes often have only the source of a picture."""
-_SIGNS = {
-    Unseen.SLIDES: rb'<p:sld\b[^<>]*\bshow="(?:0|false)"',
-    Unseen.COMMENTS: rb"<p\d*:cm\b",
-    Unseen.OBJECTS: HIDDEN_SHAPE,
-}
+_SIGNS = {Unseen.COMMENTS: rb"<p\d*:cm\b"}
+_FOOTERS = frozenset({"sldNum", "dt", "ftr", "hdr"})
+_PICTURES = ("{*}blip", "{*}graphicFrame", "{*}contentPart")
+"""Also charts, tables and handwriting."""
 
 
 def read_slides(content: bytes) -> list[Section]:
@@ -115,14 +113,31 @@ def _paragraphs(shape: etree._Element) -> Iterator[str]:
 def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
     parts = list(parts_named(content, r"ppt/(?:slides|comments)/.*\.xml"))
     yield from signs_in(parts, _SIGNS)
-    for page in map(parsed_xml, parts_named(content, r"ppt/notesSlides/.*\.xml")):
-        notes = (_text(each) for each in page.iter("{*}sp") if _placeholder(each, "type") in {"body", None})
-        if re.search(r"\w", _WEB_ADDRESS.sub("", " ".join(notes))):
-            yield Unseen.NOTES
     for slide in (parsed_xml(each) for each in parts if re.search(HIDDEN_SHAPE, each)):
         hidden = (each for each in slide.iter("{*}cNvPr") if each.get("hidden") in TRUE)
-        yield from (_text(each.getparent().getparent()) for each in hidden)
-    yield from invisible_parts(Deck(content))
+        for shape in (each.getparent().getparent() for each in hidden):
+            if _lines(shape) or _has_picture(shape):
+                yield Unseen.OBJECTS
+    deck = Deck(content)
+    yield from unshown_parts([_as_slide(each) for each in deck.slides()])
+    yield from invisible_parts(deck)
+
+
+def _as_slide(part: PackagePart) -> Slide:
+    notes = part.related("notesSlide")
+    return Slide(
+        _lines(part.root), _lines(notes.root) if notes else [], _has_picture(part.root), part.is_hidden
+    )
+
+
+def _lines(markup: etree._Element) -> list[str]:
+    """Leaves out the number of the slide, its date and its footer."""
+    shapes = (each for each in markup.iter("{*}sp") if _placeholder(each, "type") not in _FOOTERS)
+    return [line.strip() for shape in shapes for line in _text(shape).splitlines() if line.strip()]
+
+
+def _has_picture(markup: etree._Element) -> bool:
+    return next(markup.iter(*_PICTURES), None) is not None
 
 
 def visible_parts(content: bytes) -> dict[str, bytes]:

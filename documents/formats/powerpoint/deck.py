@@ -35,13 +35,15 @@ class Deck:
             raise ValueError("not a presentation")
         self.main = main
 
-    def shown_slides(self) -> Iterator[tuple[int, PackagePart]]:
-        """Each with its number."""
+    def slides(self) -> Iterator[PackagePart]:
         listed = self.main.root.findall("{*}sldIdLst/*")
         if len(listed) > SLIDES_MAX:
             raise ExtractionError("TOO_MANY_SLIDES", max=SLIDES_MAX)
-        slides = (self.main.named_by(each, "id") for each in listed)
-        return (each for each in enumerate(slides, 1) if each[1].root.get("show", "1") in TRUE)
+        return (self.main.named_by(each, "id") for each in listed)
+
+    def shown_slides(self) -> Iterator[tuple[int, PackagePart]]:
+        """Each with its number."""
+        return (each for each in enumerate(self.slides(), 1) if not each[1].is_hidden)
 
 
 @dataclass(eq=False)
@@ -60,6 +62,10 @@ class PackagePart:
             at = parent.index(choices)
             parent[at : at + 1] = [each for first in choices[:1] for each in first]
         return without_hidden_shapes(root)
+
+    @property
+    def is_hidden(self) -> bool:
+        return self.root.get("show", "1") not in TRUE
 
     def shapes(self) -> list[etree._Element]:
         return list(self.root.iterfind("{*}cSld/{*}spTree/*"))
