@@ -46,7 +46,9 @@ LIMITS = Limits(wall_seconds=120, cpu_seconds=60)
 
 _DRAWN = frozenset({Format.PDF, Format.SLIDES, Format.PRESENTATION})
 """In these formats, designs, figures and formulas leave stray words out of sight."""
-_VALUE = re.compile(r"(?<!\S)\W?(?!X{3})(?:[^\W\d_]{3}[^\W\d_]*+|\d[\d.,/]*+[^\W_]{0,3}|[A-FT*✓✔])\W{0,2}(?!\S)")
+_VALUE = re.compile(
+    r"(?<!\S)\W?(?!X{3})(?:[^\W\d_]{3}[^\W\d_]*+|\d[\d.,/]*+[^\W_]{0,3}|[A-FT*✓✔])\W{0,2}(?!\S)"
+)
 """A word, a number or the mark of a choice, unlike a piece of a formula."""
 _UNREADABLE = (
     *(".doc", ".ppt", ".pps", ".xls", ".key", ".pages", ".numbers"),
@@ -73,6 +75,7 @@ class Cause(Enum):
 class Doubt:
     cause: Cause
     quote: str = ""
+    """SOLUTIONS have none if they are the answer cells of a notebook."""
     unseen: frozenset[Unseen] = frozenset()
     members: tuple[str, ...] = ()
     """The path of the file in each archive around it."""
@@ -83,8 +86,6 @@ class Doubt:
     """The line before the quote."""
     is_question: bool = False
     """The quote of SOLUTIONS is a question of a quiz instead of a heading."""
-    is_filled_in: bool = False
-    """The SOLUTIONS are the answer cells of a notebook, so there is no quote."""
     is_note: bool = False
     """It is no evidence of a secret, so it needs no yes."""
 
@@ -236,14 +237,14 @@ class _Inspection:
         except Exception:  # what was found so far still counts
             lines = []
             yield Doubt(Cause.UNCHECKED)
-        if not findings.marker and (marker := marker_of_region([line.text for line in lines])):
+        if not findings.marker and (marker := marker_of_region(lines)):
             yield Doubt(Cause.MARKER, marker[:QUOTE_CHARACTERS_MAX])
         genre = Genre.SHEET if self._is_task else genre_of(name, lines)
         yield from _about_unseen(unseen, reader.format, genre) if reader else ()
         sections = list(_about_solutions(genre, lines, reader, content)) if lines else []
         yield from sections
         if not sections and answers_in(name, content, is_task=self._is_task) is Answers.FILLED_IN:
-            yield Doubt(Cause.SOLUTIONS, is_filled_in=True)
+            yield Doubt(Cause.SOLUTIONS)
 
     def _in_archive(self, content: Content, depth: int) -> Iterator[Doubt]:
         if depth == ARCHIVE_DEPTH_MAX:

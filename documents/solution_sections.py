@@ -66,7 +66,7 @@ _SIGNED_AS_KEY = re.compile(
     r"(?= ?_(?![^\W_])|$| (?:\| )?\w++ ?[:_])"
 )
 """Teachers fill in their own sheet, and write "KEY" in the blank for the student's name."""
-_NO_HEADING = re.compile(r"^[-+*•–] |[=|;?\[{\"$]|^`|\(\)|\w_\w|\. ?\. ?\.[ .]*+\d")
+_NO_HEADING = re.compile(r"^[-+*•–] |[=|;?\[{\"$]|\(\)|\w_\w|\. ?\. ?\.[ .]*+\d")
 """An item, a row, a link, code, or an entry of a table of contents."""
 _LABEL = re.compile(r"((?<=^Final )[Ss]olution|^Solution|^Lösung)\b(?! [a-z])(.*)")
 """A marked heading can go on with any title, as in "Solution Using Loops"."""
@@ -180,6 +180,8 @@ def _is_exercise(line: Line) -> bool:
 def _as_heading(line: Line) -> tuple[re.Match[str], str] | None:
     """The words that announce solutions, and the rest of a line such as "Answers: 1 a, 2 c"."""
     text = line.text
+    if text.startswith("`"):  # the name of a function
+        return None
     if not _MENTION.search(text.lower()) or (text[0].islower() and not (line.level or _LISTED.match(text))):
         return None
     breaks = list(_PARTS.finditer(text))[:3]

@@ -43,6 +43,7 @@ _PEOPLE = re.compile("instructors?|teachers?|staff")
 _PLACEHOLDER = re.compile(
     r"(?i)[\W_]*+(?:$|pass$|raise NotImpl)|.*\b(?:your|todo|(?:here|hier)(?!'s| ist?\b| are| we))\b"
 )
+_GAP = re.compile(r"(?:[\w., ]++(?:=|<-)|return)? ?(?:\.{3}|_{3,}|None|NULL|NA);?(?: ?#.*)?")
 _FOR_A_SCRIPT = re.compile(
     rf"(?i)\W*+(?:(?:begin|start)[\W_]*+(?:{_CUTTING})|(?:{_CUTTING})[\W_]*+(?:begin|start)|master only)\W*+"
     rf"|\s*+(?:<(?:{_CUTTING})\b.*>|<!!.*|!!|(?:inline )?sorry)\W*+"
@@ -164,6 +165,11 @@ def is_placeholder(text: str) -> bool:
     return all(_PLACEHOLDER.match(line[:LINE_CHARACTERS_MAX]) for line in text.split("\n"))
 
 
+def is_gap(line: str) -> bool:
+    """Whether a line of code only shows students where to write."""
+    return is_placeholder(line) or bool(_GAP.fullmatch(line))
+
+
 def marker_in_comment(comment: str) -> str:
     """The line of a removed comment that marks a solution outside it; empty if there is none."""
     lines = [line[:LINE_CHARACTERS_MAX] for line in comment.split("\n") if re.search(r"\w", line)]
@@ -271,7 +277,8 @@ def _marks_code(line: str, following: str) -> bool:
     if not is_marker(label):
         return bool(_FOR_A_SCRIPT.fullmatch(comment["text"]) or _FOR_STAFF.search(comment["text"].lower()))
     if any(map(_OPENING.fullmatch, words_of(label))):
-        return True
+        # `regions` judges the rest of a region that begins with a gap.
+        return not (following and is_gap(following) and _BEGINNING.intersection(words_of(label)))
     if line[: comment.start()].strip():
         # After code, "# solution" usually says what a variable is.
         return label.isupper() or "@" in comment[0]

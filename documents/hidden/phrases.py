@@ -20,7 +20,7 @@ _ANSWER_LABEL = re.compile(
 def may_be_secret(line: str) -> bool:
     """Whether the line is a sentence or an answer, unlike the labels and sources that figures leave."""
     is_sentence = len(set(_WORD.findall(line))) >= SENTENCE_WORDS_MIN and not _CITATION.search(line.strip())
-    return is_sentence or bool(_STATED_ANSWER.search(line))
+    return is_sentence or bool(_STATED_ANSWER.search(line)) or begins_answer(line)
 
 
 def begins_answer(line: str) -> bool:

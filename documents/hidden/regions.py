@@ -8,9 +8,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from itertools import pairwise
 
 from documents.hidden.conditions import SOLUTION
-from documents.hidden.markers import is_placeholder
+from documents.hidden.markers import is_gap
+from documents.visible_lines import Line
 
 _SUBJECT = rf"(?:[a-z]{{2,10}}+[ _-])?(?:{SOLUTION}|sol|ans|hidden[ _-]tests?|instructor|teacher|staff)"
 
@@ -23,30 +25,32 @@ def _marker(verbs: str) -> re.Pattern[str]:
 
 
 _BEGIN, _END = _marker("begins?|starts?"), _marker("ends?|stop")
-_ONLY_A_GAP = re.compile(r"(?i)(?:[\w., ]++(?:=|<-)|return)? ?(?:\.{3}|_{3,}|None|NULL|NA)?;?(?: ?#.*)?")
+_COMMENT_SIGNS = ("//", "/*", "*", "%", "--")
+"""A comment that begins with "#" is read as a heading."""
 
 
-def marker_of_region(lines: Sequence[str]) -> str:
+def marker_of_region(lines: Sequence[Line]) -> str:
     """Returns the first line that begins a region with contents, or nothing."""
-    start = None
-    for at, line in enumerate(lines):
-        if start is not None and _END.search(line):
-            if _has_contents(lines[start + 1 : at]):
-                return lines[start]
-            start = None
-        elif _BEGIN.search(line):
-            if start is not None and _is_certain(lines[start:at]):
-                return lines[start]
-            start = at
-    return lines[start] if start is not None and _is_certain(lines[start:]) else ""
+    starts = [at for at, line in enumerate(lines) if _BEGIN.search(line.text)]
+    for start, following in pairwise([*starts, len(lines)]):
+        marker, rest = lines[start].text, lines[start + 1 : following]
+        end = next((at for at, line in enumerate(rest) if _END.search(line.text)), None)
+        if end is None and not _needs_no_end(marker):
+            continue
+        if _has_contents(marker, rest[: 1 if end is None else end]):
+            return marker
+    return ""
 
 
-def _is_certain(lines: Sequence[str]) -> bool:
-    """Whether the first line begins a region although that has no end."""
-    marker = _BEGIN.search(lines[0])
-    is_for_students = "YOUR" in lines[0].upper()
-    return bool(marker and marker["words"].isupper() and not is_for_students and _has_contents(lines[1:2]))
+def _needs_no_end(marker: str) -> bool:
+    """An exam on paper says "START YOUR ANSWER HERE"."""
+    found = _BEGIN.search(marker)
+    return bool(found and found["words"].isupper() and not re.search(r"\b(?:YOUR|HERE)\b", marker))
 
 
-def _has_contents(lines: Sequence[str]) -> bool:
-    return not all(is_placeholder(line) or _ONLY_A_GAP.fullmatch(line) for line in lines)
+def _has_contents(marker: str, lines: Sequence[Line]) -> bool:
+    """A region that addresses the student can have hints and a frame around its gap."""
+    gaps = [is_gap(line.text) for line in lines]
+    if "your" not in marker.lower():
+        return not all(gaps)
+    return not any(gaps) and not all(line.level or line.text.startswith(_COMMENT_SIGNS) for line in lines)

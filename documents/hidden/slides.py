@@ -18,20 +18,22 @@ SHORT_ANSWER_WORDS_MAX = 15
 _WEB_ADDRESS = re.compile(r"https?://\S+")
 """Notes often have only the source of a picture."""
 _CONFIDENTIAL = re.compile(
-    r"(?i)\b(?:exams?|midterms?|finals|quiz\w*|(?:the|next|on) (?:final|test)\b(?! [a-z]{4})"
-    r"|homeworks?|hw ?\d*"
-    r"|psets?|problem sets?|assignments?|klausur\w*|prüfung\w*|hausaufgabe\w*|examen|partiel"
-    r"|grades?|grading|rubric|cheat(?:ed|ing)|plagiari\w+|accommodations?|passwords?|passcode"
-    r"|confidential|private|secret|vertraulich|(?:instructors?|teachers?|staff|tas?) only|note to self"
-    r"|not for (?:the )?students"
+    r"(?i)\b(?:exams?|midterms?|finals|quiz(?:zes)?|(?:the|next|on) (?:final|test)(?! [a-z]{4})"
+    r"|klausur\w*|prüfung\w*|examen|partiel|grades?|grading|rubric|fail(?:ed|ing) the"
+    r"|cheat(?:ed|ing)|plagiari\w+|accommodations?|passwords?|passcode|confidential|secret|vertraulich"
+    r"|(?:instructors?|teachers?|staff|tas?) only|note to self|not for (?:the )?students"
     r"|(?:do not|don.t|never) (?:tell|show|share|reveal|mention|post|give|distribute)"
-    rf"|(?:correct|right|model) (?:{SOLUTION}|option|choice)|(?:is|are) (?:correct|the right one)"
-    rf"|(?:{SOLUTION})(?: \d+)?(?: ?[:=]| (?:is|are|ist|est|es|key|should be)\b| (?:to|for) \w+ \d))"
+    rf"|(?:correct|right|model) (?:{SOLUTION}|option|choice)|(?:is|are) (?:correct|the right one))\b"
 )
-"""Words about graded work, its answers, and what only staff should know."""
+"""Words about exams, and about what only staff should know."""
+_ANSWER = re.compile(rf"(?i)\b(?:{SOLUTION})(?: \d+)?(?: ?[:=]| (?:is|ist|est|es|key|should be)\b)")
+_GRADED_WORK = re.compile(
+    rf"(?i)\b(?:homework|hw|pset|problem set|assignment|{EXERCISE}\w*|lab|problem|question) ?#?\d"
+)
 _TASK = re.compile(
-    rf"(?i)\W*+(?:\w+ )?(?:{EXERCISE}|(?:quiz|poll|clicker|homework|practice|activity|your turn|try it)\b"
-    r"|(?:question|problem|task|q) ?#?\d|(?:question|problem|task)\W*+$|true or false)|\(?[Bb][.)] |.*___"
+    rf"(?i)\W*+(?:[\w-]+ )?(?:{EXERCISE}\w*|quiz|poll|clicker|homework|practice|activity|your turn|try it"
+    r"|question|problem|task|true or false)(?: (?:question|problem)s?)?(?: ?#?\d| ?[:!?–-]|$)"
+    r"|Q ?\d|\(?B[.)] |.*___"
 )
 _VALUE = re.compile(r"(?i)\W*+(?:[a-f]|true|false|yes|no|(?:\w+ ?= ?)?-?\d[\d.,/]*+ ?\S{0,5})\W*+")
 
@@ -61,7 +63,10 @@ def _has_content(lines: Sequence[str]) -> bool:
 
 def _may_be_secret(notes: Sequence[str], slide: Slide) -> bool:
     """The notes of a slide with a task are its answer, whatever their words."""
-    if any(_CONFIDENTIAL.search(line) or begins_answer(line) or _VALUE.fullmatch(line) for line in notes):
+    text = " ".join(notes)
+    if _CONFIDENTIAL.search(text) or _ANSWER.search(text) or _GRADED_WORK.search(text):
         return True
-    is_short = len(" ".join(notes).split()) <= SHORT_ANSWER_WORDS_MAX
-    return any(_TASK.match(line) or (is_short and line.endswith("?")) for line in slide.lines)
+    if any(begins_answer(line) or _VALUE.fullmatch(line) for line in notes):
+        return True
+    asks = any(line.endswith("?") for line in slide.lines[-1:])
+    return any(map(_TASK.match, slide.lines)) or (asks and len(text.split()) <= SHORT_ANSWER_WORDS_MAX)

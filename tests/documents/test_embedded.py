@@ -39,10 +39,8 @@ def is_asked_about(name, content):
     return any(Unseen.DATA in each.unseen for each in doubts_in(name, content))
 
 
-def is_only_noted(name, content):
-    return [(each.unseen, each.is_note) for each in doubts_and_notes(name, content)] == [
-        ({Unseen.EMBEDDED}, True)
-    ]
+def has_embedded_file(name, content):
+    return [each.unseen for each in doubts_in(name, content)] == [{Unseen.EMBEDDED}]
 
 
 @pytest.mark.parametrize("has_grades", [False, True])
@@ -91,13 +89,13 @@ def test_embedded_documents_are_found(path, part, is_found):
     assert bool(embedded_data(zipped({path: part}))) == is_found
 
 
-def test_a_file_in_a_pdf_rtf_or_ods_is_only_noted():
+def test_a_file_in_a_pdf_rtf_or_ods_has_embedded_file():
     document = pypdfium2.PdfDocument(pdf(["Find the prime."]))
     document.new_attachment("source.tex").set_data(b"7919")
     document.save(saved := io.BytesIO())
-    assert is_only_noted("a.pdf", saved.getvalue())
-    assert is_only_noted("a.rtf", rb"{\rtf1 {\object{\*\objclass Excel.Sheet.12}}}")
-    assert is_only_noted(
+    assert has_embedded_file("a.pdf", saved.getvalue())
+    assert has_embedded_file("a.rtf", rb"{\rtf1 {\object{\*\objclass Excel.Sheet.12}}}")
+    assert has_embedded_file(
         "a.ods", open_document("", '<a xmlns:table="t"><table:dde-link></table:dde-link></a>')
     )
 
@@ -131,11 +129,28 @@ def test_a_cropped_and_covered_picture_on_a_slide_passes():
     assert doubts_and_notes("a.pptx", saved.getvalue()) == []
 
 
-def test_a_pdf_that_was_edited_passes():
-    document = pypdfium2.PdfDocument(pdf(["Primes"], ["Last year's dates"]))
+def test_the_settings_that_a_printer_attaches_to_a_pdf_pass():
+    document = pypdfium2.PdfDocument(pdf(["Find the prime."]))
+    document.new_attachment("folder.joboptions").set_data(b"<< >>")
+    document.save(saved := io.BytesIO())
+    assert doubts_and_notes("a.pdf", saved.getvalue()) == []
+
+
+@pytest.mark.parametrize(
+    ("deleted", "asks"),
+    [
+        ("The prime in question is 7919.", True),
+        ("Solution", True),
+        ("Last year's dates", False),
+        ("Hand in your proof by the third of May.", False),
+    ],
+)
+def test_a_secret_in_an_earlier_revision_of_a_pdf_needs_a_yes(deleted, asks):
+    document = pypdfium2.PdfDocument(pdf(["Hand in your proof by the fifth of May."], [deleted]))
     document.del_page(1)
     document.save(saved := io.BytesIO(), flags=pypdfium2.raw.FPDF_INCREMENTAL)
-    assert doubts_and_notes("a.pdf", saved.getvalue()) == []
+    question = f"Students would also get: hidden text (“{deleted}”), earlier versions of the file."
+    assert doubt_inside("a.pdf", saved.getvalue()) == question * asks
 
 
 @pytest.mark.parametrize("is_solved", [False, True])

@@ -186,7 +186,9 @@ def test_other_ways_to_keep_text_off_a_slide_need_a_yes(change, question):
         ([f"{HERON} 1 g {BOX}"], ASKED),
         ([f"{HERON} {BOX}"], ASKED),
         ([f"3 Tr {HERON}"], ASKED),
-        ([drawn_pdf.text(700, 100, "heron")], ""),
+        ([drawn_pdf.text(700, 100, "heron")], ASKED),
+        ([drawn_pdf.text(620, 100, "heron")], ""),
+        ([f"7 Tr {HERON}"], ASKED),
         ([f"{drawn_pdf.rules([60, 200], [100.5], verticals=False)} 1 g {HERON}"], ASKED),
         ([f"{drawn_pdf.text(20, 100, 'It is a    heron')} 1 g {BOX}"], ASKED),
         ([f"q 0 0 612 600 re W n {HERON} Q"], ""),
@@ -242,7 +244,7 @@ def test_the_place_of_a_text_on_a_slide_of_open_document_counts(left, colour, qu
 
 
 SENTENCE = "The exam asks about herons."
-SCAN = "q 300 0 0 300 50 450 cm BI /W 1 /H 1 /BPC 8 /CS /G /F /AHx ID FF> EI Q "
+SCAN = "q 550 0 0 700 30 50 cm BI /W 1 /H 1 /BPC 8 /CS /G /F /AHx ID FF> EI Q "
 
 
 def white_on_slide(text):
@@ -299,14 +301,6 @@ def test_a_covered_sentence_passes_if_an_animation_uncovers_it(moves_cover):
         slide.element.append(etree.fromstring(f'<timing><spTgt spid="{moved.shape_id}"/></timing>'))
 
     assert bool(doubt_inside("a.pptx", slide_with(change))) != moves_cover
-
-
-@pytest.mark.parametrize(
-    ("notes", "asks"), [(SENTENCE, True), ("B", True), ("https://example.org/a.png", False)]
-)
-def test_speaker_notes_need_a_yes_unless_they_are_only_an_address(notes, asks):
-    content = slide_with(lambda slide: setattr(slide.notes_slide.notes_text_frame, "text", notes))
-    assert bool(doubt_inside("a.pptx", content)) == asks
 
 
 @pytest.mark.parametrize("text", ["", SENTENCE])

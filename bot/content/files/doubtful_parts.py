@@ -55,7 +55,7 @@ def hidden_by_other_files(files: Files) -> dict[str, str]:
 
 
 def _about_solutions(doubt: Doubt, words: str) -> str:
-    if doubt.is_filled_in:
+    if not words:
         return _("Its answers seem to be filled in.")
     if doubt.is_question:
         return _("It seems to show the right answer to “{words}”.", words=words)

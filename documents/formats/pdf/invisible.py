@@ -129,8 +129,14 @@ def _cut_away(
     reaches_edge = any(each.box[2] >= paper[2] or each.box[1] <= paper[1] for each in kept)
     is_near = any(_size(_common(each.box, near)) for each in cut if not _is_within(each.box, paper))
     for text in cut:
-        has_overflown = (reaches_edge or is_near) and not _is_within(text.box, paper)
+        is_below_slide = _is_slide(page) and paper[0] <= text.box[0] <= paper[2] and text.box[1] < paper[1]
+        has_overflown = (reaches_edge or is_near or is_below_slide) and not _is_within(text.box, paper)
         yield text, _Reason.LOST if text.is_clipped or has_overflown else _Reason.REMOVED
+
+
+def _is_slide(page: PdfPage) -> bool:
+    left, bottom, right, top = page.get_mediabox()
+    return bool(right - left > top - bottom)
 
 
 def _under_pictures(
@@ -151,11 +157,10 @@ def _under_pictures(
     for text in covered:
         raw.FPDFPageObj_SetIsActive(text.handle, False)
     changes = ImageChops.difference(whole, _drawn(page)[0]).convert("L")
-    is_slide = page.get_width() > page.get_height()
     for text in covered:
         raw.FPDFPageObj_SetIsActive(text.handle, True)
         if _is_even(changes, to_pixels(text.box)):
-            yield text, _Reason.LOST if is_slide else _Reason.REMOVED
+            yield text, _Reason.LOST if _is_slide(page) else _Reason.REMOVED
 
 
 def _notes(page: PdfPage) -> Iterator[Unseen]:

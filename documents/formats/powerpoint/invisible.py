@@ -1,4 +1,4 @@
-"""Finds text that a slide does not show: beside it, under a blank box, or in its background's colour."""
+"""Finds text that a slide does not show: beside it, covered, or in its background's colour."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from lxml import etree
 
 from documents.formats.powerpoint.deck import PLACEHOLDER, TRUE, Deck, PackagePart
 from documents.hidden.colours import POINTS_MIN, WHITE, Colour, colour_of, looks_alike
+from documents.hidden.phrases import begins_answer
 from documents.office import Span, covers, name_of
 
 _FILLS = ("{*}noFill", "{*}solidFill", "{*}gradFill", "{*}blipFill", "{*}pattFill", "{*}highlight")
@@ -36,7 +37,9 @@ def invisible_parts(deck: Deck) -> Iterator[str]:
             spans = zip(slide.spans(shape), frame, strict=False)
             is_beside = any(end < 0 or start > side for (start, end), side in spans)
             is_hidden = slide.is_still(shape) and (
-                is_beside or (_has_text(shape) and slide.is_covered(shape))
+                is_beside
+                or (_has_text(shape) and slide.is_covered(shape))
+                or (_has_answer(shape) and slide.is_under_picture(shape))
             )
             for paragraph in shape.iter("{*}p"):
                 runs = (run for run in paragraph.iter("{*}r") if is_hidden or slide.is_invisible(run, shape))
@@ -82,6 +85,12 @@ class _Slide:
             if covers(self.spans(other), self.spans(shape)) and self.is_still(other)
             for fill in self._fill(other)
         )
+
+    def is_under_picture(self, shape: etree._Element) -> bool:
+        """The picture may be transparent, so this alone proves nothing."""
+        above = self._drawn[self._drawn.index(shape) + 1 :]
+        pictures = (each for each in above if name_of(each) == "pic" and self.is_still(each))
+        return any(covers(self.spans(each), self.spans(shape)) for each in pictures)
 
     def _fills_behind(self, run: etree._Element, shape: etree._Element) -> Iterator[etree._Element]:
         """The nearest first. A picture or a table stands for its own fill."""
@@ -157,6 +166,10 @@ def _is_clear(fill: etree._Element) -> bool:
 
 def _has_text(shape: etree._Element) -> bool:
     return any((each.text or "").strip() for each in shape.iter("{*}t"))
+
+
+def _has_answer(shape: etree._Element) -> bool:
+    return any(begins_answer("".join(each.itertext())) for each in shape.iter("{*}p"))
 
 
 def _is_header(cell: etree._Element) -> bool:
