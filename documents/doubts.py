@@ -137,14 +137,8 @@ def _about_unseen(found: Sequence[Unseen | str], format_: str, genre: Genre) -> 
         stray, texts = list(filter(_VALUE.search, texts)), list(filter(may_be_secret, texts))
         if genre is Genre.SHEET:  # there, one word can be an answer
             texts = texts or stray
-    noted: frozenset[Unseen] = frozenset()
-    if Unseen.NARRATION in parts:
-        parts -= {Unseen.NARRATION}
-        if genre is Genre.SHEET:  # there, any note can be an answer
-            parts |= {Unseen.NOTES}
-        noted = frozenset({Unseen.NOTES}) - parts
     yield from _naming(parts, texts, is_note=False)
-    yield from _naming(noted, [] if texts else stray, is_note=True)
+    yield from _naming(frozenset(), [] if texts else stray, is_note=True)
 
 
 def _naming(parts: frozenset[Unseen], texts: Sequence[str], *, is_note: bool) -> Iterator[Doubt]:

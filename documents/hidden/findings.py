@@ -25,8 +25,6 @@ class Unseen(Enum):
     """A part that its author may not see, and that stays in the students' copy."""
 
     NOTES = auto()
-    NARRATION = auto()
-    """Speaker notes without any sign of a secret. Only readers tell them from NOTES."""
     SLIDES = auto()
     COMMENTS = auto()
     CHANGES = auto()

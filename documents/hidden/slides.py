@@ -8,34 +8,18 @@ from typing import NamedTuple
 
 from documents.hidden.conditions import SOLUTION
 from documents.hidden.findings import Unseen
-from documents.hidden.phrases import begins_answer
-from documents.solution_sections import EXERCISE
+from documents.hidden.phrases import is_citation
 
 DIVIDER_WORDS_MAX = 3
 """A slide with so few words, such as "Backup slides", only divides the deck."""
-SHORT_ANSWER_WORDS_MAX = 15
 
 _WEB_ADDRESS = re.compile(r"https?://\S+")
-"""Notes often have only the source of a picture."""
-_CONFIDENTIAL = re.compile(
-    r"(?i)\b(?:exams?|midterms?|finals|quiz(?:zes)?|(?:the|next|on) (?:final|test)(?! [a-z]{4})"
-    r"|klausur\w*|prüfung\w*|examen|partiel|grades?|grading|rubric|fail(?:ed|ing) the"
-    r"|cheat(?:ed|ing)|plagiari\w+|accommodations?|passwords?|passcode|confidential|secret|vertraulich"
-    r"|(?:instructors?|teachers?|staff|tas?) only|note to self|not for (?:the )?students"
-    r"|(?:do not|don.t|never) (?:tell|show|share|reveal|mention|post|give|distribute)"
-    rf"|(?:correct|right|model) (?:{SOLUTION}|option|choice)|(?:is|are) (?:correct|the right one))\b"
+_BOILERPLATE = re.compile(
+    r"(?i)\W*+$|(?:click to (?:add|edit) (?:notes|text|master text styles)|(?:speaker )?notes"
+    r"|(?:second|third|fourth|fifth) level|(?:source|credit|image|photo)s?)\W*+$"
+    r"|(?:(?:image|photo|picture|figure) (?:source|credits?|by|from)\b|©|copyright [©(\d])[^.]{0,80}\.?$"
 )
-"""Words about exams, and about what only staff should know."""
-_ANSWER = re.compile(rf"(?i)\b(?:{SOLUTION})(?: \d+)?(?: ?[:=]| (?:is|ist|est|es|key|should be)\b)")
-_GRADED_WORK = re.compile(
-    rf"(?i)\b(?:homework|hw|pset|problem set|assignment|{EXERCISE}\w*|lab|problem|question) ?#?\d"
-)
-_TASK = re.compile(
-    rf"(?i)\W*+(?:[\w-]+ )?(?:{EXERCISE}\w*|quiz|poll|clicker|homework|practice|activity|your turn|try it"
-    r"|question|problem|task|true or false)(?: (?:question|problem)s?)?(?: ?#?\d| ?[:!?–-]|$)"
-    r"|Q ?\d|\(?B[.)] |.*___"
-)
-_VALUE = re.compile(r"(?i)\W*+(?:[a-f]|true|false|yes|no|(?:\w+ ?= ?)?-?\d[\d.,/]*+ ?\S{0,5})\W*+")
+"""The prompts of a template, and the credits of a picture."""
 
 
 class Slide(NamedTuple):
@@ -50,23 +34,17 @@ def unshown_parts(slides: Sequence[Slide]) -> Iterator[Unseen]:
     for slide in slides:
         if slide.is_hidden and (slide.has_picture or _has_content([*set(slide.lines) - shown])):
             yield Unseen.SLIDES
-        notes = [words for line in slide.notes if (words := " ".join(_WEB_ADDRESS.sub("", line).split()))]
-        if any(re.search(r"\w", line) for line in notes):
-            yield Unseen.NOTES if _may_be_secret(notes, slide) else Unseen.NARRATION
+        if not all(_is_boilerplate(note, slide) for note in slide.notes):
+            yield Unseen.NOTES
 
 
 def _has_content(lines: Sequence[str]) -> bool:
     text = " ".join(lines)
     is_divider = len(lines) <= 1 and len(text.split()) <= DIVIDER_WORDS_MAX
-    return not is_divider or bool(re.search(rf"(?i)[\d=]|{SOLUTION}", text) or _CONFIDENTIAL.search(text))
+    return not is_divider or bool(re.search(rf"(?i)[\d=]|{SOLUTION}", text))
 
 
-def _may_be_secret(notes: Sequence[str], slide: Slide) -> bool:
-    """The notes of a slide with a task are its answer, whatever their words."""
-    text = " ".join(notes)
-    if _CONFIDENTIAL.search(text) or _ANSWER.search(text) or _GRADED_WORK.search(text):
-        return True
-    if any(begins_answer(line) or _VALUE.fullmatch(line) for line in notes):
-        return True
-    asks = any(line.endswith("?") for line in slide.lines[-1:])
-    return any(map(_TASK.match, slide.lines)) or (asks and len(text.split()) <= SHORT_ANSWER_WORDS_MAX)
+def _is_boilerplate(note: str, slide: Slide) -> bool:
+    """A note may repeat the title of its slide. Any other line of it could be the right choice."""
+    words = " ".join(_WEB_ADDRESS.sub("", note).split())
+    return bool(_BOILERPLATE.match(words)) or is_citation(words) or note in slide.lines[:1]

@@ -101,6 +101,6 @@ def has_unprinted_parts(format_: str, content: Content) -> bool:
     reader = reader_of(format_)
     try:
         found = reader.unseen(in_memory(reader, content)) if reader.unseen else ()
-        return any(each in {Unseen.NOTES, Unseen.NARRATION, Unseen.COMMENTS, Unseen.SLIDES} for each in found)
+        return any(each in {Unseen.NOTES, Unseen.COMMENTS, Unseen.SLIDES} for each in found)
     except Exception:  # LibreOffice reads more files than our readers, such as a renamed .doc
         return False

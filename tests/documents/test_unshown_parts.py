@@ -12,7 +12,6 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bot.content.files.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes
-from documents.hidden.findings import Unseen
 from tests.documents.sample_files import zipped
 from tests.documents.test_invisible_text import SCAN, SENTENCE, add_text, slide_with
 from tests.lms_cluster import drawn_pdf
@@ -73,29 +72,21 @@ def test_a_hidden_picture_needs_a_yes(hides_slide):
 
 
 @DECKS
-@pytest.mark.parametrize(
-    ("text", "notes", "asks"),
-    [
-        ("Herons", SENTENCE, True),
-        ("Herons", "B", True),
-        ("Herons", "The answer is seven.", True),
-        ("Herons", "Homework 3 comes out at seven.", True),
-        ("Herons", "Don't tell them about the egret yet.", True),
-        ("Exercise 2", "Seven, because the egret does not count.", True),
-        ("Why do herons wade?", "To catch fish.", True),
-        ("Herons", "For example, this one was seen at the pond.", False),
-    ],
-)
-def test_speaker_notes_need_a_yes_unless_they_only_narrate_a_lecture(ending, deck, text, notes, asks):
-    content = deck(text, notes=notes)
-    for name, is_note in (("lecture", not asks), ("worksheet", False)):
-        found = doubts_and_notes(f"{name}.{ending}", content)
-        assert [(each.unseen, each.is_note) for each in found if each.unseen] == [({Unseen.NOTES}, is_note)]
+@pytest.mark.parametrize("notes", [SENTENCE, "B", "1950", "Image from the exam. It is an egret."])
+def test_speaker_notes_need_a_yes(ending, deck, notes):
+    question = doubt_inside(f"lecture.{ending}", deck("Herons", notes=notes))
+    assert question == "Students would also get: speaker notes."
 
 
 @DECKS
-@pytest.mark.parametrize("notes", ["", "https://example.org/a.png"])
-def test_notes_without_words_are_none(ending, deck, notes):
+@pytest.mark.parametrize(
+    "notes",
+    [
+        *("", "Herons", "Click to add notes", "Source: https://example.org/a.png", "Photo by Jo Smith"),
+        "Lorenz and Tinbergen, Behaviour 1950",
+    ],
+)
+def test_empty_notes_and_boilerplate_pass(ending, deck, notes):
     assert doubts_and_notes(f"sheet.{ending}", deck("Herons", notes=notes)) == []
 
 

@@ -51,7 +51,7 @@ def doubts_inside(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Doubt
 
 
 def notes_on_slides(files: Sequence[FolderFile]) -> dict[PurePosixPath, list[Doubt]]:
-    """Returns the parts of each deck that need no yes, such as its speaker notes."""
+    """Returns the parts of each deck that need no yes, such as invisible words."""
     decks = [file for file in files if format_of(file.path.name) in {Format.SLIDES, Format.PRESENTATION}]
     results = _results(checked_doubts, decks).items()
     return {path: [each for each in found if each.is_note] for path, found in results}

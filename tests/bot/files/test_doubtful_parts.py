@@ -56,7 +56,7 @@ def in_archive(name: str, content: bytes) -> bytes:
 
 def test_the_hidden_parts_of_office_files_are_named_also_inside_archives() -> None:
     parts = {
-        "a.pptx": "speaker notes",
+        "a.pptx": "speaker notes, hidden objects",
         "a.docx": "comments in the margin, hidden text (“How fast?”)",
         "a.xlsx": "hidden sheets, hidden rows or columns",
     }
