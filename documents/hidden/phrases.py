@@ -10,7 +10,8 @@ SENTENCE_WORDS_MIN = 4
 
 _WORD = re.compile(r"[぀-鿿]{2}|(?<!\S)\W?[^\W\d_]{2,}+\W{0,2}(?!\S)")
 _CITATION = re.compile(
-    r"(?:(?:[A-Z(]\S*+|and|&|press) ){1,12}(?:et al\b[\W\d]*+|\(?(?:19|20)\d\d\W*+)|https?://\S++"
+    r"(?=.*(?:, |et al|\())(?:(?:[A-Z(]\S*+|and|&|press) ){1,12}(?:et al\b[\W\d]*+|\(?(?:19|20)\d\d\W*+)"
+    r"|https?://\S++"
 )
 _STATED_ANSWER = re.compile(rf"(?i)(?:{SOLUTION})(?: \d+)?(?: ?[:=]| is) ?\S")
 _ANSWER_LABEL = re.compile(

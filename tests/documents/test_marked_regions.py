@@ -53,7 +53,7 @@ def test_a_visible_region_is_found_in_every_format(ending: str) -> None:
 
 def test_a_visible_region_is_found_on_slides_and_pages() -> None:
     lines = ["Add.", "BEGIN ANSWER here", "Four.", "END ANSWER"]
-    for name, content in (("a.pptx", powerpoint("\v".join(lines))), ("a.pdf", pdf(lines))):
+    for name, content in (("a.pptx", powerpoint("\n".join(lines))), ("a.pdf", pdf(lines))):
         assert Cause.MARKER in [each.cause for each in doubts_in(name, content)]
 
 

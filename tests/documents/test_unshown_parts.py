@@ -72,7 +72,7 @@ def test_a_hidden_picture_needs_a_yes(hides_slide):
 
 
 @DECKS
-@pytest.mark.parametrize("notes", [SENTENCE, "B", "1950", "Image from the exam. It is an egret."])
+@pytest.mark.parametrize("notes", [SENTENCE, "B", "June 1944", "Image from the exam. It is an egret."])
 def test_speaker_notes_need_a_yes(ending, deck, notes):
     question = doubt_inside(f"lecture.{ending}", deck("Herons", notes=notes))
     assert question == "Students would also get: speaker notes."

@@ -366,6 +366,7 @@ PARSERS = (
         partial(doubt_inside, "sheet.txt"),
         ["# Exercise 1\n1. Why?\nAnswer: ___\n<h2>Answers to the exercises</h2>\n1. Your answer here\n"],
     ),
+    Parser("inside-chunks", partial(doubt_inside, "hw1.Rmd"), [samples.HIDDEN_MARKDOWN, samples.CODE]),
     Parser("inside-zip", partial(doubt_inside, "lab.zip"), [samples.HIDDEN_LATEX], _as_member("lab/a.sty")),
     Parser(
         "inside-pdf",

@@ -125,11 +125,12 @@ def _cut_away(
 ) -> Iterator[tuple[_Object, _Reason]]:
     """Somebody has cropped the page or moved the text away, unless a frame cuts it or the page overflows."""
     paper = page.get_mediabox()
-    near = (*(side - OVERFLOW_POINTS for side in paper[:2]), *(side + OVERFLOW_POINTS for side in paper[2:]))
-    reaches_edge = any(each.box[2] >= paper[2] or each.box[1] <= paper[1] for each in kept)
+    left, bottom, right, top = paper
+    near = left - OVERFLOW_POINTS, bottom - OVERFLOW_POINTS, right + OVERFLOW_POINTS, top + OVERFLOW_POINTS
+    reaches_edge = any(each.box[2] >= right or each.box[1] <= bottom for each in kept)
     is_near = any(_size(_common(each.box, near)) for each in cut if not _is_within(each.box, paper))
     for text in cut:
-        is_below_slide = _is_slide(page) and paper[0] <= text.box[0] <= paper[2] and text.box[1] < paper[1]
+        is_below_slide = _is_slide(page) and left <= text.box[0] <= right and text.box[1] < bottom
         has_overflown = (reaches_edge or is_near or is_below_slide) and not _is_within(text.box, paper)
         yield text, _Reason.LOST if text.is_clipped or has_overflown else _Reason.REMOVED
 

@@ -117,7 +117,8 @@ def unseen_parts(content: bytes) -> Iterator[Unseen | str]:
         hidden = (each for each in slide.iter("{*}cNvPr") if each.get("hidden") in TRUE)
         for shape in (each.getparent().getparent() for each in hidden):
             if _lines(shape) or _has_picture(shape):
-                yield from (Unseen.OBJECTS, *_lines(shape))
+                yield Unseen.OBJECTS
+                yield from _lines(shape)
     deck = Deck(content)
     yield from unshown_parts([_as_slide(each) for each in deck.slides()])
     yield from invisible_parts(deck)

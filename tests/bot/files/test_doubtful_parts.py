@@ -207,15 +207,15 @@ async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
     assert "a.md: Its section “Solution: very fast”" in card.text.plain
 
 
-async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
+async def test_a_stray_word_and_an_old_format_are_published_with_a_note(
     chat: Callable[[str], Awaitable[Chat]], clock: Clock
 ) -> None:
     grace = await chat("grace")
-    deck = pptx.Presentation(io.BytesIO(deck_of(("Speed", "Trains are fast."), ("Spare", "So is a zebra."))))
-    deck.slides[1].element.set("show", "0")
+    deck = pptx.Presentation(io.BytesIO(deck_of(("Speed", "Trains are fast."))))
+    deck.slides[0].shapes.add_textbox(-2000, 0, 1000, 1000).text = "Spare"
     deck.save(saved := io.BytesIO())
     notes = {
-        "Students also get: hidden slides.": grace.attach("a.pptx", saved.getvalue()),
+        "Students also get: hidden text (“Spare”).": grace.attach("a.pptx", saved.getvalue()),
         "I cannot check it": grace.attach("b.ppt", b"\xd0\xcf\x11\xe0"),
     }
     for note, file in notes.items():
@@ -223,7 +223,7 @@ async def test_a_skipped_slide_and_an_old_format_are_published_with_a_note(
         for at in (None, clock() + timedelta(2)):
             assert note in (await grace.run("upload", file=(file,), notify=False, at=at)).text.plain
     text = str((await grace.lms.get(Material, "M1")).text)
-    assert ("Trains" in text, "zebra" in text) == (True, False)
-    assert "Students also get: hidden slides." in await synced(
+    assert "Trains" in text
+    assert "Students also get: hidden text (“Spare”)." in await synced(
         grace, {"lectures/c.pptx": saved.getvalue() + b"\0"}
     )
