@@ -56,6 +56,7 @@ RENAMES_MAX: Final = 50
 LINK_CODES_MAX: Final = 1_000
 """The sign-in links that one request creates."""
 EMAIL_CHARACTERS_MAX: Final = 254
+CONFIRMATION_CODE_DIGITS: Final = 6
 INTRODUCTION_CHARACTERS_MAX: Final = 200
 JOIN_REQUESTS_MAX: Final = 1_000
 """The requests to join that can wait at once. A class of this size admits nobody without approval."""

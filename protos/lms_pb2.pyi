@@ -444,13 +444,13 @@ class _JoinMatchEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_JoinMatch.V
     DESCRIPTOR: _descriptor.EnumDescriptor
     JOIN_MATCH_UNSPECIFIED: _JoinMatch.ValueType  # 0
     JOIN_MATCH_EXACT: _JoinMatch.ValueType  # 1
-    """It names one student whose account is unused."""
-    JOIN_MATCH_SIMILAR: _JoinMatch.ValueType  # 2
-    """It names one such student by a nickname, an initial or with a typing error."""
+    """It has the name and the student number of a student whose account is unused."""
+    JOIN_MATCH_UNPROVED: _JoinMatch.ValueType  # 3700
+    """It names one such student, but has no student number that proves it."""
     JOIN_MATCH_NEW: _JoinMatch.ValueType  # 3
     """There is no roster, and it names nobody in the class."""
     JOIN_MATCH_CONTESTED: _JoinMatch.ValueType  # 4
-    """Another request names the same student."""
+    """It would be exact, but another request has a number for the same student."""
     JOIN_MATCH_TAKEN: _JoinMatch.ValueType  # 5
     """It names a student whose account is in use, is disabled, or belongs to a past term."""
     JOIN_MATCH_UNCLEAR: _JoinMatch.ValueType  # 6
@@ -463,13 +463,13 @@ class JoinMatch(_JoinMatch, metaclass=_JoinMatchEnumTypeWrapper):
 
 JOIN_MATCH_UNSPECIFIED: JoinMatch.ValueType  # 0
 JOIN_MATCH_EXACT: JoinMatch.ValueType  # 1
-"""It names one student whose account is unused."""
-JOIN_MATCH_SIMILAR: JoinMatch.ValueType  # 2
-"""It names one such student by a nickname, an initial or with a typing error."""
+"""It has the name and the student number of a student whose account is unused."""
+JOIN_MATCH_UNPROVED: JoinMatch.ValueType  # 3700
+"""It names one such student, but has no student number that proves it."""
 JOIN_MATCH_NEW: JoinMatch.ValueType  # 3
 """There is no roster, and it names nobody in the class."""
 JOIN_MATCH_CONTESTED: JoinMatch.ValueType  # 4
-"""Another request names the same student."""
+"""It would be exact, but another request has a number for the same student."""
 JOIN_MATCH_TAKEN: JoinMatch.ValueType  # 5
 """It names a student whose account is in use, is disabled, or belongs to a past term."""
 JOIN_MATCH_UNCLEAR: JoinMatch.ValueType  # 6
@@ -2162,7 +2162,7 @@ class AskToJoinRequest(_message.Message):
     code: _builtins.str
     """The code of the invitation. Upper case, spaces and hyphens do not matter."""
     introduction: _builtins.str
-    """Who the person says they are: their name, student number or e-mail address. Empty: only checks the code."""
+    """Who the person says they are: their name, and their student number if they have one. Empty: only checks the code."""
     token: _builtins.str
     """A secret that the client chooses, of 43 to 64 characters. It allows nothing until the request is approved, and is the token of
     the student's session from then on. Another introduction with the same token replaces the request.
@@ -2194,9 +2194,15 @@ class JoinStatus(_message.Message):
     STATE_FIELD_NUMBER: _builtins.int
     ID_FIELD_NUMBER: _builtins.int
     SESSION_FIELD_NUMBER: _builtins.int
+    CONFIRMATION_CODE_FIELD_NUMBER: _builtins.int
+    HAS_ROSTER_FIELD_NUMBER: _builtins.int
     state: Global___JoinState.ValueType
     id: _builtins.str
     """While it waits: its id, such as J17."""
+    confirmation_code: _builtins.str
+    """While it waits: what staff need for JoinApproval.code. They cannot read it, so they have to get it from the student."""
+    has_roster: _builtins.bool
+    """While it waits: some students of the roster have not signed in, so a name alone is probably not enough."""
     @_builtins.property
     def session(self) -> Global___LoginResponse:
         """The student's session after the approval, without the token."""
@@ -2207,10 +2213,12 @@ class JoinStatus(_message.Message):
         state: Global___JoinState.ValueType = ...,
         id: _builtins.str = ...,
         session: Global___LoginResponse | None = ...,
+        confirmation_code: _builtins.str = ...,
+        has_roster: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["session", b"session"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["id", b"id", "session", b"session", "state", b"state"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["confirmation_code", b"confirmation_code", "has_roster", b"has_roster", "id", b"id", "session", b"session", "state", b"state"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2271,6 +2279,7 @@ class Invitation(_message.Message):
     WAITING_FIELD_NUMBER: _builtins.int
     STUDENTS_FIELD_NUMBER: _builtins.int
     NOT_ARRIVED_FIELD_NUMBER: _builtins.int
+    WITHOUT_NUMBER_FIELD_NUMBER: _builtins.int
     REVOKED_FIELD_NUMBER: _builtins.int
     code: _builtins.str
     off: _builtins.bool
@@ -2280,6 +2289,8 @@ class Invitation(_message.Message):
     students: _builtins.int
     """The size of the class, and how many of its students have never signed in."""
     not_arrived: _builtins.int
+    without_number: _builtins.int
+    """How many unused accounts have no student number that could prove a request."""
     revoked: _builtins.bool
     """A restore or a recovery has ended the code. The next NewInvitation replaces it."""
     @_builtins.property
@@ -2294,11 +2305,12 @@ class Invitation(_message.Message):
         waiting: _builtins.int = ...,
         students: _builtins.int = ...,
         not_arrived: _builtins.int = ...,
+        without_number: _builtins.int = ...,
         revoked: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["expires", b"expires"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["admission", b"admission", "code", b"code", "expires", b"expires", "not_arrived", b"not_arrived", "off", b"off", "revoked", b"revoked", "students", b"students", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["admission", b"admission", "code", b"code", "expires", b"expires", "not_arrived", b"not_arrived", "off", b"off", "revoked", b"revoked", "students", b"students", "waiting", b"waiting", "without_number", b"without_number"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2314,7 +2326,6 @@ class JoinRequest(_message.Message):
     CANDIDATES_FIELD_NUMBER: _builtins.int
     RIVALS_FIELD_NUMBER: _builtins.int
     NAME_FIELD_NUMBER: _builtins.int
-    HAS_LINK_FIELD_NUMBER: _builtins.int
     FROM_PROVIDER_FIELD_NUMBER: _builtins.int
     REVOKED_FIELD_NUMBER: _builtins.int
     introduction: _builtins.str
@@ -2322,10 +2333,6 @@ class JoinRequest(_message.Message):
     match: Global___JoinMatch.ValueType
     name: _builtins.str
     """The display name of a new account. Empty if the introduction has no name."""
-    has_link: _builtins.bool
-    """The one student that it names has an unused account and a valid sign-in link. Only an administrator can approve it, which ends
-    the link. For other staff, the match is JOIN_MATCH_TAKEN.
-    """
     from_provider: _builtins.bool
     """The introduction has the name and the claim from the OpenID provider. The approval connects the account."""
     revoked: _builtins.bool
@@ -2338,7 +2345,7 @@ class JoinRequest(_message.Message):
 
     @_builtins.property
     def rivals(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The ids of the first few other requests that name the same student."""
+        """The ids of the first few other requests that have a number for the same student."""
 
     def __init__(
         self,
@@ -2349,13 +2356,12 @@ class JoinRequest(_message.Message):
         candidates: _abc.Iterable[Global___User] | None = ...,
         rivals: _abc.Iterable[_builtins.str] | None = ...,
         name: _builtins.str = ...,
-        has_link: _builtins.bool = ...,
         from_provider: _builtins.bool = ...,
         revoked: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "candidates", b"candidates", "from_provider", b"from_provider", "has_link", b"has_link", "introduction", b"introduction", "match", b"match", "name", b"name", "revoked", b"revoked", "rivals", b"rivals"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "candidates", b"candidates", "from_provider", b"from_provider", "introduction", b"introduction", "match", b"match", "name", b"name", "revoked", b"revoked", "rivals", b"rivals"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2435,6 +2441,7 @@ class JoinApproval(_message.Message):
     USERNAME_FIELD_NUMBER: _builtins.int
     TAKE_OVER_FIELD_NUMBER: _builtins.int
     BRING_BACK_FIELD_NUMBER: _builtins.int
+    CODE_FIELD_NUMBER: _builtins.int
     id: _builtins.str
     username: _builtins.str
     """A student of the class. Empty: a new account."""
@@ -2442,6 +2449,8 @@ class JoinApproval(_message.Message):
     """Approves the request even if the account is in use: its password, sessions and sign-in link end. Only for administrators."""
     bring_back: _builtins.bool
     """With `take_over`: also for a student who is disabled or of a past term. They are enabled and in the class again."""
+    code: _builtins.str
+    """The request's JoinStatus.confirmation_code. An existing account needs it, unless it is unused and the request has its student number."""
     def __init__(
         self,
         *,
@@ -2449,10 +2458,11 @@ class JoinApproval(_message.Message):
         username: _builtins.str = ...,
         take_over: _builtins.bool = ...,
         bring_back: _builtins.bool = ...,
+        code: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["bring_back", b"bring_back", "id", b"id", "take_over", b"take_over", "username", b"username"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["bring_back", b"bring_back", "code", b"code", "id", b"id", "take_over", b"take_over", "username", b"username"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -14338,6 +14348,7 @@ class NewRoster(_message.Message):
     ROWS_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     RENAMES_FIELD_NUMBER: _builtins.int
+    DROPPED_FIELD_NUMBER: _builtins.int
     dry_run: _builtins.bool
     """Checks the import without changing anything."""
     @_builtins.property
@@ -14346,16 +14357,23 @@ class NewRoster(_message.Message):
     def renames(self) -> _containers.RepeatedCompositeFieldContainer[Global___NewName]:
         """At most 50 users who are renamed first, as part of the import."""
 
+    @_builtins.property
+    def dropped(self) -> _containers.RepeatedCompositeFieldContainer[Global___RosterRow]:
+        """People who have left the class. The students among them who have an account are disabled, unless they are also in `rows`. They count
+        as changed, and the response has the first 20 as `items`. An undo enables them again, and leaves the rest of the import.
+        """
+
     def __init__(
         self,
         *,
         rows: _abc.Iterable[Global___RosterRow] | None = ...,
         dry_run: _builtins.bool = ...,
         renames: _abc.Iterable[Global___NewName] | None = ...,
+        dropped: _abc.Iterable[Global___RosterRow] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dry_run", b"dry_run", "renames", b"renames", "rows", b"rows"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped", b"dropped", "dry_run", b"dry_run", "renames", b"renames", "rows", b"rows"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

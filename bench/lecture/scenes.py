@@ -78,7 +78,7 @@ async def invitation(hall: Hall) -> Result:
 
     def script(student: Student) -> list[Step]:
         say, number = student.app.say, student.number
-        typed = hall.random.choice([student.name, student.name.lower(), f"{student.name} {number}"])
+        typed = hall.random.choice([student.name, student.name.lower()]) + f" {number}"
         link = partial(say, f"/start join-{code}")
         return [
             Step("open the invitation", hall.arrival(60, 2, 4), link, "full name", hall.patience()),

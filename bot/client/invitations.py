@@ -61,10 +61,12 @@ class InvitationCalls(Calls):
         *,
         take_over: bool = False,
         bring_back: bool = False,
+        code: str = "",
     ) -> Receipt[Decisions]:
-        """`approvals`: pairs of a request's id and a user name, which is empty for a new account."""
+        """`approvals`: pairs of a request's id and a user name, which is empty for a new account. `code`
+        is the confirmation code of a single request."""
         messages = [
-            lms_pb2.JoinApproval(id=id_, username=name, take_over=take_over, bring_back=bring_back)
+            lms_pb2.JoinApproval(id=id_, username=name, take_over=take_over, bring_back=bring_back, code=code)
             for id_, name in approvals
         ]
         return await self._decide(request_id, lms_pb2.NewJoinDecisions(approvals=messages))

@@ -88,6 +88,8 @@ class ImportCounts:
     added: int
     changed: int
     unchanged: int
+    dropped: tuple[str, ...] = ()
+    """The usernames of the first students whom a roster has disabled."""
 
 
 def from_message[T](kind: type[T], message: Message, **given: object) -> T:

@@ -101,15 +101,22 @@ class UserCalls(Calls):
             return await self.get_all(User, with_left=True)
 
     async def import_roster(
-        self, request_id: str, rows: Sequence[RosterRow], renames: Iterable[Sequence[str]] = ()
+        self,
+        request_id: str,
+        rows: Sequence[RosterRow],
+        renames: Iterable[Sequence[str]] = (),
+        dropped: Sequence[RosterRow] = (),
     ) -> Receipt[ImportCounts]:
         """Imports all rows or none. `renames`: pairs of an old and a new user name, changed first."""
         new = lms_pb2.NewRoster(
             rows=[to_message(lms_pb2.RosterRow, row) for row in rows],
             renames=[lms_pb2.NewName(username=old, new_username=new) for old, new in renames],
+            dropped=[to_message(lms_pb2.RosterRow, row) for row in dropped],
         )
         response = await self._post(post_request(request_id, new))
-        return receipt(response, from_message(ImportCounts, response))
+        return receipt(
+            response, from_message(ImportCounts, response, dropped=tuple(each.id for each in response.items))
+        )
 
     async def _links(self, request_id: str, new: Message) -> Receipt[tuple[LinkCode, ...]]:
         response = await self._post(post_request(request_id, new))

@@ -428,6 +428,9 @@ class ChatState:
     """When the web chat last showed an item or a list that can be new, by the data of its button."""
     join_token: str = ""
     """The token of a request to join that waits for approval. It then becomes the session's token."""
+    ended_token: str = ""
+    """The token of the session that the nodes have ended, until a sign-in or a sign-out. After the undo of a
+    disabling, it signs in a student who has no password."""
     signed_out: str = ""
     """The `fingerprint` of the last session that was left here. The nodes may not have heard of that."""
     moved_at: float = 0.0

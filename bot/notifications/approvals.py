@@ -107,7 +107,13 @@ class Approvals:
                 session = Session.of(user, token, granted.first_cursor)
                 # An open dialog can only be one to sign in or to join.
                 state = replace(
-                    state, session=session, dialog=None, changes=(), past_term=0, past_term_name=""
+                    state,
+                    session=session,
+                    ended_token="",
+                    dialog=None,
+                    changes=(),
+                    past_term=0,
+                    past_term_name="",
                 )
                 welcome = as_message(approved(user, self._ways))
                 await self._send(chat, replace(welcome, menu=session.roles).for_reader(user.username))

@@ -9,6 +9,7 @@ from urllib.parse import urlsplit
 import segno
 
 from bot.chat import Chat
+from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import _
 from bot.core.messages import Button, OutgoingFile, web_link
 from bot.core.richtext import Text, code, italic, join
@@ -60,6 +61,13 @@ def newcomer_buttons(chat: Chat) -> list[Button]:
     """The ways in which an administrator gives links to everybody who cannot sign in yet."""
     by_mail = [button(_("Invite by e-mail"), "mailinvite", "newcomers")] if chat.ways.mail else []
     return [*by_mail, button(_("Create sign-in links"), "linkcode", "newcomers")]
+
+
+def personal_links_advice(chat: Chat) -> tuple[list[str], list[Button]]:
+    """Returns the lines and the buttons for staff whose students cannot prove who they are by a number."""
+    if chat.roles & ADMINISTRATORS:
+        return [_("Give students without a student number a personal link.")], newcomer_buttons(chat)
+    return [_("Ask an administrator for personal links for the students without a student number.")], []
 
 
 def also_in_browser(chat: Chat) -> list[Text]:

@@ -205,6 +205,8 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     "SELECT 1",
     # Only the documents change: a message has `classmates`.
     "SELECT 1",
+    # The documents change too: a chat has `ended_token`.
+    "ALTER TABLE browser ADD COLUMN ends_at REAL",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 

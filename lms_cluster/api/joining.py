@@ -14,6 +14,7 @@ from lms_cluster.api.limits import Deadline, HourlyUse, LoginLimiter
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.classroom.invitations.invitation import plain_code, valid_invitation
 from lms_cluster.classroom.invitations.join_requests import checked_invitation, is_repeated, join_statuses
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader, new_command
 from protos import lms_pb2 as lms
@@ -49,7 +50,7 @@ class Joining:
             await self._check_code(plain_code(request.code), caller)
         elif not self._reader.read_now(partial(is_repeated, data := _as_command(request))):
             await self._check_code(data.code, caller)
-            self._reader.read_now(partial(checked_invitation, data, self._reader.now_ms()))
+            self._reader.read_now(partial(checked_invitation, data, self._reader.now_ms(), RULES_VERSION))
             self._count_request(caller)
             command.ask_to_join.CopyFrom(data)
             await self._proposer.propose(command, deadline)

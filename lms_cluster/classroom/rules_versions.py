@@ -235,6 +235,9 @@ CALCULATIONS_VERSION: Final = 16
 LATE_HOLD_VERSION: Final = 16
 """Late work is held after a solution, and after a released grade of its student or their team. Staff can
 allow a late attempt although the student has attempts left."""
+OWNERS_VERSION: Final = 16
+"""A request to join gets an existing account only with its student number, or with its confirmation code.
+A roster disables the students whom it marks as dropped."""
 COUNTED_ATTEMPT_VERSION: Final = 16
 """Staff can let an earlier attempt count."""
 IDENTICAL_WORK_VERSION: Final = 16

@@ -6,6 +6,8 @@ LISTED = {
         "Are these past students back ({count})? No student number shows it: {students}. They get the old "
         "account with its work. If one is somebody else, cancel and give them another user name."
     ),
+    "DROPS_STUDENTS": "These students have dropped the course, and are disabled ({count}): {students}.",
+    "KEEPS_REST_OF_IMPORT": "Only the dropped students return. Other changes of the import stay.",
     "DOUBTS_ADDRESSES": (
         "These addresses may be a namesake's, and get no mail until you send /mailinvite NAME ({count}): "
         "{students}."

@@ -84,4 +84,5 @@ VALUES = {
     "team": "one of the teams",
     "team_size": "the size of teams",
     "disabled": "the account",
+    "dropped": "the account",
 }

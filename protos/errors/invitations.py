@@ -11,7 +11,10 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "This invitation has expired or is turned off. Ask your instructor.",
     ),
-    "NAME_NEEDED": (Code.FAILED_PRECONDITION, "Please send your first and last name."),
+    "NAME_NEEDED": (
+        Code.FAILED_PRECONDITION,
+        "Please send your first and last name, and your student number if you have one.",
+    ),
     "TOO_MANY_WRONG_CODES": (Code.RESOURCE_EXHAUSTED, "Too many wrong codes."),
     "TOO_MANY_JOIN_REQUESTS": (Code.RESOURCE_EXHAUSTED, "Too many requests to join."),
     "TOO_MANY_WAITING": (
@@ -28,6 +31,14 @@ ERRORS = {
         Code.PERMISSION_DENIED,
         "{username} has a personal sign-in link. They can use it, or an administrator can approve the "
         "request.",
+    ),
+    "CONFIRMATION_CODE_NEEDED": (
+        Code.FAILED_PRECONDITION,
+        "Nothing proves that {id} is from {username}. Ask them for the confirmation code in their chat.",
+    ),
+    "CONFIRMATION_CODE_WRONG": (
+        Code.FAILED_PRECONDITION,
+        "This is not the confirmation code of {id}. Check it: {id} may be from somebody else.",
     ),
     "APPROVAL_NOT_ALLOWED": (
         Code.PERMISSION_DENIED,

@@ -10,6 +10,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+from lms_cluster.classroom.invitations.proofs import confirmation_code
 from protos import lms_pb2 as lms
 from storage.state.models.mail import OwedMail
 from storage.state.models.people import Session
@@ -198,11 +199,16 @@ class Story:
         root, takes_over = self.root(), self.random.random() < 0.5
         item = self.pick(self.site.items(root, kind=lms.KIND_JOIN_REQUEST))
         account = self.member() if self.random.random() < 0.8 else Account("", is_on_roster=False)
-        approval = {"id": item.id, "username": account.name, "take_over": takes_over}
+        token = self.introductions.get(item.join_request.introduction, b"")
+        approval = {
+            "id": item.id,
+            "username": account.name,
+            "take_over": takes_over,
+            "code": confirmation_code(token),
+        }
         response = self.send(root, decide_join_requests={"approvals": [approval]})
         if not (response and response.added):
             return
-        token = self.introductions[item.join_request.introduction]
         assert token in self.oracle.requests, "a request that had ended was approved"
         is_used = account.is_used or account.has_lost_use
         assert takes_over or not is_used, "an account in use was given away without a decision"

@@ -130,7 +130,7 @@ def test_a_new_request_has_no_revoked_rival_but_its_account_may_be_in_use(site: 
     ask("after")
     *_, old, new = (each.join_request for each in site.items(ROOT, kind=lms.KIND_JOIN_REQUEST))
     assert (old.revoked, new.revoked, list(new.rivals)) == (True, False, [])
-    assert (old.match, new.match) == (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_TAKEN)
+    assert (old.match, new.match) == (lms.JOIN_MATCH_UNPROVED, lms.JOIN_MATCH_TAKEN)
 
 
 def test_settings_notifications_a_closed_invitation_and_the_use_of_an_account_remain(site: Site) -> None:

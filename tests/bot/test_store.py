@@ -153,13 +153,13 @@ def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_ag
     with sqlite3.connect(path) as database:
         database.executescript(
             "DROP TABLE replaced_cluster; DROP TABLE unended_session; DROP TABLE writing; "
-            "PRAGMA user_version=8"
+            "ALTER TABLE browser DROP COLUMN ends_at; PRAGMA user_version=8"
         )
         database.execute("INSERT INTO chat VALUES ('web', '1', 'token', 'ada', 'student', ?)", (state,))
     store = BotStore(path, "web")
     (kept,) = store.load("1").drafts
     assert (kept, kept.words["text"], kept.timing.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
-    assert store.database.execute("PRAGMA user_version").fetchone() == (12,)
+    assert store.database.execute("PRAGMA user_version").fetchone() == (13,)
 
 
 def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_words_after_it(
@@ -168,7 +168,7 @@ def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_word
     path = tmp_path / "bot.db"
     BotStore(path, "web").close()
     with sqlite3.connect(path) as database:
-        database.execute("PRAGMA user_version=11")
+        database.executescript("ALTER TABLE browser DROP COLUMN ends_at; PRAGMA user_version=11")
         for row in ((1, '{"own": false}'), (2, '{"own": true, "reply_to": {"id": 1, "text": "Linus"}}')):
             database.execute("INSERT INTO message VALUES (?, 'web', '1', 'ada', ?)", row)
     history = BotStore(path, "web").history

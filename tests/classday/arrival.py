@@ -23,10 +23,9 @@ def email_of(person: Person) -> str:
 
 
 _INTRODUCTIONS: tuple[Callable[[Person], str], ...] = (
-    lambda person: person.name,
-    lambda person: ", ".join(reversed(person.name.upper().split())),
-    lambda person: number_of(person).lstrip("0"),
-    email_of,
+    lambda person: f"{person.name} {number_of(person)}",
+    lambda person: ", ".join(reversed(person.name.upper().split())) + " " + number_of(person).lstrip("0"),
+    lambda person: f"{person.name} {email_of(person)} {number_of(person)}",
     lambda person: f"hi, I'm {person.name.lower()} (student number {number_of(person)})",
 )
 
@@ -47,17 +46,16 @@ class Arrival:
         course, root, students = self._course, self._course.people["root"], self._course.students
         early, late = (Person(chat, "", Role.ANYONE, self._adapter) for chat in ("impostor-1", "impostor-2"))
         self._link = (await root.do("/invite")).text.plain.splitlines()[1]
-        false_claim = await self._ask(early, students[0].name)
+        false_claim = await self._ask(early, f"{students[0].name} 123456")
         asking = (self._ask(student, say(student)) for student, say in zip(students, cycle(_INTRODUCTIONS)))
         true_claim, *_ = await asyncio.gather(*asking)
         await self._restart_bot()
-        course.expect(
-            await root.do("/approve"), f"also claimed by {false_claim}", f"also claimed by {true_claim}"
-        )
+        course.expect(await root.do("/approve"), f"also claimed by {false_claim}", "not proved")
         course.expect(await root.do("/invite missing"), "1 student has not arrived", email_of(students[0]))
+        await root.do(f"/reject {false_claim}")
         await root.do(f"/approve {true_claim} {students[0].username}")
-        await self._ask(late, number_of(students[1]))
-        course.expect(await root.do("/approve"), "2 requests to join", "whose account is in use")
+        await self._ask(late, f"{students[1].name} {number_of(students[1])}")
+        course.expect(await root.do("/approve"), "1 request to join", "whose account is in use")
         await root.do("/reject all")
         await root.do("/invite off")
         await concurrently(self._expect_in(student) for student in students)

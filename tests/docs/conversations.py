@@ -54,7 +54,7 @@ _UNUSED_BUTTONS = re.compile(r"^  \[.*\n(?!\n\w+> :press)", re.MULTILINE)
 _LATER = re.compile(r"(\d+) (hour|day)s? later")
 # Codes, digests, and the disk and paths of this machine differ in every run.
 _RANDOM = re.compile(
-    r"(?<=/start join-)\w{10}|(?<=/join )\w{10}\b|"
+    r"(?<=instructor asks: )\d{6}|(?<=/start join-)\w{10}|(?<=/join )\w{10}\b|"
     r"(?<=/start )[A-Za-z0-9_-]{16,}|(?<=\d-)[0-9a-f]{16}\b"
     r"|(?<=Free disk: )[\d.,]+ [MG]B|/\S+(?=/backups/)"
 )

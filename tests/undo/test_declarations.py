@@ -12,7 +12,7 @@ from lms_cluster.classroom.reversal import RESTORABLES, REVERSES
 from protos import effects
 
 REVERSIBLE = """
-    add_reviewer
+    add_reviewer import_roster
     announce change_assignment change_schedule correct_attendance count_attempt create_assignment enter_scores
     grade grade_piece grade_team grant_extension grant_extensions grant_late_days hide_grades import_grades
     publish_material publish_week release schedule_announcement schedule_material set_course_details

@@ -12,9 +12,15 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from hashlib import sha256
 
-from bot.adapters.web.limits import SESSION_SECONDS_MAX, UNUSED_SECONDS_MAX, VISITOR_SECONDS_MAX
+from bot.adapters.web.limits import (
+    SESSION_SECONDS_MAX,
+    SHORT_SESSION_SECONDS,
+    UNUSED_SECONDS_MAX,
+    VISITOR_SECONDS_MAX,
+)
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.core.chat_state import ChatState, Dialog, Session, Settings, StoredDraft, with_username
+from bot.core.messages import Role
 from bot.core.turn.repeatable import REPEATABLE_MAX
 from bot.state.store import BotStore
 
@@ -29,7 +35,9 @@ USE_SECONDS = 3600.0
 RENEWAL_SECONDS = 30.0
 """For so long after a sign-in, only the page that signed in can get the new cookie."""
 
-_COLUMNS = "chat, username, issued_for, issued_at, used_at"
+NO_END = 0.0
+
+_COLUMNS = "chat, username, issued_for, issued_at, used_at, ends_at"
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +49,9 @@ class Browser:
     """The digest of the session's token when the cookie was issued."""
     issued_at: float
     used_at: float
+    ends_at: float | None = NO_END
+    """When a short session ends: one of staff, on a device that they have not called their own. None for a
+    session of an earlier release, until `retention.py` has decided."""
 
 
 def digest(secret: str) -> str:
@@ -49,6 +60,10 @@ def digest(secret: str) -> str:
 
 def access_of(state: ChatState) -> str:
     return digest(state.access)
+
+
+def is_staff(session: Session | None) -> bool:
+    return session is not None and session.role is not Role.STUDENT
 
 
 def _with_dialogs(state: ChatState, is_kept: Callable[[Dialog | StoredDraft], bool]) -> ChatState:
@@ -100,8 +115,8 @@ class Browsers:
         cookie, now = secrets.token_urlsafe(COOKIE_BYTES), self._clock()
         browser = Browser(secrets.token_hex(12), "", access_of(ChatState()), now, now)
         self._database.execute(
-            f"INSERT INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?)",  # noqa: S608
-            (ADAPTER, digest(cookie), browser.chat, browser.issued_for, now, now),
+            f"INSERT INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?, ?)",  # noqa: S608
+            (ADAPTER, digest(cookie), browser.chat, browser.issued_for, now, now, NO_END),
         )
         return browser, cookie
 
@@ -116,7 +131,7 @@ class Browsers:
             return self.find(cookie)
         return found[0] if found and not self._has_expired(found[0]) else None
 
-    def renew(self, chat: str) -> str:
+    def renew(self, chat: str, *, is_own: bool = False) -> str:
         """A new cookie if somebody has signed in or out, so that a copy of the earlier one is useless.
         Otherwise empty. The earlier one works until the new one is used, because the response can be lost."""
         browser, state = self.of(chat), self._store.load(chat)
@@ -124,12 +139,32 @@ class Browsers:
             return ""
         cookie = (WITH_RECORD if state.access else "") + secrets.token_urlsafe(COOKIE_BYTES)
         self._update(chat, "next_cookie = ?", digest(cookie))
+        self.set_end(chat, NO_END if is_own else self.end_of(state.session))
         return cookie
+
+    def end_of(self, session: Session | None) -> float:
+        """Returns `ends_at` for a session that begins now."""
+        return self._clock() + SHORT_SESSION_SECONDS if is_staff(session) else NO_END
+
+    def set_end(self, chat: str, ends_at: float | None) -> None:
+        self._update(chat, "ends_at = ?", ends_at)
+
+    def is_short(self, chat: str) -> bool:
+        browser = self.of(chat)
+        return bool(browser and browser.ends_at)
+
+    def has_reached_end(self, chat: str) -> bool:
+        browser = self.of(chat)
+        return bool(browser and browser.ends_at and self._clock() >= browser.ends_at)
+
+    def undecided(self) -> list[str]:
+        """The chats whose `ends_at` is None."""
+        return [each.chat for each in self._select("adapter = ? AND ends_at IS NULL", ADAPTER)]
 
     def adopt(self, chat: str, cookie: str, issued_at: float) -> None:
         """Accepts the cookie that another process has issued for the chat's current session."""
         self._database.execute(
-            f"REPLACE INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?)",  # noqa: S608
+            f"REPLACE INTO browser (adapter, cookie, {_COLUMNS}) VALUES (?, ?, ?, '', ?, ?, ?, NULL)",  # noqa: S608
             (ADAPTER, digest(cookie), chat, access_of(self._store.load(chat)), issued_at, self._clock()),
         )
 
@@ -165,11 +200,11 @@ class Browsers:
         if browser.username or browser.used_at > self._clock() - VISITOR_SECONDS_MAX:
             return False
         state = self._store.load(chat)
-        return not (state.session or state.join_token or state.drafts)
+        return not (state.session or state.join_token or state.ended_token or state.drafts)
 
     def _has_expired(self, browser: Browser) -> bool:
         ends = min(browser.used_at + UNUSED_SECONDS_MAX, browser.issued_at + SESSION_SECONDS_MAX)
-        return self._clock() >= ends
+        return self._clock() >= min(ends, browser.ends_at or ends)
 
     # --- the user's history ---
 
@@ -194,6 +229,8 @@ class Browsers:
                     self._store.history.forget_visitor(chat, first_id)
                     self._store.history.move([""], chat, chat, username)
                     self._take_back(chat, session)
+                if not browser.username:  # also if the response with the new cookie is never sent
+                    self.set_end(chat, self.end_of(session))
                 self._update(chat, "username = ?", username)
             self._timelines.forget_transient(chat)
         self._timelines.reset(chat)

@@ -13,7 +13,7 @@ from dataclasses import asdict, replace
 from aiohttp import web
 
 from bot import arguments
-from bot.adapters.web import forms, limits, provider_routes, static, tasks
+from bot.adapters.web import forms, limits, provider_routes, short_sessions, static, tasks
 from bot.adapters.web.action_data import decoded
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
@@ -29,6 +29,7 @@ from bot.adapters.web.visitors import (
     browser_of,
     check_session_briefly,
     conversation_of,
+    is_mini_app,
     language_of,
     page_cursor,
     renew_cookie,
@@ -93,6 +94,7 @@ class ChatRoutes:
         routes.get("/api/messages", allow_head=False)(self._older)
         routes.post("/api/messages")(self._post)
         routes.post("/api/completions")(self._completions)
+        routes.post("/api/own-device")(self._stay_signed_in)
         routes.post("/api/demo")(self._open_demo_account)
 
     # --- reading ---
@@ -113,6 +115,7 @@ class ChatRoutes:
             await adapter.until_durable(chat)
         else:
             _count(self._new_browsers, address_of(request))
+            await short_sessions.end_closed_session(request)
             request[BROWSER], cookie = adapter.browsers.create()
             chat = request[BROWSER].chat
         await self._zones.note(chat, request.headers.get("Homeroom-Zone", ""))
@@ -132,7 +135,9 @@ class ChatRoutes:
                 "browser": digest(chat)[:16],
                 "storageKey": key if browser and browser.username and token == state.token else "",
                 "sessionKey": session_key(state.token) if browser and browser.username else "",
-                "hasEnded": bool(state.waiting and state.waiting.username and not state.session),
+                "hasEnded": _has_ended(state),
+                "endsWithBrowser": bool(browser and browser.username and browser.ends_at)
+                and not is_mini_app(request),
                 "messages": self._all_shown(chat, messages),
                 "more": more,
                 "limits": {
@@ -409,6 +414,11 @@ class ChatRoutes:
             raise Refusal(410, _("I no longer have a file of this message. Please attach it again."))
         return tuple(filter(None, found))
 
+    async def _stay_signed_in(self, request: web.Request) -> web.Response:
+        chat, body = browser_of(request).chat, await body_of(request)
+        require_owner(body, chat, self._store.load(chat))
+        return await short_sessions.stay_signed_in(request)
+
     async def _open_demo_account(self, request: web.Request) -> web.Response:
         """Types /login and the password, as the user could."""
         adapter, chat = self._adapter, browser_of(request).chat
@@ -486,6 +496,10 @@ def _view_in(body: Json) -> View | None:
         return frozenset(each for each in ids if isinstance(each, str) and REQUEST_ID.fullmatch(each))
 
     return View(moment("sent"), moment("began"), request_ids("before"), request_ids("meanwhile"))
+
+
+def _has_ended(state: ChatState) -> bool:
+    return not state.session and bool(state.ended_token or (state.waiting and state.waiting.username))
 
 
 def _owner(chat: str, state: ChatState) -> str:

@@ -19,6 +19,8 @@ DAY_SECONDS = 24 * 3600.0
 UNUSED_SECONDS_MAX = 30 * DAY_SECONDS
 """A session expires if the page is neither opened nor written in for so long."""
 SESSION_SECONDS_MAX = 180 * DAY_SECONDS
+SHORT_SESSION_SECONDS = 12 * 3600.0
+"""For staff on a device that is not their own. Browsers can restore a cookie that was to end with them."""
 VISITOR_SECONDS_MAX = DAY_SECONDS
 """An unused chat without a session, a draft or a request to join is deleted after this time."""
 FILE_SECONDS_MAX = 7 * DAY_SECONDS

@@ -54,9 +54,11 @@ class Records:
     # --- saving ---
 
     def seal(self, chat: str, cookie: str) -> None:
-        """For a new cookie, which is never known again unless a request has it."""
+        """For a new cookie, or a new end of its session. A cookie is known only while a request has it."""
         state, seal, now = self.store.load(chat), Seal(cookie), self.clock()
-        self._keep(chat, seal.key, seal.close(Content(chat, state.access, issued_at=now)), now)
+        browser = self.browsers.of(chat)
+        content = Content(chat, state.access, issued_at=now, ends_at=browser.ends_at if browser else None)
+        self._keep(chat, seal.key, seal.close(content), now)
 
     def _keep(self, chat: str, key: bytes, sealed: bytes, issued_at: float) -> None:
         state = self.store.load(chat)
@@ -108,7 +110,7 @@ class Records:
         seal = Seal(cookie)
         found = await self._find(seal.key)
         content = seal.open(found.sealed) if found else None
-        if found is None or content is None or not self._is_in_use(found, content.issued_at):
+        if found is None or content is None or not self._is_in_use(found, content.issued_at, content.ends_at):
             return None
         await self.engine.before_sign_in()
         chat = content.chat
@@ -117,6 +119,8 @@ class Records:
                 return browser
             if (stored := self._stored(chat, "issued_at")) and stored[0] > content.issued_at:
                 return None  # it was replaced here, and the nodes do not know that yet
+            if self._has_ended_here(chat, found):
+                return None
             self._install(cookie, found, content)
             self._keep(chat, seal.key, found.sealed, content.issued_at)
             await self._report_move(chat, page_cursor, found.used_at)
@@ -135,6 +139,7 @@ class Records:
             self.browsers.adopt(chat, cookie, content.issued_at)
             # This can bring back the position of a browser that the user has left here long ago.
             self.engine.on_reader(chat, state.session)
+            self.browsers.set_end(chat, content.ends_at)
             if state.session is not None and found.cursor:
                 self.store.save_notified(chat, state.username, Notified(found.cursor, found.ahead))
         self.engine.on_session(chat, state.session)
@@ -205,13 +210,20 @@ class Records:
         """For a chat that has expired here. Raises LmsError."""
         stored = self._stored(chat, "key, issued_at")
         found = await self._find(stored[0]) if stored else None
-        return found is not None and self._is_in_use(found, stored[1])
+        return (
+            found is not None and self._is_in_use(found, stored[1]) and not self._has_ended_here(chat, found)
+        )
+
+    def _has_ended_here(self, chat: str, found: FoundChat) -> bool:
+        """A record is sealed anew if the user has called the device their own in another process."""
+        return self.browsers.has_reached_end(chat) and self._stored(chat, "sealed") == (found.sealed,)
 
     async def _find(self, key: bytes) -> FoundChat | None:
         return next((each for each in await self.client.chats_with(key) if not each.has_ended), None)
 
-    def _is_in_use(self, found: FoundChat, issued_at: float) -> bool:
-        return self.clock() < min(found.used_at + UNUSED_SECONDS_MAX, issued_at + SESSION_SECONDS_MAX)
+    def _is_in_use(self, found: FoundChat, issued_at: float, ends_at: float | None = None) -> bool:
+        ends = min(found.used_at + UNUSED_SECONDS_MAX, issued_at + SESSION_SECONDS_MAX)
+        return self.clock() < min(ends, ends_at or ends)
 
 
 def _written(notified: Notified) -> str:

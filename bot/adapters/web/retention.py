@@ -8,6 +8,7 @@ from typing import NoReturn
 
 from bot.adapters.web import limits
 from bot.adapters.web.adapter import WebAdapter
+from bot.adapters.web.browsers import NO_END, is_staff
 from bot.client import LmsError
 from bot.core.errors import ignoring
 from protos.shared.logs import Logger
@@ -56,18 +57,32 @@ async def sweep(adapter: WebAdapter) -> None:
     old |= store.files.kept_before(now - limits.LARGE_FILE_SECONDS_MAX, limits.LARGE_FILE_BYTES_MIN)
     for key in old - store.files_in_use(store.chats()) if old else ():
         store.files.remove(key)
-    for chat in adapter.browsers.abandoned():
-        try:
-            await _close(adapter, chat)
-        except LmsError as error:
-            log.warning("expired sessions are not ended yet", why=str(error))
-            break
-        await asyncio.sleep(0)
+    try:
+        for chat in adapter.browsers.undecided():
+            await _decide_end(adapter, chat)
+        for chat in adapter.browsers.abandoned():
+            await close(adapter, chat)
+            await asyncio.sleep(0)
+    except LmsError as error:
+        log.warning("expired sessions are not ended yet", why=str(error))
     store.files.remove_forgotten()
     await asyncio.to_thread(store.converted.sweep)
 
 
-async def _close(adapter: WebAdapter, chat: str) -> None:
+async def _decide_end(adapter: WebAdapter, chat: str) -> None:
+    """For a session of an earlier release. Staff stay signed in if they have turned on notifications in this
+    browser, or could not sign in again. Raises LmsError."""
+    session, stays = adapter.store.load(chat).session, False
+    if session is not None and is_staff(session):
+        with ignoring("UNAUTHENTICATED"):
+            lms = adapter.client.as_user(session.token)
+            user, push = await lms.account(), await lms.push_state()
+            stays = bool(push.endpoint) or (user.without_password and not user.connected)
+    if (browser := adapter.browsers.of(chat)) and browser.ends_at is None:
+        adapter.browsers.set_end(chat, NO_END if stays else adapter.browsers.end_of(session))
+
+
+async def close(adapter: WebAdapter, chat: str) -> None:
     """Ends the chat's session on the nodes, unless another process serves it, and deletes the chat. Raises
     LmsError."""
     async with adapter.engine.turn(chat):

@@ -59,15 +59,23 @@ def chat_cookie_name(request: web.Request) -> str:
     return cookie_name(request.app[ADAPTER].settings) + ("-telegram" if is_mini_app(request) else "")
 
 
+def marker_name(request: web.Request) -> str:
+    """This cookie outlives the browser, and names the chat of a short session. It can only end that."""
+    return f"{chat_cookie_name(request)}-closed"
+
+
 def set_cookie(
     request: web.Request, response: web.StreamResponse, cookie: str, *, in_own_app: bool = False
 ) -> None:
-    """The Mini App's cookie ends with the browser unless it is `in_own_app`: somebody who signs out of
-    Telegram's web client cannot know that it has stayed."""
-    settings, name = request.app[ADAPTER].settings, chat_cookie_name(request)
-    seconds = int(limits.SESSION_SECONDS_MAX)
+    """The cookie of a short session ends with the browser. So does the Mini App's unless it is `in_own_app`:
+    somebody who signs out of Telegram's web client cannot know that it has stayed."""
+    adapter, name, chat = request.app[ADAPTER], chat_cookie_name(request), browser_of(request).chat
+    settings, seconds = adapter.settings, int(limits.SESSION_SECONDS_MAX)
     if not is_mini_app(request):
-        response.set_cookie(name, cookie, max_age=seconds, **cookie_attributes(settings))
+        is_short, attributes = adapter.browsers.is_short(chat), cookie_attributes(settings)
+        response.set_cookie(name, cookie, max_age=None if is_short else seconds, **attributes)
+        if is_short:
+            response.set_cookie(marker_name(request), chat, max_age=int(limits.DAY_SECONDS), **attributes)
         return
     # A frame gets no other cookie.
     response.set_cookie(
@@ -86,7 +94,7 @@ async def renew_cookie(request: web.Request, response: web.Response, *, in_own_a
     """Sets a new cookie if somebody has signed in or out, and saves the chat's record."""
     adapter, chat = request.app[ADAPTER], browser_of(request).chat
     with adapter.store.transaction():
-        if cookie := adapter.browsers.renew(chat):
+        if cookie := adapter.browsers.renew(chat, is_own=in_own_app):
             adapter.records.seal(chat, cookie)
             set_cookie(request, response, cookie, in_own_app=in_own_app)
     await adapter.records.keeper.save_briefly(chat)

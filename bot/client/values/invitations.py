@@ -29,12 +29,13 @@ class Invitation:
     waiting: int = 0
     students: int = 0
     not_arrived: int = 0
+    without_number: int = 0
     revoked: bool = False
 
 
 class JoinMatch(Enum):
     EXACT = "exact"
-    SIMILAR = "similar"
+    UNPROVED = "unproved"
     NEW = "new"
     CONTESTED = "contested"
     TAKEN = "taken"
@@ -51,7 +52,6 @@ class JoinRequest:
     candidates: tuple[User, ...] = ()
     rivals: tuple[str, ...] = ()
     name: str = ""
-    has_link: bool = False
     from_provider: bool = False
     revoked: bool = False
 
@@ -67,6 +67,8 @@ class JoinStatus:
     state: JoinState | None = None
     id: str = ""
     session: Session | None = None
+    confirmation_code: str = ""
+    has_roster: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

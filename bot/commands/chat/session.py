@@ -13,7 +13,7 @@ from bot import arguments
 from bot.arguments.piece_scope import Scope, submission_in
 from bot.arguments.sections import describe_place, listed
 from bot.chat import Chat
-from bot.client import Assignment, FoundChat, LmsError, NewPassword, Session, User
+from bot.client import Assignment, FoundChat, JoinStatus, LmsError, NewPassword, Session, User
 from bot.commands.chat import provider, router
 from bot.commands.chat.join_token import begin_joining, end_joining
 from bot.commands.chat.mail_login import mail_buttons
@@ -197,7 +197,28 @@ async def start(chat: Chat, values: StartArgs) -> Reply:
         return await _sign_in_by_link(chat, values["code"])
     if values.get(PREPARED):  # The code was only in the memory of the bot that asked.
         raise BadValue(_("The link was not used. Please open it again."))
-    return await _welcome(chat)
+    if chat.signed_in and chat.roles != GROUP and await _session_has_ended(chat):
+        chat.note_session_ended()
+    return await _continue_ended_session(chat) or await _welcome(chat)
+
+
+async def _continue_ended_session(chat: Chat) -> Reply | None:
+    """Returns None unless the session has ended because a student without a password was disabled."""
+    if not chat.state.ended_token:
+        return None
+    try:
+        await chat.host.before_sign_in()
+        session = await chat.client.login_by_link(chat.state.ended_token)
+    except LmsError as error:
+        if error.reason != "ACCOUNT_DISABLED":
+            return None
+        return card(
+            _("Your account is disabled"),
+            _("If that is a mistake, ask your instructor to have it undone. Then you can continue here."),
+            *([_("Before you leave a shared computer, sign out.")] if chat.has_history else []),
+            buttons=[button(_("Try again"), "start").primary, button(_("Sign out"), "logout")],
+        )
+    return await signed_in(chat, session)
 
 
 async def _welcome(chat: Chat) -> Reply:
@@ -207,7 +228,7 @@ async def _welcome(chat: Chat) -> Reply:
     if roles == NOT_SIGNED_IN and chat.state.join_token:
         (status,) = await chat.client.join_statuses([chat.state.join_token])
         if status.id:
-            return waiting_card(chat, status.id, welcome)
+            return waiting_card(chat, status, welcome)
     buttons = [*mail_buttons(chat), *first_steps(roles)] if roles == NOT_SIGNED_IN else first_steps(roles)
     if roles == NOT_SIGNED_IN and chat.ways.provider:
         buttons = [*_ways_in(chat), menu_button("help"), *provider.leave_buttons(chat)]
@@ -230,7 +251,8 @@ def _with_sign_in(chat: Chat, reply: Reply) -> Reply:
 
 
 def _other_ways(chat: Chat, values: object) -> list[Button]:
-    return [*provider.sign_in_buttons(chat), *mail_buttons(chat)]
+    as_before = [button(_("I have no password"), "start")] if chat.state.ended_token else []
+    return [*provider.sign_in_buttons(chat), *mail_buttons(chat), *as_before]
 
 
 class LoginArgs(TypedDict):
@@ -325,6 +347,7 @@ async def _sign_in_by_provider(chat: Chat, secret: str, response: str) -> Reply:
                 "Your request has the number {id}. Sign in again when an instructor has approved it.",
                 id=done.status.id,
             ),
+            _confirmation_code(done.status),
             _(
                 "If you have an account here already, sign in as before or with a link, "
                 "and press Connect in /whoami."
@@ -363,14 +386,20 @@ async def signed_in(chat: Chat, session: Session) -> Reply:
         _signed_in_as(user),
         *describe_place(user),
         *([_LEFT_CLASS] if user.left else []),
-        *([_NO_PASSWORD_YET] if _needs_password(chat, user) else []),
+        *([_why_a_password(chat)] if _needs_password(chat, user) else []),
         buttons=[
-            *([menu_button("password")] if _needs_password(chat, user) else []),
+            *([menu_button("password").primary] if _needs_password(chat, user) else []),
             *provider.account_buttons(chat, user),
             *first_steps(chat.roles),
         ],
         menu=chat.roles,
     )
+
+
+def _why_a_password(chat: Chat) -> str:
+    if chat.has_history and chat.role is not Role.STUDENT:
+        return _("You have no password yet. Choose one now, because closing this browser signs you out.")
+    return str(_NO_PASSWORD_YET)
 
 
 async def _continue_last_chat(chat: Chat, session: Session) -> str:
@@ -477,7 +506,10 @@ async def logout(chat: Chat, values: object) -> Reply:
     """Also works while the nodes are down: the chat forgets the token, and the bot ends the session
     later."""
     if not chat.signed_in:
-        return await _withdraw_request(chat)
+        chat.state = replace(chat.state, ended_token="")
+        if chat.state.join_token:
+            return await _withdraw_request(chat)
+        return _with_sign_in(chat, card(_("Signed out."), buttons=[menu_button("login")]))
     ended = _("Your session has ended on all course servers.")
     try:
         await chat.lms.logout()
@@ -607,19 +639,25 @@ def _password_error(error: LmsError) -> LmsError:
 
 
 def waiting_card(
-    chat: Chat, request_id: str, headline: str, *details: str, buttons: Sequence[Button] = ()
+    chat: Chat, status: JoinStatus, headline: str, *details: str, buttons: Sequence[Button] = ()
 ) -> Reply:
     """The reply to somebody whose request to join waits for approval."""
     waits = _(
         "Your request number is {id}. You will be notified here when an instructor approves it.",
-        id=request_id,
+        id=status.id,
     )
+    details = (*details, waits)
+    buttons = [*buttons, *(mail_buttons(chat) if status.has_roster else [])]
     if not chat.has_history:
         # After the approval the button signs out, and only a browser asks first.
-        return card(headline, *details, waits, buttons=buttons)
+        return card(headline, *details, _confirmation_code(status), buttons=buttons)
     shared = _("The approval signs you in here. Before you leave a shared computer, withdraw your request.")
     withdraw = button(_("Withdraw my request"), "logout").dangerous
-    return card(headline, *details, waits, shared, buttons=[*buttons, withdraw])
+    return card(headline, *details, _confirmation_code(status), shared, buttons=[*buttons, withdraw])
+
+
+def _confirmation_code(status: JoinStatus) -> str:
+    return _("Confirmation code, if your instructor asks: {code}", code=status.confirmation_code)
 
 
 def first_steps(roles: frozenset[Role]) -> list[Button]:

@@ -10,11 +10,12 @@ from dataclasses import replace
 from bot import arguments
 from bot.arguments.people import person_name, require_student, student_names, user_label
 from bot.chat import Chat
-from bot.client import Decisions, JoinMatch, JoinRequest, Receipt, User, current_term
+from bot.client import Decisions, JoinMatch, JoinRequest, LmsError, Receipt, User, current_term
 from bot.commands.invitations import router
 from bot.commands.invitations.requests import (
     CLEAR,
     LIST,
+    ONLY_NEW_ACCOUNTS,
     REVOKED,
     approvable_in_bulk,
     as_file,
@@ -28,23 +29,22 @@ from bot.commands.invitations.requests import (
     waiting_requests,
 )
 from bot.core.bad_values import BadValue
-from bot.core.blocks import Listing
 from bot.core.declarations.arg_kinds import PeopleArg, TextArg
-from bot.core.declarations.args import Arg
+from bot.core.declarations.args import Arg, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
-from bot.core.declarations.roles import ADMINISTRATORS, STAFF
+from bot.core.declarations.roles import ADMINISTRATORS, ASSISTANTS, STAFF
+from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply
 from bot.core.richtext import bold, lines
 from bot.replies import PAGE, as_saved, card
 from bot.replies.people_lists import first_rows
+from protos.limits import CONFIRMATION_CODE_DIGITS
 
 LISTED_MAX = 10
 """A card lists at most so many clear requests. With more, it has a file with all of them."""
-SIMILAR_MAX = 25
-"""A card approves at most so many inexact names, because staff have to read each."""
 _ALL = N_("all")
 
 _request_id = arguments.never_text(arguments.item_id("J"))
@@ -61,6 +61,13 @@ def _request_or_list(word: str) -> str:
     return LIST if word.strip().lower() in {LIST, "liste"} else _request_id(word)
 
 
+def _confirmation_code(words: str) -> str:
+    code = "".join(words.split())
+    if not (code.isascii() and code.isdigit() and len(code) == CONFIRMATION_CODE_DIGITS):
+        raise BadValue(_("A confirmation code has {count} digits.", count=CONFIRMATION_CODE_DIGITS))
+    return code
+
+
 def _prepared(
     approvals: Sequence[tuple[str, str]], *, take_over: bool = False, bring_back: bool = False
 ) -> str:
@@ -71,7 +78,46 @@ class ApproveArgs(Prepared):
     page: int | None
     request: str | None
     new: bool | None
+    code: str | None
     student: str | None
+
+
+async def _claim(chat: Chat, values: ApproveArgs) -> tuple[JoinRequest, User] | None:
+    """Returns the request, and the existing account that it is to get. Raises BadValue."""
+    if not values["request"] or values["request"] == LIST or values["new"] or not values["student"]:
+        return None
+    request = await _valid_request(chat, values["request"])
+    with current_term():
+        names = await student_names(chat.lms, [values["student"]])
+        # Students of past terms are in no list of the class.
+        names |= {each.username: each.name for each in request.candidates}
+        student = await chat.lms.get(User, require_student(names, values["student"]))
+    if chat.roles & ASSISTANTS:
+        raise BadValue(str(ONLY_NEW_ACCOUNTS))
+    if not (student.unused or chat.roles & ADMINISTRATORS):
+        raise BadValue(needs_administrator(student))
+    return request, student
+
+
+async def _valid_request(chat: Chat, id_: str) -> JoinRequest:
+    request = await require_request(chat, id_)
+    if request.revoked:
+        raise BadValue(str(REVOKED))
+    return request
+
+
+async def _code_question(chat: Chat, values: ApproveArgs) -> PartQuestion | None:
+    if values["code"] or (claim := await _claim(chat, values)) is None:
+        return None
+    request, student = claim
+    if request.match is JoinMatch.EXACT and request.candidates[0].username == student.username:
+        return None
+    question = _(
+        "What is the confirmation code in the chat of {student}? Take it only from them: in person, or from "
+        "their university address.",
+        student=user_label(student),
+    )
+    return PartQuestion(question, _confirmation_code)
 
 
 async def _approval_card(chat: Chat, values: ApproveArgs) -> Card | NoCard | None:
@@ -80,53 +126,31 @@ async def _approval_card(chat: Chat, values: ApproveArgs) -> Card | NoCard | Non
         return _bulk_card(chat, await waiting_requests(chat))
     if values["request"] == LIST or not (values["student"] or values["new"]):
         return None
-    request = await require_request(chat, values["request"])
-    if request.revoked:
-        raise BadValue(str(REVOKED))
-    if values["new"] or not values["student"]:
-        return NoCard(_prepared([(request.id, "")]))
-    with current_term():
-        names = await student_names(chat.lms, [values["student"]])
-        # Students of past terms are in no list of the class.
-        names |= {each.username: each.name for each in request.candidates}
-        username = require_student(names, values["student"])
-        student = await chat.lms.get(User, username)
+    if (claim := await _claim(chat, values)) is None:
+        return NoCard(_prepared([((await _valid_request(chat, values["request"])).id, "")]))
+    request, student = claim
+    username = student.username
     if student.unused:
         return NoCard(_prepared([(request.id, username)]))
-    if not chat.roles & ADMINISTRATORS:
-        raise BadValue(needs_administrator(student))
     if is_former(student):
         question = card(
             _("Bring back the account of {student} for {id}?", student=user_label(student), id=request.id),
-            _(
-                "The student is in the class again. The account's password and sessions end. The person who "
-                "asked sees all its work and grades, so make sure who that is."
-            ),
+            _("The student is in the class again. The account's password and sessions end."),
         )
         return Card(question, _prepared([(request.id, username)], take_over=True, bring_back=True))
     question = card(
         _("Give the account of {student} to {id}?", student=user_label(student), id=request.id),
-        _(
-            "The account is in use. Whoever has it now is signed out, and its password stops working. The "
-            "person who asked sees all its work and grades, so make sure who that is."
-        ),
+        _("The account is in use. Whoever has it now is signed out, and its password stops working."),
     )
     return Card(question, _prepared([(request.id, username)], take_over=True))
 
 
 def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
-    exact, similar, new = (
-        [each for each in approvable_in_bulk(chat, requests) if each.match is match]
-        for match in (JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW)
-    )
-    chosen = [*exact, *new, *similar[:SIMILAR_MAX]]
+    chosen = approvable_in_bulk(chat, requests)
     if not chosen:
         return None
-    details = first_rows([*map(request_row, [*exact, *new])], LISTED_MAX)
-    to_check = _("These names differ from the roster. Please check:")
-    details.append(Listing([*map(request_row, similar[:SIMILAR_MAX])], to_check))
-    if any(each.has_link for each in chosen):
-        details.append(_("Personal sign-in links of these students stop working."))
+    new = [each for each in chosen if each.match is JoinMatch.NEW]
+    details = first_rows([*map(request_row, chosen)], LISTED_MAX)
     if any(map(str.isdigit, "".join(each.introduction for each in new))):
         details.append(
             _(
@@ -141,9 +165,11 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         ngettext("Let {count} student in?", "Let {count} students in?", len(chosen)),
         *details,
         buttons=[list_button()],
-        files=[as_file(chosen)] if len(exact) + len(new) > LISTED_MAX else [],
+        files=[as_file(chosen)] if len(chosen) > LISTED_MAX else [],
     )
-    approvals = [(each.id, "" if each in new else each.candidates[0].username) for each in chosen]
+    approvals = [
+        (each.id, "" if each.match is JoinMatch.NEW else each.candidates[0].username) for each in chosen
+    ]
     return Card(question, _prepared(approvals))
 
 
@@ -161,6 +187,12 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
         meaning=Meaning(Sort.ITEM, letters="J", unclear_word=LIST),
     ),
     arguments.yes_no_option("new", N_("yes makes a new account for the request.")),
+    Option(
+        "code",
+        N_("The confirmation code that the student's chat shows."),
+        parse=_confirmation_code,
+        parts=_code_question,
+    ),
     PeopleArg(
         "student",
         N_("Which student is it? A user name, or a name."),
@@ -180,9 +212,18 @@ async def approve(chat: Chat, values: ApproveArgs) -> Reply:
     if values.get(PREPARED):
         # A card from release 0.3.0 has only the first two values.
         approvals, take_over, *bring_back = json.loads(values[PREPARED])
-        receipt = await chat.lms.approve(
-            chat.request_id, approvals, take_over=take_over, bring_back=any(bring_back)
-        )
+        try:
+            receipt = await chat.lms.approve(
+                chat.request_id,
+                approvals,
+                take_over=take_over,
+                bring_back=any(bring_back),
+                code=values["code"] or "",
+            )
+        except LmsError as error:
+            if error.reason == "CONFIRMATION_CODE_WRONG":
+                raise BadArgument("code", error.message) from error
+            raise
         count = receipt.item.approved
         return await _decided(
             chat, receipt, ngettext("Approved {count} request", "Approved {count} requests", count)

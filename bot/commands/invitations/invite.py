@@ -22,7 +22,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import code, join
 from bot.replies import as_current_state, button, card
-from bot.replies.links import newcomer_buttons, show_links
+from bot.replies.links import newcomer_buttons, personal_links_advice, show_links
 from bot.replies.people_lists import account_rows, first_rows, users_in_order
 
 NAMES_SHOWN_MAX = 20
@@ -32,7 +32,7 @@ _action = arguments.translated(
     N_("Choose on, off, new or missing. For the last day, type for example /invite until=fri."),
 )
 _ADMISSIONS = {
-    Admission.ROSTER: N_("Students give their name, and you check it against the roster in /approve."),
+    Admission.ROSTER: N_("Students give their name and student number, and you let them in under /approve."),
     Admission.APPROVAL: N_("Students give their name, and you let them in under /approve."),
     Admission.OPEN: N_("Everybody who has the link gets in at once, without approval."),
 }
@@ -113,8 +113,10 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
     arrived = _(
         "{part} of {whole}", part=invitation.students - invitation.not_arrived, whole=invitation.students
     )
+    without_number = 0 if chat.ways.provider else invitation.without_number
     counts = (
         (_("Students who have joined"), arrived if invitation.students else None),
+        (_("Without a student number"), str(without_number) if without_number else None),
         (_("Waiting for approval"), str(invitation.waiting) if invitation.waiting else None),
     )
     buttons = [menu_button("approve").primary] if invitation.waiting else []
@@ -131,6 +133,7 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
         buttons.append(button(_("Let everybody in without approval"), "invite", "approval=no"))
     if may_change:
         buttons.append(button(_("Turn off"), "invite", "off"))
+    advice, link_buttons = personal_links_advice(chat) if without_number else ([], [])
     links = show_links(chat, start_code(invitation.code), "invitation")
     return card(
         _("Invitation to {course}", course=chat.services.course_title),
@@ -139,8 +142,9 @@ def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> R
         *([_("The earlier link no longer works.")] if is_replaced else []),
         _ADMISSIONS[invitation.admission],
         facts((_("Works until"), until), *counts),
+        *advice,
         *links.notes,
-        buttons=buttons,
+        buttons=[*link_buttons, *buttons],
         files=links.qr_codes,
     )
 

@@ -24,6 +24,10 @@ from bot.replies import button, card, in_rows
 from protos.limits import INTRODUCTION_CHARACTERS_MAX
 
 REJECTED = N_("If you are in this class, talk to your instructor, and open the invitation again.")
+_NEEDS_PROOF = N_(
+    "If you are on the class list, your name alone is not enough. Give your student number too, open "
+    "your personal link, or show your instructor the confirmation code."
+)
 _LINK_CHARACTERS_MAX = 200
 
 
@@ -66,7 +70,7 @@ class JoinArgs(TypedDict):
         "who",
         N_("What is your full name? If you have a student number, add it."),
         parse=_introduction,
-        label=N_("Full name"),
+        label=N_("Full name and student number"),
         input=Input(Kind.LINE, autocomplete="name"),
     ),
     submit_label=N_("Join"),
@@ -89,9 +93,10 @@ async def join(chat: Chat, values: JoinArgs) -> Reply:
         return card(_("Your request was not approved"), REJECTED)
     return waiting_card(
         chat,
-        status.id,
+        status,
         _("You have asked to join {course}", course=chat.services.course_title),
         _("You wrote: {introduction}", introduction=who),
+        *([str(_NEEDS_PROOF)] if status.has_roster and not any(map(str.isdigit, who)) else []),
         buttons=[button(_("Correct my name"), "join", code)],
     )
 

@@ -19,10 +19,11 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
+from bot.replies.links import personal_links_advice
 from protos.shared.name_order import by_family_name, name_list
 
 LIST = "list"
-CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.SIMILAR, JoinMatch.NEW})
+CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.NEW})
 """These are approved in bulk."""
 ONLY_NEW_ACCOUNTS = N_(
     "Assistants can only approve new accounts. Ask an instructor to approve students on the roster."
@@ -54,7 +55,7 @@ def request_row(request: JoinRequest) -> Row:
 
 
 def _listed_row(chat: Chat, request: JoinRequest) -> Row:
-    is_clear = request.match in {JoinMatch.EXACT, JoinMatch.NEW} and not request.revoked
+    is_clear = request.match in CLEAR and not request.revoked
     return replace(
         request_row(request),
         when=chat.calendar.day(request.asked_at),
@@ -66,31 +67,24 @@ def _listed_row(chat: Chat, request: JoinRequest) -> Row:
 def _verdict(request: JoinRequest) -> str:
     if request.revoked:
         return str(REVOKED)
-    return _matched_student(request)
-
-
-def _matched_student(request: JoinRequest) -> str:
+    if request.match is JoinMatch.TAKEN:
+        return _with_account(request)
     students = name_list(map(user_label, request.candidates))
-    match request.match:
-        case JoinMatch.EXACT | JoinMatch.SIMILAR:
-            return _with_account(request) if request.has_link else students
-        case JoinMatch.NEW:
-            return _("a new account")
-        case JoinMatch.CONTESTED:
-            return _("{student}, also claimed by {ids}", student=students, ids=", ".join(request.rivals))
-        case JoinMatch.TAKEN:
-            return _with_account(request)
-        case JoinMatch.UNCLEAR:
-            return _("perhaps {students}", students=students)
-        case JoinMatch.UNKNOWN:
-            return _("not on the roster")
+    return {
+        JoinMatch.EXACT: students,
+        JoinMatch.UNPROVED: _("{student}, not proved by a student number", student=students),
+        JoinMatch.NEW: _("a new account"),
+        JoinMatch.CONTESTED: _(
+            "{student}, also claimed by {ids}", student=students, ids=", ".join(request.rivals)
+        ),
+        JoinMatch.UNCLEAR: _("perhaps {students}", students=students),
+        JoinMatch.UNKNOWN: _("not on the roster"),
+    }[request.match]
 
 
 def _with_account(request: JoinRequest) -> str:
     """Names the student, and says why their account is not free."""
     student = request.candidates[0]
-    if request.has_link:
-        return _("{student}, who has a personal sign-in link", student=user_label(student))
     if student.disabled:
         return _("{student}, whose account is disabled", student=user_label(student))
     if student.left:
@@ -130,12 +124,18 @@ def request_list(chat: Chat, requests: Sequence[JoinRequest], page: int | None) 
         return card(_("There are no requests to join."), buttons=[missing_button()])
     ordered = sorted(requests, key=_place_in_list)
     shown = paginate(ordered, page, "approve", LIST)
+    has_unproved = any(each.match is JoinMatch.UNPROVED for each in requests)
+    advice, link_buttons = personal_links_advice(chat) if has_unproved else ([], [])
     return card(
         ngettext("{count} request to join", "{count} requests to join", shown.total),
         Listing([_listed_row(chat, each) for each in shown.items]),
         *shown.place,
         *([str(ONLY_NEW_ACCOUNTS)] if chat.roles & ASSISTANTS else []),
-        buttons=[menu_button("approve").primary] if approvable_in_bulk(chat, requests) else [],
+        *advice,
+        buttons=[
+            *([menu_button("approve").primary] if approvable_in_bulk(chat, requests) else []),
+            *link_buttons,
+        ],
         pager=shown.pager,
     )
 
@@ -148,11 +148,8 @@ def _place_in_list(request: JoinRequest) -> tuple[bool, list[tuple[str, str, str
 def one_request(chat: Chat, request: JoinRequest) -> Reply:
     """The card of a request, with a button for each decision."""
     hints, buttons = [], list[Button]()
-    if request.match in {JoinMatch.CONTESTED, JoinMatch.TAKEN, JoinMatch.UNCLEAR}:
-        hints.append(_("To be sure, ask the student for the number of their request: their chat shows it."))
     if request.match is JoinMatch.TAKEN and not chat.roles & ADMINISTRATORS:
-        use_link = _("They can use their link, or an administrator can approve the request.")
-        hints.append(use_link if request.has_link else needs_administrator(request.candidates[0]))
+        hints.append(needs_administrator(request.candidates[0]))
     elif request.match is not JoinMatch.NEW and not chat.roles & ASSISTANTS:
         for each in request.candidates:
             label = _("This is {student}", student=user_label(each))
@@ -170,11 +167,7 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
     return card(
         f"{_typed(request)} → {_verdict(request)}",
         facts((_("Asked"), chat.calendar.absolute(request.asked_at))),
-        *(
-            [_("They have signed in with a university account. An equal name or user name is no proof.")]
-            if request.from_provider
-            else []
-        ),
+        *([_("They have signed in with a university account.")] if request.from_provider else []),
         *hints,
         buttons=[*buttons, button(_("Reject"), "reject", request.id).dangerous, list_button()],
     )

@@ -15,7 +15,13 @@ from bot.commands.people import router
 from bot.commands.routing import menu_button
 from bot.content.tables.columns import parse_columns, unknown_column
 from bot.content.tables.csv_files import BadSheet, row_problems
-from bot.content.tables.roster_files import Roster, UnknownColumn, find_unknown_column, read_roster
+from bot.content.tables.roster_files import (
+    Roster,
+    UnknownColumn,
+    find_unknown_column,
+    find_unknown_status,
+    read_roster,
+)
 from bot.content.tables.roster_identities import (
     Rename,
     changed_identities,
@@ -27,6 +33,7 @@ from bot.content.tables.roster_identities import (
     with_other_address_or_number,
 )
 from bot.content.tables.roster_names import CHOICES as NAME_CHOICES
+from bot.content.tables.roster_statuses import SEPARATOR, Status, word_of
 from bot.content.tables.student_rows import LOST_ZEROS
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -37,7 +44,7 @@ from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Pre
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import ADMINISTRATORS
 from bot.core.i18n import N_, AnyText, _, ngettext, unless_zero
-from bot.core.messages import FileRef, Reply, Role
+from bot.core.messages import Button, FileRef, Reply, Role
 from bot.core.richtext import Content
 from bot.replies import card, saved_card
 from bot.replies.links import newcomer_buttons
@@ -50,6 +57,11 @@ Renames = Sequence[Sequence[str]]
 """Pairs of an old and a new user name."""
 
 _COLUMNS_EXAMPLE = N_("Type the columns like this: username: Login, name: Person")
+_STATUS_LABELS = {
+    Status.SKIPPED: N_("Skip these rows"),
+    Status.ENROLLED: N_("They are in the class"),
+    Status.DROPPED: N_("They have dropped"),
+}
 
 
 class ImportUsersArgs(Prepared):
@@ -60,7 +72,7 @@ class ImportUsersArgs(Prepared):
 async def _next_column(chat: Chat, values: ImportUsersArgs) -> PartQuestion | None:
     unknown = await _unknown_column(chat, values)
     if unknown is None:
-        return None
+        return await _status_question(chat, values)
     chosen = "".join(f"{meaning}: {name}, " for meaning, name in (values["columns"] or {}).items())
 
     def keep(answer: str) -> str:
@@ -73,10 +85,34 @@ async def _next_column(chat: Chat, values: ImportUsersArgs) -> PartQuestion | No
     return PartQuestion(unknown.question, keep)
 
 
+async def _status_question(chat: Chat, values: ImportUsersArgs) -> PartQuestion | None:
+    if not values["file"]:
+        return None
+    chosen = values["columns"] or {}
+    unknown = await asyncio.to_thread(find_unknown_status, await _content(chat, values), chosen)
+    if unknown is None:
+        return None
+
+    def keep(answer: str) -> str:
+        status = answer.strip().lower()
+        if status not in Status:
+            raise BadValue(_("Choose enrolled, dropped or skipped."))
+        words = SEPARATOR.join(filter(None, (chosen.get(status), word_of(unknown.cell))))
+        return ", ".join(f"{meaning}: {name}" for meaning, name in {**chosen, status: words}.items())
+
+    question = _(
+        "What does the status “{status}” mean? These people have it: {names}",
+        status=phrases.shorten(unknown.cell),
+        names=listed([*map(phrases.shorten, unknown.names)]),
+    )
+    return PartQuestion(question, keep)
+
+
 async def _column_choices(chat: Chat, values: ImportUsersArgs) -> list[Choice]:
     unknown = await _unknown_column(chat, values)
     if unknown is None:
-        return []
+        asks = await _status_question(chat, values)
+        return [Choice(status.value, str(label)) for status, label in _STATUS_LABELS.items()] if asks else []
     candidates = [*unknown.candidates.items()][:CHOICES_MAX]
     return [Choice(name, f"{name} ({cell})" if cell else name) for name, cell in candidates]
 
@@ -102,12 +138,14 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
             "Nothing to import: all {count} users are up to date.",
             counts.unchanged,
         )
+        if not roster.rows:
+            nothing = _("Nothing to import: no user in the file is enabled.")
         raise BadValue("\n".join([nothing, *_left_as_is(roster, users)]))
-    first = roster.rows[0]
+    first = [f"{user_label(row)}, {phrases.role_name(row.role)}" for row in roster.rows[:1]]
     namesakes = second_accounts(roster, await chat.lms.get_all(User), renames) if counts.added else []
     details: list[Content] = [
         facts(
-            (_("First in the file"), f"{user_label(first)}, {phrases.role_name(first.role)}"),
+            (_("First in the file"), "".join(first)),
             (_("New staff"), _new_staff(roster, users, renames)),
         ),
         *_renames_listed(renames, roster),
@@ -131,7 +169,7 @@ async def preview_roster(chat: Chat, values: ImportUsersArgs) -> Card:
 
 
 def _parse_columns(words: str) -> Mapping[str, str]:
-    return parse_columns(words, ("username", *NAME_CHOICES, "section"), _COLUMNS_EXAMPLE)
+    return parse_columns(words, ("username", *NAME_CHOICES, "section", "status", *Status), _COLUMNS_EXAMPLE)
 
 
 @router.command(
@@ -165,13 +203,22 @@ async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
     roster = await _with_roles(chat, await _roster(chat, values), renames)
     roster = await _with_stored_names(chat, roster, renames)
     receipt = await _import(chat, chat.lms, roster, renames)
-    ways_in = [menu_button("invite").primary, *newcomer_buttons(chat)]
+    dropped = receipt.item.dropped
     return saved_card(
         receipt,
         _imported(receipt.item.added, receipt.item.changed),
+        *([_("Dropped, and disabled: {users}", users=listed(dropped))] if dropped else []),
         *_remarks(receipt.item, roster),
-        buttons=[*(ways_in if receipt.item.added else []), menu_button("users")],
+        buttons=[*(_ways_in(chat, roster) if receipt.item.added else []), menu_button("users")],
     )
+
+
+def _ways_in(chat: Chat, roster: Roster) -> list[Button]:
+    """At the invitation, students prove who they are by their number."""
+    invite, (links, *others) = menu_button("invite"), newcomer_buttons(chat)
+    if chat.ways.provider or any(row.sourced_id for row in roster.rows):
+        return [invite.primary, links, *others]
+    return [links.primary, *others, invite]
 
 
 async def _content(chat: Chat, values: ImportUsersArgs) -> bytes:
@@ -214,7 +261,7 @@ async def _with_stored_names(chat: Chat, roster: Roster, renames: Renames) -> Ro
 async def _import(chat: Chat, lms: LmsClient, roster: Roster, renames: Renames) -> Receipt[ImportCounts]:
     """Raises BadSheet for errors in single rows, else LmsError."""
     try:
-        return await lms.import_roster(chat.request_id, roster.rows, renames)
+        return await lms.import_roster(chat.request_id, roster.rows, renames, roster.dropped)
     except LmsError as error:
         problems = row_problems(error, roster.lines, roster.id_column)
         if not problems:
@@ -309,6 +356,6 @@ def _remarks(counts: ImportCounts, roster: Roster) -> list[AnyText]:
     skipped = unless_zero(
         "Skipped {count} row that is not enabled.",
         "Skipped {count} rows that are not enabled.",
-        roster.left_out,
+        roster.left_out - len(counts.dropped),
     )
     return [*unchanged, *skipped, *roster.remarks]

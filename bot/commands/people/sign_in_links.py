@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import TypedDict
+from urllib.parse import urlsplit
 
 from bot import arguments
-from bot.arguments.people import USER, named_users, require_user, unknown_users
+from bot.arguments.people import USER, named_users, require_user, unknown_users, user_label
 from bot.chat import Chat
 from bot.client import LinkCode, LmsError, NewLinkCodes, Receipt, User
 from bot.client.long_work import long_work
 from bot.commands.people import router
+from bot.commands.people.link_slips import Slip, slips_file
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import PeopleArg
@@ -110,7 +113,7 @@ async def make_links(chat: Chat, values: LinkCodeArgs) -> Reply:
             buttons=[button(_("Create a new link"), "linkcode", link.username)],
             files=shown.qr_codes,
         )
-    return _links_card(chat, receipt, users, for_newcomers=who == (NEWCOMERS,))
+    return await _links_card(chat, receipt, users, for_newcomers=who == (NEWCOMERS,))
 
 
 def _ended_links(users: Collection[User]) -> list[str]:
@@ -149,7 +152,7 @@ async def _replace_links(chat: Chat, usernames: Sequence[str]) -> Receipt[tuple[
     return replace(receipt, item=tuple(links))
 
 
-def _links_card(
+async def _links_card(
     chat: Chat, receipt: Receipt[tuple[LinkCode, ...]], users: dict[str, User], *, for_newcomers: bool
 ) -> Reply:
     new = [link for link in receipt.item if link.code]
@@ -170,6 +173,14 @@ def _links_card(
     if any(link.username in users and users[link.username].email_unproved for link in new):
         details.append(_("The file leaves out addresses that are from a backup or may be a namesake's."))
     files = [_file(chat, new, users)] if new else []
+    if slips := _slips(chat, new, users):
+        details.append(
+            _("For those without an e-mail address, print the slips, and hand them out in person.")
+        )
+        note = _(
+            "Only for you. It signs you in once, until {when}.", when=chat.calendar.absolute(new[0].expires)
+        )
+        files.append(await asyncio.to_thread(slips_file, slips, chat.services.course_title, note))
     buttons = []
     if len(receipt.item) == LINK_CODES_MAX:
         details.append(_("This is the maximum at once. Repeat the command for the others."))
@@ -180,6 +191,17 @@ def _links_card(
         buttons=buttons,
         files=files,
     )
+
+
+def _slips(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> list[Slip]:
+    """The console has no address that a phone could open."""
+    needed = [link for link in links if link.username in users and not users[link.username].email]
+    slips = []
+    for link in in_name_order(needed, lambda each: (users[each.username].display_name, each.username)):
+        address = browser_link(chat, link.code) or sign_in_links(chat, link.code)[0]
+        if urlsplit(address).hostname:
+            slips.append(Slip(user_label(users[link.username]), address))
+    return slips
 
 
 def _file(chat: Chat, links: Sequence[LinkCode], users: dict[str, User]) -> OutgoingFile:

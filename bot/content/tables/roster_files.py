@@ -26,7 +26,6 @@ from bot.content.tables.columns import (
 from bot.content.tables.csv_files import BadSheet, ImportedTable, Problem
 from bot.content.tables.grade_export import POINTS_POSSIBLE
 from bot.content.tables.roster_names import (
-    CHOICES,
     NICKNAMES,
     SHORT_FAMILY,
     SHORT_GIVEN,
@@ -34,6 +33,7 @@ from bot.content.tables.roster_names import (
     name_columns,
 )
 from bot.content.tables.roster_sections import count_members, read_sections, section_columns
+from bot.content.tables.roster_statuses import NO, YES, Status, StatusColumns, word_of
 from bot.content.tables.spoilt_cells import may_be_spoilt, please_check, repaired_id, why_lost
 from bot.core import phrases
 from bot.core.bad_values import BadFiles
@@ -58,10 +58,7 @@ _COLUMNS: Mapping[str, Sequence[str]] = {
     "family_prefix": (*PERSON_COLUMNS["family_prefix"], "infix"),
     "family_name": (*PERSON_COLUMNS["family_name"], *SHORT_FAMILY),
     "role": ("role", "role1", "rolle"),
-    "enabled": ("enableduser", "enabled", "availability", "aktiv"),
-    "disabled": ("suspended", "deleted", "gesperrt", "gelöscht", "droppedon"),
-    "waiting": ("waitlistposition", "wartelistenplatz"),
-    "status": ("status", "enrollmentstatus", "registrationstatus", "registrationtype"),
+    "enabled": ("enableduser", "enabled", "availability", "aktiv", "active", "enrolled"),
     "password": ("password", "passwort"),
 }
 """The usual names of the columns, by meaning."""
@@ -76,15 +73,6 @@ _OTHER_ROLES = frozenset(
         *("parent", "guardian", "relative", "aide", "observer", "counselor", "proctor", "guest", "user"),
         *("eltern", "elternteil", "gast"),
     }
-)
-_YES = frozenset(
-    {"", "true", "yes", "1", "y", "wahr", "ja", "vrai", "oui", "verdadero", "sí", "si", "vero", "waar"}
-)
-_NO = frozenset({"false", "no", "0", "n", "falsch", "nein", "faux", "non", "falso", "onwaar", "nee"})
-_ACTIVE = frozenset({"", "active", "enrolled", "registered", "aktiv", "angemeldet"})
-_INACTIVE = frozenset(
-    {"tobedeleted", "inactive", "deleted", "suspended", "dropped", "withdrawn", "waitlist", "waitlisted"}
-    | {"inaktiv", "gelöscht", "gesperrt", "abgemeldet", "warteliste"}
 )
 _FULL_NAME = re.compile(r"[^\W\d_][^\d@]*[ ,][^\d@]*")
 _IS_DATA = re.compile(r"\d+|[^\s@]+@[^\s@]+")
@@ -107,7 +95,7 @@ class Roster:
     with_roles: bool
     """Whether the file has a column for the role."""
     left_out: int
-    """The number of skipped rows, which are not enabled."""
+    """The number of rows that are not enabled, with the dropped ones."""
     remarks: tuple[AnyText, ...]
     id_column: str = ""
     """The name of the column with the student numbers."""
@@ -115,6 +103,7 @@ class Roster:
     """Whether the file has a column for the e-mail address."""
     simple_names: Mapping[str, str] = field(default_factory=dict)
     """By username, the name without a middle name and a comma, where that differs."""
+    dropped: tuple[RosterRow, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -128,6 +117,30 @@ class UnknownColumn:
     @property
     def question(self) -> str:
         return _("Which column has the {meaning}?", meaning=_MEANINGS[self.meaning])
+
+
+@dataclass(frozen=True, slots=True)
+class UnknownStatus:
+    cell: str
+    names: tuple[str, ...]
+    """Of the people who have it."""
+
+
+def find_unknown_status(content: bytes, chosen: Mapping[str, str]) -> UnknownStatus | None:
+    """Returns the next status to ask about. Raises BadFiles, BadSheet."""
+    sheet = _sheet(content)
+    columns = _columns(sheet.columns, chosen)
+    names, statuses = name_columns(sheet, columns, chosen), StatusColumns(sheet.columns, chosen)
+    if _missing(columns, names):
+        return None
+    rows = (row for row in sheet.rows if not _is_header_or_total(row, sheet.columns))
+    unknown = [(cell, row) for row in rows for cell in statuses.unknown_cells(row)]
+    if not unknown:
+        return None
+    first = unknown[0][0]
+    return UnknownStatus(
+        first, tuple(names.name(row) for cell, row in unknown if word_of(cell) == word_of(first))
+    )
 
 
 def find_unknown_column(content: bytes, chosen: Mapping[str, str]) -> UnknownColumn | None:
@@ -169,9 +182,16 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
     stray = [str(row.line) for row in sheet.rows if _is_header_or_total(row, sheet.columns)]
     cells = [(row, _cells(row, columns, names)) for row in sheet.rows if str(row.line) not in stray]
     cells = [(row, each) for row, each in cells if not _is_of_gradebook(row, each)]
-    enabled = [(row.line, each) for row, each in cells if _is_enabled(each)]
+    statuses = StatusColumns(sheet.columns, chosen)
+    with_status = [(row.line, each, _status(row, each, statuses)) for row, each in cells]
+    enabled = [(line, each) for line, each, status in with_status if status is Status.ENROLLED]
+    dropped = [
+        _dropped_row(each)
+        for _, each, status in with_status
+        if status is Status.DROPPED and _role(each) in ("student", None)
+    ]
     people = [(line, each) for line, each in enabled if _role(each) != ""]
-    if not people:
+    if not (people or dropped):
         raise BadFiles(_("Nothing to import: no user in the file is enabled."))
     remarks: list[AnyText] = [sheet.remark] if sheet.remark else []
     if stray:
@@ -187,9 +207,6 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
                 roles=", ".join(map(phrases.shorten, others)),
             )
         )
-    statuses = {phrases.shorten(each.get("status", "")) for _, each in people}
-    if unknown := sorted(status for status in statuses if plain(status) not in _ACTIVE):
-        remarks.append(_("Rows with this status are imported too: {statuses}", statuses=listed(unknown)))
     if any("@" in each["username"] for _, each in people):
         remarks.append(_("User names are the part of the e-mail address before the @."))
     if any(each.get("password") for _, each in cells):
@@ -200,7 +217,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         quoted = ", ".join(f"“{sheet.columns[place]}”" for place in places)
         counts = [f"{phrases.shorten(name)} ({count})" for name, count in sizes]
         remarks.append(_("Sections, from {columns}: {sections}", columns=quoted, sections=listed(counts)))
-    if unused := _unused(sheet.columns, [*columns.values(), *names.places, *places]):
+    if unused := _unused(sheet.columns, [*columns.values(), *names.places, *places, *statuses.places]):
         remarks.append(_("Not used: {columns}.", columns=", ".join(map(phrases.shorten, unused))))
     id_column = phrases.shorten(sheet.columns[columns["sourced_id"]]) if "sourced_id" in columns else ""
     problems, doubtful = _spoilt_cells(sheet, dict(people).keys(), columns, names, places)
@@ -217,6 +234,7 @@ def read_roster(content: bytes, chosen: Mapping[str, str] = MappingProxyType({})
         id_column,
         "email" in columns,
         {row.username: simple[line] for line, row in rows.items() if simple[line] != row.display_name},
+        tuple(dropped),
     )
 
 
@@ -285,7 +303,7 @@ def _unused(names: Sequence[str], places: Sequence[int]) -> list[str]:
 def _columns(names: Sequence[str], chosen: Mapping[str, str]) -> dict[str, int]:
     """The position of each known column."""
     found = find_columns(names, _COLUMNS)
-    found |= {key: names.index(name) for key, name in chosen.items() if name in names and key not in CHOICES}
+    found |= {key: names.index(name) for key, name in chosen.items() if name in names and key == "username"}
     if "email" in found:
         found.setdefault("username", found["email"])
     return found
@@ -346,11 +364,19 @@ def _is_of_gradebook(row: Row, cells: Mapping[str, str]) -> bool:
     return POINTS_POSSIBLE in names or all(cell.endswith("Posting") for cell in row.cells if cell)
 
 
-def _is_enabled(cells: Mapping[str, str]) -> bool:
-    status, enabled, *marks = (
-        plain(cells.get(each, "")) for each in ("status", "enabled", "disabled", "waiting")
+def _status(row: Row, cells: Mapping[str, str], statuses: StatusColumns) -> Status:
+    return Status.DROPPED if plain(cells.get("enabled", "")) in NO else statuses.status(row)
+
+
+def _dropped_row(cells: Mapping[str, str]) -> RosterRow:
+    """Its values only find an account, so an invalid one does not stop the import."""
+    row = _row(0, cells, "", [])
+    return RosterRow(
+        username=row.username if arguments.USERNAME.fullmatch(row.username) else "",
+        display_name=row.display_name[:DISPLAY_NAME_CHARACTERS_MAX],
+        role="student",
+        sourced_id=row.sourced_id[:SOURCED_ID_CHARACTERS_MAX],
     )
-    return status not in _INACTIVE and enabled not in _NO and set(marks) <= _NO | PLACEHOLDERS
 
 
 def _role(cells: Mapping[str, str]) -> str | None:
@@ -422,7 +448,7 @@ def _row(line: int, cells: Mapping[str, str], id_column: str, problems: list[Pro
             else _("the role is missing; write student, assistant, instructor or administrator"),
         )
     enabled = cells.get("enabled", "")
-    if enabled.casefold() not in _YES:
+    if enabled.casefold() not in YES:
         wrong("enabledUser", _("“{value}” is neither true nor false", value=phrases.shorten(enabled)))
     sourced_id = cells.get("sourced_id", "")
     if plain(sourced_id) in PLACEHOLDERS:

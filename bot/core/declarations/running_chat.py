@@ -228,6 +228,7 @@ class RunningChat[Client_co: Client, Registry_co](ABC):
         self.state = replace(
             self.state,
             session=session,
+            ended_token="",
             wrong_passwords=0,
             changes=(),
             left_pieces=(),
@@ -249,6 +250,11 @@ class RunningChat[Client_co: Client, Registry_co](ABC):
         self.state = replace(self.state, session=None, changes=(), practice=Practice()).without_offers()
         self._forget_passwords()
         self._menu = self.roles
+
+    def note_session_ended(self) -> None:
+        """The nodes have ended the session, and the user has not signed out."""
+        self.state = replace(self.state, ended_token=self.state.token or self.state.ended_token)
+        self.sign_out()
 
     def _forget_passwords(self) -> None:
         """The next user of a shared browser could test guesses with "That looks like a password"."""

@@ -30,8 +30,8 @@ def permission_error(command: Command, state: ChatState, incoming: Incoming, now
             return ""
         return _("{command} only works in a private chat with me.", command=f"/{command.name}")
     roles = state.session.roles if state.session else NOT_SIGNED_IN
-    withdraws_request = command.name == "logout" and bool(state.join_token)
-    if not (roles & command.roles or withdraws_request):
+    gives_up_token = command.name == "logout" and bool(state.join_token or state.ended_token)
+    if not (roles & command.roles or gives_up_token):
         if state.join_token and not state.session:
             return _("Once your request is approved, you can use {command}.", command=f"/{command.name}")
         return wrong_role(command, roles) if state.session else sign_in_first(command)

@@ -86,7 +86,7 @@ class Failures:
     async def refuse_unread(self, error: LmsError) -> None:
         """The nodes could not say what a plain message is for. No guess may wait for them, and run later."""
         if error.code == "UNAUTHENTICATED":
-            self._conversation.sign_out()
+            self._conversation.note_session_ended()
             await self._replies.refuse(f"{SESSION_ENDED} " + _("Then send your message again."))
         else:
             why = _NO_QUORUM if error.reason == "NO_QUORUM" else error.message
@@ -168,7 +168,7 @@ class Failures:
                     )
                 await self._advance(dialog, message, secret)
         else:
-            conversation.sign_out()
+            conversation.note_session_ended()
             expires_at = self._now + steps.LIFETIME_SECONDS
             waiting = replace(self._replies.with_send_times(dialog), expires_at=expires_at).out_of_sight()
             conversation.state = replace(conversation.state, waiting=waiting)

@@ -21,6 +21,8 @@ class Content:
     """Of a cookie, in seconds since the epoch."""
     secrets_until: float = 0.0
     """Until this time, the chat's next message may be a password."""
+    ends_at: float | None = None
+    """As `Browser.ends_at` of the web chat."""
 
 
 class Seal:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from lms_cluster.classroom.class_list.dropped import dropped_students
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.mail.addresses import matched_by_name
@@ -26,6 +27,8 @@ def _import_roster_effects(data: lms.NewRoster, context: ApplyContext) -> Iterat
         yield person_effect(
             user, user.sourced_id, user.email, user.left_term, sections.get(user.username, [])
         )
+    if dropped := dropped_students(data):
+        yield Effect("DROPS_STUDENTS", dropped, count=len(dropped), students=dropped[:NAMES_SHOWN_MAX])
     rows = {row.username: row for row in data.rows}
     doubtful = matched_by_name([(user, rows[user.username]) for user in users if user.username in rows])
     past = {user.username for user in users if user.left_term}

@@ -8,6 +8,8 @@ from dataclasses import replace
 from peewee import Expression, Field
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.class_list.dropped import drop_students, dropped_students
+from lms_cluster.classroom.class_list.effects import NAMES_SHOWN_MAX
 from lms_cluster.classroom.class_list.roster import import_roster
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
@@ -18,11 +20,13 @@ from lms_cluster.classroom.people.accounts import (
     existing_user,
     former_owners,
     user_item,
+    user_items,
 )
+from lms_cluster.classroom.people.effects import people_named
 from lms_cluster.classroom.people.identities import keep_former_names
 from lms_cluster.classroom.permissions import ADMINISTRATOR
 from lms_cluster.classroom.reversal import forget_reversals
-from lms_cluster.classroom.rules_versions import STORAGE_KEY_VERSION
+from lms_cluster.classroom.rules_versions import OWNERS_VERSION, STORAGE_KEY_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
@@ -113,13 +117,18 @@ def _rename_account(data: lms.NewName, context: ApplyContext) -> str:
     action="import users",
     label="users are imported",
     correctable=True,
-    new_fields={"NewRoster.renames": 9, "RosterRow.sections": 9, "RosterRow.email": 9},
+    new_fields={
+        "NewRoster.renames": 9,
+        "RosterRow.sections": 9,
+        "RosterRow.email": 9,
+        "NewRoster.dropped": OWNERS_VERSION,
+    },
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
     """Renamed users count as changed."""
     if len(data.renames) > RENAMES_MAX:
         raise invalid_field("renames", "TOO_MANY", max=RENAMES_MAX, sent=len(data.renames))
-    author = context.signed_in
+    author, dropped = context.signed_in, dropped_students(data)
     try:
         details = _rename(data.renames, context)
         response = import_roster(data, context, renamed={each.new_username for each in data.renames})
@@ -128,7 +137,12 @@ def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostRes
         raise
     if data.dry_run:
         context.signed_in = author
-    context.detail = ", ".join([*details, context.detail])
+    drop_students(dropped, context)
+    response.changed += len(dropped)
+    if dropped:
+        response.items.extend(user_items(people_named(dropped[:NAMES_SHOWN_MAX])))
+        details += [f"{username} disabled" for username in dropped]
+    context.detail = ", ".join([*details, *([context.detail] if context.detail or not dropped else [])])
     return response
 
 

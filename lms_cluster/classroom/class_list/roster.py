@@ -84,7 +84,7 @@ def _check_roster(data: lms.NewRoster, known: Mapping[str, User], context: Apply
     invalid rows."""
     fields, names, sections = Fields(), SectionNames(), []
     rows_max = ROSTER_ROWS_MAX if context.version >= ROSTER_LIMIT_VERSION else ROSTER_ROWS_MAX_BEFORE_8
-    if not 1 <= len(data.rows) <= rows_max:
+    if not (data.rows or data.dropped) or len(data.rows) > rows_max:
         fields.wrong("rows", "COUNT_OUT_OF_RANGE", min=1, max=rows_max, sent=len(data.rows))
         fields.done()
     seen: set[str] = set()

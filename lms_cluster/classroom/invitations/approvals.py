@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence, Set
+from collections.abc import Iterator, Sequence, Set
 
 from peewee import Expression
 
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.invitations.invitation import admission_of, invitation_of_requests
+from lms_cluster.classroom.invitations.guesses import Guesses
+from lms_cluster.classroom.invitations.invitation import admission_of, invitation_of_requests, students_with
 from lms_cluster.classroom.invitations.join_requests import JOIN_REQUEST, NewStudents
-from lms_cluster.classroom.invitations.matching import IntroductionMatch, Student, matcher_for
+from lms_cluster.classroom.invitations.matching import IntroductionMatch, matcher_for
+from lms_cluster.classroom.invitations.proofs import confirmation_code, has_number_of
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import is_in_class, user_items
 from lms_cluster.classroom.people.arrivals import is_expected, is_former_student, is_unused
@@ -19,7 +21,7 @@ from lms_cluster.classroom.people.enrolment_changes import before_enrolment_chan
 from lms_cluster.classroom.people.provider_accounts import connect
 from lms_cluster.classroom.people.sign_in_links import has_unused_link, revoke_access
 from lms_cluster.classroom.permissions import ADMINISTRATOR, ASSISTANT, CLUSTER, STAFF
-from lms_cluster.classroom.rules_versions import PROOF_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import OWNERS_VERSION, PROOF_VERSION, RIGHTS_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.errors import invalid_field, lms_error
@@ -30,9 +32,8 @@ from protos.shared.person_names import Similarity
 from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import ProviderAccount, Session, User
-from storage.state.sets import among, grouped, insert_rows, records, tuples, values
+from storage.state.sets import among, insert_rows, records, tuples, values
 
-RIVALS_MAX = 5
 WAITING_MAX_MS = 30 * DAY_MS
 REJECTIONS_KEPT = 2 * JOIN_REQUESTS_MAX
 """A rejected request is deleted once this many newer requests have been made."""
@@ -50,43 +51,46 @@ def find_join_requests(search: Search) -> list[lms.Item]:
     if invitation is None or not rows:
         return []
     has_roster = admission_of(invitation) == lms.ADMISSION_ROSTER
-    find_student = matcher_for(_students(is_in_class()), _students(is_former_student()))
+    find_student = matcher_for(students_with(is_in_class()), students_with(is_former_student()))
+    unused = {each.username: each for each in students_with(is_unused())}
     typed = waiting.select(JoinRequest.number, JoinRequest.introduction).order_by(JoinRequest.number)
-    matches = {number: find_student(introduction) for number, introduction in tuples(typed)}
-    named = among(User.username, {name for row in rows for name in matches[row.number].usernames})
+    # People choose their own name at many providers, so a number in such a request proves nothing.
+    by_code = tuples(typed.where(~JoinRequest.is_revoked, JoinRequest.issuer == ""))
+    guesses = Guesses({number: (text, find_student(text)) for number, text in by_code}, unused)
+    matches = {row.number: find_student(row.introduction) for row in rows}
+    for number, match in matches.items():
+        if owner := guesses.owner(number):
+            matches[number] = match._replace(fit=Similarity.EXACT, usernames=(owner,))
+    named = among(User.username, {name for match in matches.values() for name in match.usernames})
     students = {item.id: item.user for item in user_items(records(User.select().where(named)))}
-    valid = values(typed.select(JoinRequest.number).where(~JoinRequest.is_revoked))
-    rivals, unused = _rivals({each: matches[each] for each in valid}, has_roster), _usernames(is_unused())
-    with_link = unused & _usernames(has_unused_link(search.now_ms))
-    if not search.principal.roles & ADMINISTRATOR:
-        unused -= with_link
     # Nobody can approve a revoked request, so it stays as it was before the restore.
     expected = _usernames(is_expected())
     items = []
     for row in rows:
-        match, others = matches[row.number], rivals.get(row.number, [])
+        match, others = matches[row.number], guesses.rivals(row.number)
+        if guesses.owner(row.number):
+            verdict = lms.JOIN_MATCH_CONTESTED if others else lms.JOIN_MATCH_EXACT
+        else:
+            verdict = _verdict_without_proof(match, expected if row.is_revoked else unused.keys(), has_roster)
         request = lms.JoinRequest(
             introduction=row.introduction,
             asked_at=timestamp(row.asked_ms),
-            match=_verdict(match, bool(others), expected if row.is_revoked else unused, has_roster),
+            match=verdict,
             candidates=[students[username] for username in match.usernames],
             rivals=map(JOIN_REQUEST.id, others),
             name=row.display_name,
             revoked=row.is_revoked,
             from_provider=bool(row.issuer),
-            has_link=_names_one(match, has_roster) and match.usernames[0] in with_link,
         )
-        if row.issuer and _needs_own_decision(request, match, row.issuer):
+        if row.issuer and verdict == lms.JOIN_MATCH_NEW and _may_have_account(match, row.issuer):
             request.match = lms.JOIN_MATCH_UNCLEAR
         items.append(lms.Item(id=JOIN_REQUEST.id(row.number), join_request=request))
     return items
 
 
-def _needs_own_decision(request: lms.JoinRequest, match: IntroductionMatch, issuer: str) -> bool:
-    """For a request from the provider, whose claim has opened no account. Anybody there can ask under a name
-    of their choice. And students who came in another way press its button too: they need no second one."""
-    if request.match != lms.JOIN_MATCH_NEW:
-        return request.match in (lms.JOIN_MATCH_EXACT, lms.JOIN_MATCH_SIMILAR)
+def _may_have_account(match: IntroductionMatch, issuer: str) -> bool:
+    """For a request from the provider. Students who came in another way press its button too, and need no
+    second account."""
     connected = ProviderAccount.select().where(
         ProviderAccount.user.in_(match.usernames), ProviderAccount.issuer == issuer
     )
@@ -99,39 +103,18 @@ def _names_one(match: IntroductionMatch, has_roster: bool) -> bool:
     return len(match.usernames) == 1 and match.fit >= (Similarity.SIMILAR if has_roster else Similarity.EXACT)
 
 
-def _rivals(matches: Mapping[int, IntroductionMatch], has_roster: bool) -> dict[int, list[int]]:
-    """Maps the number of each request to those of the first other requests that name the same student."""
-    by_student = grouped(
-        (match.usernames[0], number) for number, match in matches.items() if _names_one(match, has_roster)
-    )
-    return {
-        number: [other for other in numbers[: RIVALS_MAX + 1] if other != number][:RIVALS_MAX]
-        for numbers in by_student.values()
-        for number in numbers
-    }
-
-
-def _verdict(
-    match: IntroductionMatch, has_rivals: bool, unused: Set[str], has_roster: bool
+def _verdict_without_proof(
+    match: IntroductionMatch, unused: Set[str], has_roster: bool
 ) -> lms.JoinMatch.ValueType:
     if not _names_one(match, has_roster):
         if not has_roster and match.fit < Similarity.EXACT:
             return lms.JOIN_MATCH_NEW
         return lms.JOIN_MATCH_UNCLEAR if match.usernames else lms.JOIN_MATCH_UNKNOWN
-    if match.usernames[0] not in unused:
-        return lms.JOIN_MATCH_TAKEN
-    if has_rivals:
-        return lms.JOIN_MATCH_CONTESTED
-    return lms.JOIN_MATCH_EXACT if match.fit is Similarity.EXACT else lms.JOIN_MATCH_SIMILAR
+    return lms.JOIN_MATCH_UNPROVED if match.usernames[0] in unused else lms.JOIN_MATCH_TAKEN
 
 
 def _usernames(condition: Expression) -> set[str]:
     return set(values(User.select(User.username).where(condition)))
-
-
-def _students(condition: Expression) -> tuple[Student, ...]:
-    rows = User.select(User.username, User.display_name, User.sourced_id, User.email).where(condition)
-    return tuple(map(Student._make, tuples(rows.order_by(User.username))))
 
 
 @command(
@@ -142,7 +125,7 @@ def _students(condition: Expression) -> tuple[Student, ...]:
     label="requests to join are approved or rejected",
     correctable=True,
     since=9,
-    new_fields={"JoinApproval.bring_back": 10},
+    new_fields={"JoinApproval.bring_back": 10, "JoinApproval.code": OWNERS_VERSION},
 )
 def decide_join_requests(data: lms.NewJoinDecisions, context: ApplyContext) -> lms.PostResponse:
     """Skips what somebody else has decided meanwhile, so that several people can approve at once."""
@@ -187,6 +170,7 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     admitted: list[tuple[JoinRequest, str]] = []
     signed_out: dict[str, int] = {}
     revoked = []
+    claims: list[tuple[JoinRequest, lms.JoinApproval]] = []
     for approval in approvals:
         row, username = waiting.get(JOIN_REQUEST.number(approval.id) or 0), approval.username
         if row is None or row.is_revoked:
@@ -206,9 +190,13 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
             continue
         if approval.take_over or context.version >= RIGHTS_VERSION:
             revoked.append(username)
+        if approval.username:
+            claims.append((row, approval))
         admitted.append((waiting.pop(row.number), username))
     usernames = [username for _, username in admitted]
     _require_right_to_accounts([name for name in usernames if name not in new.names], context)
+    if context.version >= OWNERS_VERSION:
+        _require_proofs(claims)
     revoke_access(revoked, context.version)
     before_enrolment_changes([name for name in usernames if name in former], context)
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
@@ -226,14 +214,27 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
 
 def _require_right_to_accounts(usernames: Sequence[str], context: ApplyContext) -> None:
     """A request may come from a second chat of the person who approves it. So assistants can give nobody an
-    existing account, and instructors none with a personal link. Administrators could make a new link anyway.
-    Raises LmsError ACCOUNT_HAS_LINK, APPROVAL_NOT_ALLOWED."""
+    existing account. Raises LmsError APPROVAL_NOT_ALLOWED, and under earlier rules ACCOUNT_HAS_LINK."""
     if context.version < RIGHTS_VERSION or context.author.roles & ADMINISTRATOR:
         return
-    if reserved := _usernames(among(User.username, usernames) & has_unused_link(context.now_ms)):
+    with_link = among(User.username, usernames) & has_unused_link(context.now_ms)
+    if context.version < OWNERS_VERSION and (reserved := _usernames(with_link)):
         raise lms_error("ACCOUNT_HAS_LINK", username=min(reserved))
     if usernames and context.author.role in ASSISTANT:
         raise lms_error("APPROVAL_NOT_ALLOWED")
+
+
+def _require_proofs(claims: Sequence[tuple[JoinRequest, lms.JoinApproval]]) -> None:
+    """A student number opens only an unused account. Raises LmsError CONFIRMATION_CODE_NEEDED,
+    CONFIRMATION_CODE_WRONG."""
+    unused = {each.username: each for each in students_with(is_unused())}
+    for row, approval in claims:
+        student = unused.pop(approval.username, None)
+        if approval.code:
+            if approval.code != confirmation_code(bytes(row.token_sha256)):
+                raise lms_error("CONFIRMATION_CODE_WRONG", id=approval.id)
+        elif student is None or row.issuer or not has_number_of(row.introduction, student):
+            raise lms_error("CONFIRMATION_CODE_NEEDED", id=approval.id, username=approval.username)
 
 
 def _open_sessions(owners: Sequence[tuple[JoinRequest, str]], now_ms: int) -> None:

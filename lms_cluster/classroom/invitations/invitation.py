@@ -5,11 +5,14 @@ from __future__ import annotations
 import hmac
 import re
 
+from peewee import Expression
+
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.invitations.proofs import Student, secret_number
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
-from lms_cluster.classroom.people.arrivals import has_arrived, is_expected
+from lms_cluster.classroom.people.arrivals import has_arrived, is_expected, is_unused
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.classroom.validation import Fields
@@ -17,6 +20,7 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.models.invitations import Invitation, JoinRequest
 from storage.state.models.people import User
+from storage.state.sets import tuples
 
 ID = "invitation"
 LIFETIME_MS = 14 * DAY_MS
@@ -41,7 +45,7 @@ def set_invitation(data: lms.NewInvitation, context: ApplyContext) -> lms.PostRe
     expires_ms = fields.future("expires", data.expires, context.now_ms) if data.HasField("expires") else None
     fields.one_of("admission", data.admission, lms.Admission.values(), "UNKNOWN_ADMISSION")
     fields.done()
-    if data.admission == lms.ADMISSION_OPEN and _expects_students():
+    if data.admission == lms.ADMISSION_OPEN and expects_students():
         raise lms_error("ROSTER_NEEDS_APPROVAL")
     if data.off and current_invitation() is None:
         raise lms_error("NO_INVITATION")
@@ -99,11 +103,16 @@ def valid_invitation(code: str, now_ms: int) -> Invitation:
 
 def admission_of(row: Invitation) -> lms.Admission.ValueType:
     """A roster also counts if it was imported after the invitation was made."""
-    return lms.ADMISSION_ROSTER if _expects_students() else lms.Admission.ValueType(row.admission)
+    return lms.ADMISSION_ROSTER if expects_students() else lms.Admission.ValueType(row.admission)
 
 
-def _expects_students() -> bool:
+def expects_students() -> bool:
     return bool(User.select().where(is_expected()).exists())
+
+
+def students_with(condition: Expression) -> tuple[Student, ...]:
+    rows = User.select(User.username, User.display_name, User.sourced_id, User.email).where(condition)
+    return tuple(map(Student._make, tuples(rows.order_by(User.username))))
 
 
 def count_waiting() -> int:
@@ -154,5 +163,6 @@ def _item(row: Invitation) -> lms.Item:
         waiting=JoinRequest.select().where(~JoinRequest.rejected).count(),
         students=class_list().count(),
         not_arrived=class_list().where(~has_arrived()).count(),
+        without_number=sum(not secret_number(each) for each in students_with(is_unused())),
     )
     return lms.Item(id=ID, invitation=invitation)

@@ -7,7 +7,14 @@ from collections.abc import Sequence
 
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.ids import IdKind
-from lms_cluster.classroom.invitations.invitation import ID, admission_of, count_waiting, valid_invitation
+from lms_cluster.classroom.invitations.invitation import (
+    ID,
+    admission_of,
+    count_waiting,
+    expects_students,
+    valid_invitation,
+)
+from lms_cluster.classroom.invitations.proofs import confirmation_code
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import (
     RESERVED_USERNAMES,
@@ -20,7 +27,7 @@ from lms_cluster.classroom.people.arrivals import is_former_student
 from lms_cluster.classroom.people.enrolment_changes import note_new_students
 from lms_cluster.classroom.permissions import CLUSTER, STAFF
 from lms_cluster.classroom.queries import latest_cursor
-from lms_cluster.classroom.rules_versions import RIGHTS_VERSION, SELF_NAMED_VERSION
+from lms_cluster.classroom.rules_versions import OWNERS_VERSION, RIGHTS_VERSION, SELF_NAMED_VERSION
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -40,7 +47,7 @@ def ask_to_join(data: AskToJoin, context: ApplyContext) -> lms.PostResponse:
     """A changed request gets a new number, so that nobody approves a text that they have not seen."""
     if is_repeated(data):
         return context.accepted()
-    invitation = checked_invitation(data, context.now_ms)
+    invitation = checked_invitation(data, context.now_ms, context.version)
     JoinRequest.delete().where(JoinRequest.token_sha256 == data.token_sha256).execute()
     if _needs_approval(data, invitation, context):
         add_request(data, invitation, context, ProviderIdentity())
@@ -93,13 +100,15 @@ def is_repeated(data: AskToJoin) -> bool:
     )
 
 
-def checked_invitation(data: AskToJoin, now_ms: int) -> Invitation:
+def checked_invitation(data: AskToJoin, now_ms: int, version: int) -> Invitation:
     """The invitation, if it accepts this request. Raises LmsError."""
     invitation = valid_invitation(data.code, now_ms)
     fields = Fields()
     fields.line("introduction", data.introduction, INTRODUCTION_CHARACTERS_MAX)
     fields.done()
-    if not data.display_name and admission_of(invitation) != lms.ADMISSION_ROSTER:
+    if not data.display_name and (
+        version >= OWNERS_VERSION or admission_of(invitation) != lms.ADMISSION_ROSTER
+    ):
         raise lms_error("NAME_NEEDED")
     if count_waiting() >= JOIN_REQUESTS_MAX:
         raise lms_error("TOO_MANY_WAITING")
@@ -153,11 +162,16 @@ def withdraw_join_request(data: WithdrawJoinRequest, context: ApplyContext) -> l
 
 
 def join_statuses(tokens_sha256: Sequence[bytes]) -> list[lms.JoinStatus]:
-    statuses = {}
+    statuses, has_roster = {}, expects_students()
     for row in JoinRequest.select().where(
         JoinRequest.token_sha256.in_(tokens_sha256), ~JoinRequest.is_revoked
     ):
-        waiting = lms.JoinStatus(state=lms.JOIN_STATE_WAITING, id=JOIN_REQUEST.id(row.number))
+        waiting = lms.JoinStatus(
+            state=lms.JOIN_STATE_WAITING,
+            id=JOIN_REQUEST.id(row.number),
+            confirmation_code=confirmation_code(bytes(row.token_sha256)),
+            has_roster=has_roster,
+        )
         rejected = lms.JoinStatus(state=lms.JOIN_STATE_REJECTED)
         statuses[bytes(row.token_sha256)] = rejected if row.rejected else waiting
     cursor = latest_cursor()

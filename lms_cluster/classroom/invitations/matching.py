@@ -8,8 +8,9 @@ from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
 from lms_cluster.classroom.invitations.introductions import Introduction, read_introduction
+from lms_cluster.classroom.invitations.proofs import Student
 from protos.limits import JOIN_REQUESTS_MAX
-from protos.shared.person_names import Similarity, SimilarNames, name_words
+from protos.shared.person_names import Resemblance, Similarity, SimilarNames, name_words
 from protos.shared.text_caches import text_cache
 
 CANDIDATES_MAX = 4
@@ -20,13 +21,8 @@ class IntroductionMatch(NamedTuple):
     fit: Similarity
     usernames: tuple[str, ...]
     """The students who fit best."""
-
-
-class Student(NamedTuple):
-    username: str
-    name: str
-    sourced_id: str
-    email: str
+    named: tuple[str, ...] = ()
+    """The students whose name it has, whatever its numbers and addresses say."""
 
 
 class ClassIndex:
@@ -40,8 +36,15 @@ class ClassIndex:
 
     def match(self, typed: str) -> IntroductionMatch:
         introduction = self._read(typed)
+        fit, named, _ = resemblance = self._names.resembling(introduction.name)
+        match = self._best_fit(typed, introduction, resemblance)
+        return match._replace(named=tuple(named) if fit >= Similarity.SIMILAR else ())
+
+    def _best_fit(
+        self, typed: str, introduction: Introduction, resemblance: Resemblance
+    ) -> IntroductionMatch:
         words = name_words(introduction.name)
-        fit, named, sharing = self._names.resembling(introduction.name)
+        fit, named, sharing = resemblance
         has_id = bool(introduction.ids or introduction.emails)
         if len(words) == 1 and not has_id and self._by_id.get(_plain_id(introduction.name), set()) & sharing:
             # "ben" is a username, but any Ben could have typed it.

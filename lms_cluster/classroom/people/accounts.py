@@ -23,7 +23,12 @@ from lms_cluster.classroom.people.mini_app_sessions import (
     redeem_launch,
     revoke_launches,
 )
-from lms_cluster.classroom.people.sign_in_links import is_settled_connection, redeem_link
+from lms_cluster.classroom.people.sign_in_links import (
+    is_settled_connection,
+    pausable_sessions,
+    redeem_link,
+    store_as_links,
+)
 from lms_cluster.classroom.permissions import (
     ADMINISTRATOR,
     ASSISTANT,
@@ -40,6 +45,7 @@ from lms_cluster.classroom.rules_versions import (
     ENDED_LINKS_VERSION,
     IDENTITIES_VERSION,
     MINI_APP_VERSION,
+    OWNERS_VERSION,
     PROOF_VERSION,
 )
 from lms_cluster.classroom.section_members import sections_by_user
@@ -306,19 +312,24 @@ def set_disabled(data: lms.NewDisabling, context: ApplyContext) -> lms.PostRespo
         raise lms_error("OWN_ACCOUNT_DISABLED")
     if user.disabled != data.disabled:
         before_enrolment_changes([user.username], context)
-    store_disabled(user, disabled=data.disabled)
+    if user.disabled and not data.disabled and context.version >= OWNERS_VERSION:
+        # Only an undo lets the earlier chats in again: they may have been the reason for the disabling.
+        LinkCode.delete().where(LinkCode.user == user.username).execute()
+    store_disabled_users([user.username], context, disabled=data.disabled)
+    user.disabled = data.disabled
     context.detail = "disabled" if data.disabled else "enabled"
     return context.accepted(user_item(user))
 
 
-def store_disabled(user: User, *, disabled: bool) -> None:
-    user.disabled = disabled
-    user.save()
+def store_disabled_users(usernames: Sequence[str], context: ApplyContext, *, disabled: bool) -> None:
+    User.update(disabled=disabled).where(among(User.username, usernames)).execute()
     if disabled:
-        end_sessions(user.username)
-        revoke_feeds([user.username])
-        unlink_groups(linked_by=[user.username])
-        LinkCode.delete().where(LinkCode.user == user.username).execute()
+        paused = pausable_sessions(usernames) if context.version >= OWNERS_VERSION else []
+        Session.delete().where(among(Session.user, usernames)).execute()
+        revoke_feeds(usernames)
+        unlink_groups(linked_by=usernames)
+        LinkCode.delete().where(among(LinkCode.user, usernames)).execute()
+        store_as_links(paused, context.now_ms)
 
 
 @command(

@@ -9,7 +9,12 @@ from peewee import Expression, ModelSelect, fn
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.people.calendar_feeds import revoke_feeds
-from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, PROOF_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    ENDED_LINKS_VERSION,
+    OWNERS_VERSION,
+    PROOF_VERSION,
+    RIGHTS_VERSION,
+)
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -17,10 +22,12 @@ from protos.command_pb2 import LinkCodeDigest
 from storage.state.events import Audience
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, ProviderAccount, Session, User
-from storage.state.sets import among, delete_rows, insert_rows, values
+from storage.state.sets import among, delete_rows, insert_rows, tuples, values
 
 LINK_DAYS = 7
 LINK_MS = LINK_DAYS * 24 * 3_600 * 1000
+PAUSE_MS = 2 * LINK_MS
+"""Leaves a week to return after the last day on which a disabling can be undone."""
 
 declare_event(
     lms.EVENT_KIND_DEVICE_ADDED,
@@ -111,15 +118,37 @@ def store_links(
     return [lms.LinkCode(username=code.username, expires=timestamp(expires_ms)) for code in codes]
 
 
+def pausable_sessions(usernames: Collection[str]) -> list[tuple[bytes, str]]:
+    """Returns the token digest and the username of each session that is a student's only way to sign in."""
+    sessions = Session.select(Session.token_sha256, Session.user).join(User)
+    only_way = sessions.where(
+        among(Session.user, usernames),
+        Session.parent_sha256 == b"",
+        User.role == lms.ROLE_STUDENT,
+        User.password_hash == "",
+        User.username.not_in(ProviderAccount.select(ProviderAccount.user)),
+    )
+    return list(tuples(only_way.order_by(Session.token_sha256)))
+
+
+def store_as_links(sessions: Sequence[tuple[bytes, str]], now_ms: int) -> None:
+    """The token of each session becomes a sign-in link, which works once its user is no longer disabled."""
+    columns = LinkCode.code_sha256, LinkCode.user, LinkCode.author, LinkCode.expires_ms
+    insert_rows(columns, ((token, user, user, now_ms + PAUSE_MS) for token, user in sessions))
+
+
 def redeem_link(code_sha256: bytes, token_sha256: bytes, context: ApplyContext) -> User:
     """Returns the user and uses up the link. Whoever had the account loses it, unless they made the link. A
-    repeated sign-in, known by its token, succeeds again. Raises LmsError LINK_USED, LINK_EXPIRED."""
+    repeated sign-in, known by its token, succeeds again. Raises LmsError LINK_USED, LINK_EXPIRED,
+    ACCOUNT_DISABLED."""
     link: LinkCode | None = LinkCode.get_or_none(LinkCode.code_sha256 == code_sha256)
     if link is None:
         session: Session | None = Session.get_or_none(Session.token_sha256 == token_sha256)
         if session is None:
             raise lms_error("LINK_USED")
         return session.user
+    if context.version >= OWNERS_VERSION and User.get_by_id(link.user_id).disabled:
+        raise lms_error("ACCOUNT_DISABLED")
     if not with_valid_link(context.now_ms).where(LinkCode.code_sha256 == code_sha256).exists():
         raise lms_error("LINK_EXPIRED")
     LinkCode.delete().where(LinkCode.code_sha256 == code_sha256).execute()

@@ -21,7 +21,7 @@ from protos.shared.person_names.guesses import (
     without_possessive,
 )
 from protos.shared.person_names.in_texts import people_named_in
-from protos.shared.person_names.similar_names import Similarity, SimilarNames
+from protos.shared.person_names.similar_names import Resemblance, Similarity, SimilarNames
 from protos.shared.person_names.typed_names import (
     Match,
     people_called,
@@ -35,6 +35,7 @@ __all__ = [
     "TITLES",
     "FullNames",
     "Match",
+    "Resemblance",
     "SimilarNames",
     "Similarity",
     "closest_person",

@@ -280,7 +280,7 @@ async def test_messages_and_files_are_deleted_after_their_time_unless_a_draft_ne
     with pytest.raises(Refused, match="410"):
         await ada.download(archive)
     assert [path.read_bytes() for path in (room.folder / "files").iterdir()] == [b"My words"]
-    await announce(grace, "Recent")
+    await announce(await room.open("grace"), "Recent")
     await ada.shows("Recent")
     await room.pass_days(13)
     await ada.load()

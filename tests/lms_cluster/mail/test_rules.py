@@ -8,6 +8,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
+from lms_cluster.classroom.invitations.proofs import confirmation_code
 from lms_cluster.classroom.mail.addresses import owner_of_address
 from lms_cluster.classroom.mail.notifications import owner_of_unsubscribe_code
 from lms_cluster.classroom.mail.outbox import HOUR_MS, REFUSED_DAYS, due_mails
@@ -392,7 +393,12 @@ def test_a_requested_link_shares_the_account_only_with_a_confirmed_owner(office:
         case "approval":
             code = course.accepted("grace", set_invitation={}).item.invitation.code
             course.accepted("", ask_to_join={"code": code, **names})
-            approval = {"id": "J1", "username": "ann", "take_over": True}
+            approval = {
+                "id": "J1",
+                "username": "ann",
+                "take_over": True,
+                "code": confirmation_code(session["token_sha256"]),
+            }
             course.accepted("root", decide_join_requests={"approvals": [approval]})
         case "mail":
             course.accepted("root", mail_invitations={"usernames": ["ann"]})

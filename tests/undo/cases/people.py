@@ -69,3 +69,8 @@ def enabling(scene: Scene) -> Write:
     username = _new_student(scene)
     scene.send("root", set_disabled={"username": username, "disabled": True})
     return Write("root", {"set_disabled": {"username": username}})
+
+
+@case("import_roster")
+def dropped_student(scene: Scene) -> Write:
+    return Write("root", {"import_roster": {"dropped": [{"username": _new_student(scene)}]}})

@@ -8,6 +8,7 @@ import { AccountsCard, followDemo, OwnExamples } from "./demo.js";
 import { entrance, followDesk, returnToDesk, showsDesk } from "./desk/entrance.js";
 import { device } from "./device/own.js";
 import { followDevice } from "./device/session.js";
+import { ShortSession } from "./device/short_session.js";
 import { ignoreDoublePresses } from "./double_presses.js";
 import { FailedActions } from "./failed_actions.js";
 import { input, isTouch, keepFocus, typeIntoInput } from "./focus.js";
@@ -64,7 +65,7 @@ function App() {
           ${user && html`<${GroupTabs} />`}
           ${user && html`<${WaysBack} toPlace=${Boolean(place) && !layout} />`}
           <div class="panes ${layout} ${place && address === place ? "in-place" : ""} ${user && isBeside ? "wide" : ""} ${task ? "with-task" : ""}">
-            ${layout && !place && html`<${Overview} places=${html`<${FoldedPlaces} />`}><${OwnExamples} /><//>`}
+            ${layout && !place && html`<${Overview} places=${html`<${FoldedPlaces} />`}><${ShortSession} /><${OwnExamples} /><//>`}
             ${user && place && html`<${LoadedPlace} key="${generation} ${isThreads(place) ? "questions" : withoutSpot(place)}" address=${place} isShown=${Boolean(layout)} />`}
             ${user && html`<${LoadedTask} id=${task} isLikely=${address !== OVERVIEW} />`}
             ${layout === "beside" && html`<${ChatHeader} />`}

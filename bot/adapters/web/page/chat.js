@@ -38,6 +38,7 @@ export const chat = new Store(
     storageKey: "",
     sessionKey: "",
     hasEnded: false,
+    endsWithBrowser: false,
     messages: [],
     more: false,
     cursor: "",

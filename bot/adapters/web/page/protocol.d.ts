@@ -222,6 +222,7 @@ export interface Snapshot {
   storageKey: string;
   sessionKey: string;
   hasEnded: boolean;
+  endsWithBrowser: boolean;
   messages: Message[];
   more: boolean;
   cursor: string;

@@ -71,10 +71,12 @@ export function begin() {
     response = "";
     // Any other link signs its owner in, and somebody else may have sent it.
     if (code.startsWith("join-") || code === founderCode) return sendCode();
-    if (code || greeted === owner || document.hidden) return;
+    // A session can end without a change of the owner.
+    const reader = `${owner} ${user}`;
+    if (code || greeted === reader || document.hidden) return;
     // The greeting would push the demo's examples off a phone's screen.
     if (!user && accounts.some(({ examples }) => examples.length > 0)) return;
-    greeted = owner;
+    greeted = reader;
     const hasWayIn = asks || messages.some((each) => each.buttons.length > 0 || hasSignIn(each));
     if ((user ? messages.length === 0 : !hasWayIn) && outbox.state.items.length === 0) press("start");
   }

@@ -7,7 +7,7 @@ import pytest
 from bot.client import RosterRow
 from bot.content.tables import csv_files
 from bot.content.tables.columns import parse_columns
-from bot.content.tables.roster_files import Roster, find_unknown_column, read_roster
+from bot.content.tables.roster_files import Roster, find_unknown_column, find_unknown_status, read_roster
 from bot.content.tables.workbooks import write_workbook
 from bot.core.bad_values import BadValue
 from tests.lms_cluster.course_files import zipped
@@ -74,7 +74,8 @@ def test_who_is_not_enabled_is_left_out_and_counted() -> None:
     )
     assert [row.username for row in roster.rows] == ["a1"]
     assert roster.left_out == 4
-    nobody = complaints("username,name,enabledUser", "a1,One,no")
+    assert [row.username for row in roster.dropped] == ["a2", "a3", "a4", ""]
+    nobody = complaints("username,name,status", "a1,One,waitlisted")
     assert nobody == ["Nothing to import: no user in the file is enabled."]
 
 
@@ -243,10 +244,36 @@ def test_every_mistake_is_named_by_its_line() -> None:
     ]
 
 
-def test_who_has_dropped_is_left_out_and_an_unknown_status_is_named() -> None:
-    roster = read("username,name,status", "a1,A,Enrolled", "a2,B,Dropped", "a3,C,Wait list", "a4,D,Audit")
-    assert [row.username for row in roster.rows] == ["a1", "a4"]
-    assert "Rows with this status are imported too: Audit" in remarks(roster)
+@pytest.mark.parametrize(
+    ("columns", "enrolled", "dropped"),
+    [
+        ("status", "active|invited", "inactive|deleted"),
+        ("Status", "Active|", "Suspended"),
+        ("suspended", "0|", "1"),
+        ("Registration Status", "**Web Registered**|RE|RW", "Drop/Delete|**Web Drop**|DW|Withdrawn Course"),
+        ("STDNT_ENRL_STATUS", "E", "D|W"),
+        ("Status,Status Note", "Enrolled,", "Dropped,|Enrolled,Withdrawn|Dropped,Anything"),
+        ("Drop Date", "|N/A", "2026-09-03"),
+        ("Anmeldestatus", "zugelassen|AN", "abgemeldet|Storniert|zurückgetreten"),
+    ],
+)
+def test_registrars_mark_dropped_students_in_many_ways(columns: str, enrolled: str, dropped: str) -> None:
+    cells = {"in": enrolled.split("|"), "out": dropped.split("|")}
+    lines = [f"{kind}{n},Al Ito,Ohio,{cell}" for kind in cells for n, cell in enumerate(cells[kind])]
+    content = "\n".join([f"username,name,state,{columns}", *lines]).encode()
+    roster = read_roster(content)
+    assert [row.username for row in roster.rows] == [f"in{n}" for n in range(len(cells["in"]))]
+    assert [row.username for row in roster.dropped] == [f"out{n}" for n in range(len(cells["out"]))]
+    assert find_unknown_status(content, {}) is None
+
+
+def test_an_unknown_status_is_asked_about_and_changes_nobody_until_then() -> None:
+    content = b"username,name,status\na1,A,Enrolled\na2,B,On leave\na3,C,Wait list\na4,D,Audit\na5,E,audit"
+    unknown = find_unknown_status(content, {"dropped": "on leave"})
+    assert unknown and (unknown.cell, unknown.names) == ("Audit", ("D", "E"))
+    assert (len(read_roster(content).rows), read_roster(content).dropped) == (1, ())
+    roster = read_roster(content, {"dropped": "x + onleave", "enrolled": "Audit"})
+    assert [row.username for row in (*roster.rows, *roster.dropped)] == ["a1", "a4", "a5", "a2"]
 
 
 def test_a_registrar_marks_those_who_left_or_wait_in_several_columns() -> None:

@@ -213,7 +213,7 @@ async def test_the_card_counts_and_the_import_keeps_to_it(chat: Chats, client: L
         await client.as_user(root.token).get(User, "dora")
     reply = await root.run("importusers", file=(file,))
     assert reply.saved
-    assert labels(reply) == ["Invite the class", "Create sign-in links", "Users"]
+    assert labels(reply) == ["Create sign-in links", "Invite the class", "Users"]
     assert (await client.as_user(root.token).get(User, "ada")).display_name == "Ada Lovelace"
 
 

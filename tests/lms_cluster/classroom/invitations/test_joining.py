@@ -9,6 +9,7 @@ import pytest
 
 from lms_cluster.classroom.invitations import join_requests
 from lms_cluster.classroom.invitations.introductions import read_introduction
+from lms_cluster.classroom.invitations.proofs import confirmation_code
 from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from lms_cluster.classroom.times import DAY_MS
@@ -28,7 +29,11 @@ def invite(course: Course, author: str = "grace", **settings: Any) -> lms.Invita
 
 def import_roster(course: Course) -> None:
     people = {"cleo": "Cleo Park", "dev": "Dev Rao"}
-    rows = [lms.RosterRow(username=u, display_name=n, role=lms.ROLE_STUDENT) for u, n in people.items()]
+    numbers = {"cleo": "0047110"}
+    rows = [
+        lms.RosterRow(username=u, display_name=n, role=lms.ROLE_STUDENT, sourced_id=numbers.get(u))
+        for u, n in people.items()
+    ]
     course.accepted("root", import_roster=lms.NewRoster(rows=rows))
 
 
@@ -49,6 +54,10 @@ def ask(course: Course, chat: str, typed: str, code: str = "") -> str:
 def approve(course: Course, author: str, id_: str, username: str = "", **more: Any) -> int:
     decisions = lms.NewJoinDecisions(approvals=[lms.JoinApproval(id=id_, username=username, **more)])
     return course.accepted(author, decide_join_requests=decisions).added
+
+
+def code_of(chat: str) -> str:
+    return confirmation_code(token(chat))
 
 
 def verdicts(course: Course) -> dict[str, str]:
@@ -86,25 +95,37 @@ def test_who_waits_or_was_rejected_can_read_and_write_nothing(course: Course, re
 def test_what_a_stranger_gets_does_not_depend_on_the_roster(course: Course) -> None:
     import_roster(course)
     invite(course)
-    for number, typed in enumerate(["Cleo Park", "Cleo Park", "ann", "grace", "Nobody Known", "4711"], 1):
+    for number, typed in enumerate(
+        ["Cleo Park", "Cleo Park", "ann", "grace", "Nobody Known", "Cleo Park 47110"], 1
+    ):
         assert ask(course, f"chat {number}", typed) == ""
-        expected = lms.JoinStatus(state=lms.JOIN_STATE_WAITING, id=f"J{number}")
+        expected = lms.JoinStatus(
+            state=lms.JOIN_STATE_WAITING,
+            id=f"J{number}",
+            confirmation_code=code_of(f"chat {number}"),
+            has_roster=True,
+        )
         assert status(course, f"chat {number}") == expected
 
 
 def test_two_requests_for_one_student_are_shown_and_only_one_gets_the_account(course: Course) -> None:
     invite(course)
-    for chat, typed in {"real": "park cleo", "impostor": "Cleo Park", "dev": "D. Rao", "x": "Eve X"}.items():
+    for chat, typed in {
+        "real": "park cleo 47110",
+        "impostor": "Cleo Park 47110",
+        "dev": "D. Rao",
+        "x": "Eve X",
+    }.items():
         ask(course, chat, typed)
     assert set(verdicts(course).values()) == {"NEW"}
     import_roster(course)
-    assert verdicts(course) == {"J1": "CONTESTED", "J2": "CONTESTED", "J3": "SIMILAR", "J4": "UNKNOWN"}
+    assert verdicts(course) == {"J1": "CONTESTED", "J2": "CONTESTED", "J3": "UNPROVED", "J4": "UNKNOWN"}
     assert course.one("grace", lms.KIND_JOIN_REQUEST, "J2").join_request.rivals == ["J1"]
     both = [lms.JoinApproval(id=id_, username="cleo") for id_ in ("J1", "J2")]
     response = course.accepted("grace", decide_join_requests=lms.NewJoinDecisions(approvals=both))
     assert (response.added, response.unchanged, signed_in(course, "real")) == (1, 1, "cleo")
     assert course.ids("grace", lms.KIND_USER, filter={"not_arrived": True}) == ["dev"]
-    approve(course, "grace", "J3", "dev")
+    approve(course, "grace", "J3", "dev", code=code_of("dev"))
     course.accepted("real", end_session=EndSession())
     assert verdicts(course) == {"J2": "TAKEN", "J4": "UNKNOWN"}
     assert approve(course, "grace", "J2", "cleo") == 0
@@ -121,7 +142,7 @@ def test_only_an_administrator_hands_over_an_account_in_use_and_only_a_students(
     assert approve(course, "root", "J1", "ann") == 0
     assert refusal("grace", "ann") == "TAKE_OVER_NOT_ALLOWED"
     assert refusal("root", "grace") == "INVALID_FIELD"
-    assert approve(course, "root", "J1", "ann", take_over=True) == 1
+    assert approve(course, "root", "J1", "ann", take_over=True, code=code_of("new phone")) == 1
     assert course.get("new phone", lms.KIND_ACCOUNT).items[0].user.without_password
     assert course.refusal("ann", lms.KIND_ACCOUNT).reason == "SESSION_ENDED"
 
@@ -208,7 +229,7 @@ def test_an_administrator_brings_a_former_student_back(
     ]:
         approval = lms.JoinApproval(id="J1", username="ann", take_over=take_over, bring_back=bring_back)
         course.refused(author, decide_join_requests={"approvals": [approval]})
-    assert approve(course, "root", "J1", "ann", take_over=True, bring_back=True) == 1
+    assert approve(course, "root", "J1", "ann", take_over=True, bring_back=True, code=code_of("phone")) == 1
     user = course.get("phone", lms.KIND_ACCOUNT).items[0].user
     assert (user.username, user.disabled, user.left, user.without_password) == ("ann", False, False, True)
     assert course.refusal("ann", lms.KIND_ACCOUNT).reason == "SESSION_ENDED"

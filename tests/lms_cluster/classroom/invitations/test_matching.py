@@ -5,7 +5,8 @@ from __future__ import annotations
 import pytest
 
 from lms_cluster.classroom.invitations.introductions import read_introduction
-from lms_cluster.classroom.invitations.matching import ClassIndex, Student
+from lms_cluster.classroom.invitations.matching import ClassIndex
+from lms_cluster.classroom.invitations.proofs import Student
 from protos.shared.person_names import Similarity
 
 CLASS = ClassIndex(
@@ -61,16 +62,16 @@ def test_people_are_found_as_they_introduce_themselves(
     username: str, fit: Similarity, introductions: str
 ) -> None:
     for typed in introductions.split("|"):
-        assert CLASS.match(typed) == (fit, (username,)), typed
+        assert CLASS.match(typed)[:2] == (fit, (username,)), typed
 
 
 def test_nobody_is_chosen_if_several_students_fit_or_name_and_number_disagree() -> None:
     assert CLASS.match("Ben Lee").usernames == CLASS.match("ben").usernames == ("ben", "ben2")
-    assert CLASS.match("Robert Miller 1001") == (Similarity.PARTIAL, ("ben", "rmiller"))
-    assert CLASS.match("Eve Stranger 1001") == (Similarity.PARTIAL, ("ben",))
+    assert CLASS.match("Robert Miller 1001")[:2] == (Similarity.PARTIAL, ("ben", "rmiller"))
+    assert CLASS.match("Eve Stranger 1001")[:2] == (Similarity.PARTIAL, ("ben",))
     assert CLASS.match("1001 or 1002").fit is Similarity.PARTIAL
     for typed in ("Eve Stranger", "4711", "?", "🙂", "@", "eve@uni.example"):
-        assert CLASS.match(typed) == (Similarity.NONE, ()), typed
+        assert CLASS.match(typed)[:2] == (Similarity.NONE, ()), typed
 
 
 @pytest.mark.parametrize(

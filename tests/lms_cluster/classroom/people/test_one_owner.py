@@ -14,6 +14,7 @@ from storage.state.models.people import Session, User
 from tests.lms_cluster.classroom.invitations.test_joining import (
     approve,
     ask,
+    code_of,
     import_roster,
     invite,
     signed_in,
@@ -42,7 +43,9 @@ def enter(course: Course, chat: str, way: str) -> None:
         assert open_link(course, chat)
     else:
         ask(course, chat, "Cleo Park")
-        assert approve(course, "root", status(course, chat).id, "cleo", take_over=way == "take-over")
+        assert approve(
+            course, "root", status(course, chat).id, "cleo", take_over=way == "take-over", code=code_of(chat)
+        )
 
 
 @pytest.mark.parametrize("ways", list(product(["link", "approval"], ["link", "take-over"])), ids=", ".join)
@@ -58,17 +61,14 @@ def test_whoever_gets_an_account_is_alone_in_it(course: Course, ways: tuple[str,
         course.accepted(chat, set_password={"password_hash": HASH})
 
 
-def test_staff_cannot_approve_anybody_for_an_account_while_its_link_is_valid(course: Course) -> None:
-    course.add("tom", lms.ROLE_ASSISTANT)
+def test_under_earlier_rules_a_valid_link_reserves_its_account(course: Course) -> None:
     import_roster(course)
     invite(course)
-    ask(course, "second chat", "Cleo Park")
+    ask(course, "phone", "Cleo Park 47110")
     make_link(course)
-    assert verdicts(course) == {"J1": "TAKEN"}
-    for author in ("tom", "grace"):
-        decisions = {"approvals": [{"id": "J1", "username": "cleo"}]}
-        assert course.refused(author, decide_join_requests=decisions).reason == "ACCOUNT_HAS_LINK"
-    course.now_ms += DAY_MS
+    decisions = {"approvals": [{"id": "J1", "username": "cleo"}]}
+    assert course.refused("grace", version=15, decide_join_requests=decisions).reason == "ACCOUNT_HAS_LINK"
+    assert verdicts(course) == {"J1": "EXACT"}
     assert approve(course, "grace", "J1", "cleo") == 1
 
 

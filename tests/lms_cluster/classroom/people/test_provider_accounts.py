@@ -15,6 +15,7 @@ from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.limits import RECONNECTION_DAYS
+from tests.lms_cluster.classroom.invitations.test_joining import code_of
 from tests.lms_cluster.course import HASH, Course, at, token
 
 pytestmark = pytest.mark.slow
@@ -112,7 +113,7 @@ def test_only_an_administrator_gives_a_used_account_to_the_request_that_claims_i
     assert request.match in (lms.JOIN_MATCH_TAKEN, lms.JOIN_MATCH_UNCLEAR)
     approval = {"id": "J1", "username": "bob"}
     assert not course.accepted("root", decide_join_requests={"approvals": [approval]}).added
-    decision = {"approvals": [approval | {"take_over": True}]}
+    decision = {"approvals": [approval | {"take_over": True, "code": code_of("one")}]}
     assert course.refused("grace", decide_join_requests=decision).reason == "TAKE_OVER_NOT_ALLOWED"
     course.accepted("root", decide_join_requests=decision)
     assert (sign_in(course, "one"), status(course, "bob")) == ("bob", "")
@@ -187,8 +188,11 @@ def test_a_name_that_a_stranger_has_chosen_is_no_clear_match(course: Course) -> 
     enroll(course, "noor")
     assert sign_in(course, "one", "Noor Lee", username="other") == "J1"
     request = course.one("grace", lms.KIND_JOIN_REQUEST, "J1").join_request
-    assert (request.match, request.candidates[0].username) == (lms.JOIN_MATCH_UNCLEAR, "noor")
-    course.accepted("grace", decide_join_requests={"approvals": [{"id": "J1", "username": "noor"}]})
+    assert (request.match, request.candidates[0].username) == (lms.JOIN_MATCH_UNPROVED, "noor")
+    approval = {"id": "J1", "username": "noor"}
+    refusal = course.refused("grace", decide_join_requests={"approvals": [approval]})
+    assert refusal.reason == "CONFIRMATION_CODE_NEEDED"
+    course.accepted("grace", decide_join_requests={"approvals": [approval | {"code": code_of("one")}]})
     assert sign_in(course, "one") == "noor"
 
 
@@ -337,6 +341,7 @@ def test_an_authentication_from_just_before_the_end_opens_nothing(
     course.accepted("ann", connect_provider={"identity": identity("ann's", **aged(0))})
     if end == "approval":
         approval = {"id": sign_in(course, "one", **aged(5)), "username": "bob", "take_over": True}
+        approval["code"] = code_of("one")
         course.accepted("root", decide_join_requests={"approvals": [approval]})
     else:
         course.accepted("bob", connect_provider={"identity": identity("one", username="bob", **aged(100))})

@@ -25,7 +25,8 @@ export function KeepButton({ id, inReader }) {
   async function toggle() {
     if (isStarting) return;
     if (material) return remove(id);
-    const mayBeShared = !device.state.isOwn && !isTouch();
+    // claimDevice asks staff.
+    const mayBeShared = !device.state.isOwn && !isTouch() && !device.state.endsWithBrowser;
     const question = _(
       "Is this your own computer? It will keep this material and your deadlines until you sign out.",
     );

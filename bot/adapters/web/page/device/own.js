@@ -12,6 +12,8 @@ export const device = new Store({
   /** Also empty while a sign-out waits for the connection. */
   user: "",
   isOwn: false,
+  /** The user is staff, and has not called the device their own. */
+  endsWithBrowser: false,
   /** The browser's offer to install the app. Safari and Firefox make none. */
   offer: /** @type {(Event & {prompt?: () => Promise<unknown>}) | null} */ (null),
 });
@@ -76,7 +78,9 @@ export async function startWorker(withReader) {
  * @param {boolean} [withReader]
  */
 export async function claimDevice(withReader) {
-  const { user } = device.state;
+  const { user, endsWithBrowser } = device.state;
+  if (endsWithBrowser && !confirm(_("Is this your own device? You will stay signed in on it.")))
+    throw new Error(_("This works only on your own device."));
   try {
     const registration = await startWorker(withReader);
     if (user && user === device.state.user) {

@@ -1,7 +1,7 @@
 // Ties what the device keeps to the user who is signed in.
 
-import { importInTurn } from "../api.js";
-import { chat } from "../chat.js";
+import { importInTurn, request } from "../api.js";
+import { chat, refresh } from "../chat.js";
 import { isTouch } from "../focus.js";
 import { isSignOut, outbox } from "../outbox.js";
 import { canKeep, claimDevice, clearDevice, device, isInstalled, startWorker, storedChoice } from "./own.js";
@@ -19,7 +19,16 @@ export function followDevice() {
     device.set({ user });
     settle(user, earlierUser).catch(() => {}); // the page works without a service worker
   }
+  chat.subscribe(() => {
+    const { endsWithBrowser } = chat.state;
+    if (endsWithBrowser !== device.state.endsWithBrowser) device.set({ endsWithBrowser });
+  });
   chat.subscribe(check);
+  device.subscribe(() => {
+    const { isOwn, endsWithBrowser } = device.state;
+    const isOfUser = storedChoice().user === chat.state.user;
+    if (isOwn && isOfUser && endsWithBrowser) staySignedIn().catch(() => {}); // the overview still offers it
+  });
   outbox.subscribe(check);
   device.subscribe(() => device.state.isOwn && import("./keeping.js").catch(() => {}));
   device.subscribe(() => device.state.isOwn && import("./push.js").catch(() => {}));
@@ -27,6 +36,12 @@ export function followDevice() {
   addEventListener("beforeinstallprompt", (offer) => device.set({ offer }));
   clearIfLeftEarly();
   if (Reflect.get(navigator, "standalone")) importInTurn(() => import("./share_sheet.js")).catch(() => {});
+}
+
+/** Tells the server that the device is the user's own. Throws a RequestError. */
+export async function staySignedIn() {
+  await request("api/own-device", { body: { owner: chat.state.owner } });
+  await refresh();
 }
 
 /** The reply to a sign-out can be a question, so the device waits for it, unless the user leaves first. */
@@ -56,7 +71,7 @@ async function settle(user, earlierUser) {
   if (!user || (earlierUser && earlierUser !== user)) await clearDevice();
   if (!user || !canKeep()) return;
   readChoice();
-  const isNewPhone = isTouch() && !storedChoice().user;
+  const isNewPhone = isTouch() && !storedChoice().user && !chat.state.endsWithBrowser;
   if (isNewPhone && isInstalled()) await claimDevice();
   else if (isNewPhone || device.state.isOwn) await startWorker();
 }

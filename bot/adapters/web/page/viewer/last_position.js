@@ -10,7 +10,8 @@ const FILES_MAX = 200;
 
 /** A computer may be shared, so it forgets with the tab unless the user has called it their own. */
 function storage() {
-  return device.state.isOwn || isTouch() ? localStorage : sessionStorage;
+  const { isOwn, endsWithBrowser } = device.state;
+  return isOwn || (isTouch() && !endsWithBrowser) ? localStorage : sessionStorage;
 }
 
 /** @returns {({item: string, file: number} & Position)[]} the latest is the last */
