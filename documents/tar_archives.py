@@ -41,7 +41,8 @@ class Tar:
 
 def read(data: bytes, bytes_max: int) -> Tar:
     """Owners, dates and comments are not read. Raises ArchiveError."""
-    compression = next((each for start, each in _SIGNATURES.items() if data.startswith(start)), "")
+    found = [each for start, each in _SIGNATURES.items() if data.startswith(start)]
+    compression: Compression = found[0] if found else ""
     try:
         if compression:
             with {"gz": gzip, "bz2": bz2, "xz": lzma}[compression].open(BytesIO(data)) as stream:
