@@ -14,6 +14,7 @@ from argon2 import PasswordHasher
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.api.auth import digest
+from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.state_machine import apply_command
 from protos import lms_pb2 as lms
@@ -29,6 +30,7 @@ from protos.command_pb2 import (
     RecordTutorAnswer,
     Section,
 )
+from protos.effects import FAQ_ANSWER, FAQ_QUESTION, digest_of
 from raft import Entry, EntryKind
 from storage.state import classroom as state
 
@@ -96,7 +98,9 @@ def commands(size: Size) -> Iterator[Command]:
         yield _by(name, "question", now_ms, ask=question)
         if place % 2 == 0:
             answer = lms.NewAnswer(query_id=f"Q{place}", text="Part one.", publish=True)
-            yield _by("grace", f"answer-{place}", now_ms, answer=answer)
+            entry = Effect(FAQ_QUESTION, text=question.text), Effect(FAQ_ANSWER, text=answer.text)
+            shown = digest_of(each.digest for each in entry)
+            yield _by("grace", f"answer-{place}", now_ms, answer=answer, effects_digest=shown)
     for name in names[2::10]:
         regrade = lms.NewRegrade(assignment_id="A1", reason="See page 2.")
         yield _by(name, "regrade", now_ms, request_regrade=regrade)

@@ -3557,7 +3557,9 @@ class Quiz(_message.Message):
     HAS_JUST_ENDED_FIELD_NUMBER: _builtins.int
     title: _builtins.str
     right_answers: _builtins.bool
-    """For students: true in a practice quiz, and after the quiz has closed for everybody."""
+    """For students: true in a practice quiz. Otherwise, after the quiz has closed for everybody, for those who have taken it,
+    and those for whom staff have entered and released a grade or an excuse.
+    """
     practice: _builtins.bool
     """A practice quiz: students see the right answer after each of theirs."""
     attempt: _builtins.int
@@ -3570,7 +3572,7 @@ class Quiz(_message.Message):
     attempt and got its first answer with version 0.6.0 or later, and otherwise a section with a later date.
     """
     answers_shown: _builtins.bool
-    """For staff: it has closed for the whole class, so students can read the right answers."""
+    """For staff: it has closed for the whole class, so those who have taken it can read the right answers."""
     undecided_in_time: _builtins.bool
     """For a student: the unfinished attempt has an undecided message from before their due date."""
     kept_open: _builtins.bool
@@ -7018,6 +7020,7 @@ class Forum(_message.Message):
     NEEDS_REVIEW_FIELD_NUMBER: _builtins.int
     WAITING_FIELD_NUMBER: _builtins.int
     TIME_REQUESTS_FIELD_NUMBER: _builtins.int
+    PAUSED_BY_FIELD_NUMBER: _builtins.int
     mode: Global___ForumMode.ValueType
     unread: _builtins.int
     """Numbers of threads. Counting stops at 100."""
@@ -7027,6 +7030,8 @@ class Forum(_message.Message):
     """Those that are unanswered, need a review, or both."""
     time_requests: _builtins.int
     """Those of the unanswered that ask for more time."""
+    paused_by: _builtins.str
+    """For a student: the quiz whose time runs. Until it ends, `mode` is OFF for them, and they get no thread with new posts."""
     def __init__(
         self,
         *,
@@ -7036,10 +7041,11 @@ class Forum(_message.Message):
         needs_review: _builtins.int = ...,
         waiting: _builtins.int = ...,
         time_requests: _builtins.int = ...,
+        paused_by: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "needs_review", b"needs_review", "time_requests", b"time_requests", "unanswered", b"unanswered", "unread", b"unread", "waiting", b"waiting"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode", "needs_review", b"needs_review", "paused_by", b"paused_by", "time_requests", b"time_requests", "unanswered", b"unanswered", "unread", b"unread", "waiting", b"waiting"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -13335,9 +13341,11 @@ class NewReply(_message.Message):
     private: _builtins.bool
     """The writer saw the thread as private. The reply then stays private, even if the staff have shown the thread again meanwhile."""
     endorse: _builtins.bool
-    """For staff: also adds the reply to the FAQ. A private reply in a class thread is only stored."""
+    """For staff: also adds the reply to the FAQ. A private reply in a class thread is only stored.
+    Every write that adds an entry needs the `effects_digest` of a `preview`, whose effects have the entry's texts.
+    """
     corrects_tutor: _builtins.bool
-    """For staff: the reply replaces the tutor's answer, and enters the FAQ unless the question is private."""
+    """For staff: the reply replaces the tutor's answer. The question leaves the FAQ, unless `endorse` is set."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -13563,7 +13571,9 @@ class NewModeration(_message.Message):
     post: _builtins.int
     merge_into: _builtins.str
     text: _builtins.str
-    """For endorsing and showing: the post's text as the caller saw it. Fails with ABORTED if it was edited since. Empty: any."""
+    """For endorsing and showing: the post's text as the caller saw it. Fails with ABORTED if it was edited since.
+    Without it, showing a post needs the `effects_digest` of a `preview`.
+    """
     def __init__(
         self,
         *,
@@ -13901,9 +13911,9 @@ class NewAnswer(_message.Message):
     FILES_FIELD_NUMBER: _builtins.int
     query_id: _builtins.str
     text: _builtins.str
-    """If empty, `publish` applies to the newest answer of an instructor."""
+    """If empty, `publish` applies to the newest answer of an instructor, or else to the tutor's endorsed one."""
     publish: _builtins.bool
-    """Adds the question and the answer to the FAQ."""
+    """Adds the question and the answer to the FAQ. See NewReply.endorse."""
     wording: _builtins.str
     """With `publish`: how the FAQ shows the question. A private question can be published only with other words than its own."""
     @_builtins.property
@@ -13957,7 +13967,7 @@ Global___NewWithdrawal: _TypeAlias = NewWithdrawal  # noqa: Y015
 
 @_typing.final
 class NewEndorsement(_message.Message):
-    """By an instructor: confirms the tutor's answer."""
+    """By an instructor: confirms the tutor's answer. It is not added to the FAQ."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -13978,7 +13988,7 @@ Global___NewEndorsement: _TypeAlias = NewEndorsement  # noqa: Y015
 
 @_typing.final
 class NewCorrection(_message.Message):
-    """By an instructor: corrects the tutor's answer."""
+    """By an instructor: corrects the tutor's answer. The question leaves the FAQ."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -9,6 +9,7 @@ from bot.client import File, LmsClient, Receipt
 from bot.client.connection import item_of, post_request, receipt
 from bot.client.types import to_file
 from bot.client.values.questions import Query
+from bot.core.previews.effects import agreed_to, collecting_previews
 from protos import lms_pb2 as lms
 
 
@@ -40,7 +41,12 @@ class Released:
         self, request_id: str, query_id: str, text: str, publish: bool = False
     ) -> Receipt[Query]:
         new = lms.NewAnswer(query_id=query_id, text=text, publish=publish)
-        return await self.client._write(Query, request_id, new)
+        if not publish:
+            return await self.client._write(Query, request_id, new)
+        with collecting_previews() as previews:
+            await self.client.previewing._write(Query, request_id, new)
+        with agreed_to(previews[0].digest):
+            return await self.client._write(Query, request_id, new)
 
     async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
         return await self.client._write(Query, request_id, lms.NewWithdrawal(query_id=query_id))

@@ -84,7 +84,7 @@ class LocalCourse:
     def send(
         self, author: str, case: str | None = "", *, version: int = RULES_VERSION, **data: Any
     ) -> lms.PostResponse:
-        (kind,) = data
+        (kind,) = data.keys() - {"effects_digest"}
         index = self.classroom.applied().index + 1
         token = digest(author) if author else b""
         command = Command(
@@ -97,6 +97,13 @@ class LocalCourse:
         if outcome.HasField("refused"):
             raise ValueError(f"{kind} is refused: {outcome.refused.message}")
         return outcome.accepted
+
+    def send_confirmed(self, author: str, **data: Any) -> lms.PostResponse:
+        """Sends the command with the digest of its preview."""
+        asking = Command(request_id="preview-1", token_sha256=digest(author), time_ms=self.now_ms, **data)
+        asking.version, asking.preview_effects = RULES_VERSION, True
+        shown = self.classroom.preview(asking).accepted.preview
+        return self.send(author, effects_digest=shown.digest, **data)
 
     def get(self, reader: str, case: str, request: lms.GetRequest) -> lms.GetResponse:
         with self._measured(name_of_read(request, case)), self.classroom.reading():

@@ -383,7 +383,7 @@ def _questions(course: LocalCourse, size: Size) -> None:
     course.send(INSTRUCTOR, endorse=lms.NewEndorsement(query_id=id_))
     course.send(INSTRUCTOR, correct=lms.NewCorrection(query_id="Q2", text="A period."))
     course.send(student, follow_up=lms.NewFollowUp(query_id=id_, text="And learners?"))
-    course.send(INSTRUCTOR, answer=lms.NewAnswer(query_id=id_, text="They do not.", publish=True))
+    course.send_confirmed(INSTRUCTOR, answer=lms.NewAnswer(query_id=id_, text="They do not.", publish=True))
     course.send(INSTRUCTOR, edit_answer=lms.NewAnswerEdit(query_id=id_, answer=1, text="They never do."))
     course.send(INSTRUCTOR, reword_question=lms.NewWording(query_id=id_, text="Do learners vote?"))
     course.send(INSTRUCTOR, withdraw=lms.NewWithdrawal(query_id=id_))

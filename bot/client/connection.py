@@ -680,7 +680,7 @@ class Calls:
         try:
             response = await self._save(request, consent, try_seconds)
         except LmsError as error:
-            if error.reason not in {"EFFECTS_CHANGED", "SCORES_WOULD_CHANGE"}:
+            if error.reason not in {"EFFECTS_CHANGED", "SCORES_WOULD_CHANGE", "TEXT_NOT_PREVIEWED"}:
                 raise
             consent.refused_request = request.request_id
             raise EffectsChanged(_preview_in(await self._preview(request, try_seconds))) from error

@@ -57,6 +57,7 @@ from bot.client import (
 )
 from bot.core.bad_values import BadValue
 from bot.core.errors import ignoring
+from bot.core.previews.effects import agreed_to, collecting_previews
 from demo import programming
 
 STORY: Final = Path(__file__).with_name("story.toml")
@@ -335,10 +336,15 @@ class _Loader:
                     NewReply(thread_id=started.item, text=reply["text"], named=reply.get("named")),
                 )
                 if "endorsed" in reply:
-                    await self.instructor.post(
-                        f"{request_id}-endorse",
-                        NewModeration(thread_id=started.item, action="endorse", post=post),
-                    )
+                    await self._endorse(f"{request_id}-endorse", started.item, post)
+
+    async def _endorse(self, request_id: str, thread_id: str, post: int) -> None:
+        """The nodes add an entry to the FAQ only with the digest of its preview."""
+        request = NewModeration(thread_id=thread_id, action="endorse", post=post)
+        with collecting_previews() as previews:
+            await self.instructor.previewing.post(request_id, request)
+        with agreed_to(previews[0].digest):
+            await self.instructor.post(request_id, request)
 
     async def _poll(self, poll: Table) -> None:
         new = NewPoll(text=poll["text"], choices=poll["choices"])

@@ -13,7 +13,7 @@ from peewee import SQL, Expression, Model, ModelSelect, NodeList
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION
+from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION, SHOWN_FIRST_VERSION
 from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
@@ -71,6 +71,8 @@ class ApplyContext:
     """An effect's reason and a student, for each grade that is released while delayed work waits."""
     identical_work: tuple[tuple[str, ...], ...] = ()
     """The groups of students who have handed in the same as somebody whose grade is released."""
+    texts_for_class: tuple[tuple[str, str], ...] = ()
+    """An effect's reason and a text, for each text that the author must see before the class gets it."""
     grades_missing_work: bool = False
     """Whether the author has said that the new grades are for missing work."""
     counts_as_change: bool = False
@@ -101,6 +103,11 @@ class ApplyContext:
         if self.signed_in is None:
             raise LookupError("a command of the cluster has no author")
         return self.signed_in
+
+    def shows_to_class(self, reason: str, text: str) -> None:
+        """The command is refused unless it has a digest of its effects, and one of them has this text."""
+        if self.version >= SHOWN_FIRST_VERSION:
+            self.texts_for_class += ((reason, text),)
 
     def notify(self, kind: lms.EventKind.ValueType, item_id: str, audience: Audience, username: str) -> None:
         """Adds an event. `username` is the recipient, or for an audience the one user who is not notified."""

@@ -17,7 +17,7 @@ from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, POSTS, register
 from lms_cluster.errors import LmsError, shortened, translatable
 from protos import lms_pb2 as lms
-from protos.effects import LISTED, digest_of
+from protos.effects import LISTED, TEXTS_FOR_CLASS, digest_of
 from protos.limits import EFFECTS_DESCRIBED_MAX
 from protos.shared.name_order import name_list
 
@@ -118,7 +118,7 @@ def sentences_of(effects: Sequence[Effect]) -> list[lms.Text]:
         for key, value in values.items():
             if key in {"student", "students", "author"}:
                 values[key] = name_list(names.get(each, each) for each in effect.usernames)
-            elif isinstance(value, str):
+            elif isinstance(value, str) and effect.reason not in TEXTS_FOR_CLASS:
                 values[key] = shortened(value, TEXT_BYTES_MAX)
         sentences.append(translatable(effect.reason, **values))
     return sentences

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import cache
 from itertools import accumulate
 
-from lms_cluster.classroom.context import Key, Search
+from lms_cluster.classroom.context import Key, Search, without_index
 from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.operations import COLLECTIONS, Collection, ItemFiles
@@ -21,9 +21,10 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, QUESTION_CHARACTERS_MAX
-from storage.state.connection import LIST_PARAMETER, PARAMETER
+from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience, Cursor, EventQuery
 from storage.state.history import applied_index
+from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.log import Event
 from storage.state.models.sections import SectionMember
 from storage.state.sets import grouped
@@ -55,6 +56,11 @@ _SEARCHED_IN_WINDOWS = (
 )
 _IS_PERSONAL = (Event.audience == int(Audience.PERSON)) & (Event.username == PARAMETER)
 _PERSONAL_EVENTS = EventQuery(_IS_PERSONAL)
+_open_timed_attempt = CompiledSelect(
+    Attempt.select(Attempt.number)
+    .where(Attempt.student == PARAMETER, OUTSIDE_LECTURES)
+    .where(without_index(Attempt.ended_ms) == 0, Attempt.deadline_ms > 0)
+)
 
 SharedItems = dict[object, dict[tuple[int, str], lms.Item]]
 """The items of announcements that were read for other streams."""
@@ -205,7 +211,7 @@ def events_after(
     """The next events for this principal, each with its current item and the cursor after it. Calls within
     one snapshot can pass the same `shared`. Raises LmsError INVALID_FIELD."""
     events = events_for_reader(principal, _parsed_cursor(cursor), limit)
-    if shared is not None and all(map(_is_for_class, events)):
+    if shared is not None and _are_same_for_class(events, principal):
         rights = replace(principal, username="", display_name="")
         key = rights, *((each.kind, each.item_id) for each in events)
         items = shared[key] = shared.get(key) or event_items_of(events, principal, now_ms)
@@ -232,6 +238,14 @@ def _parsed_cursor(cursor: str) -> Cursor:
         return Cursor.parse(cursor)
     except ValueError:
         raise invalid_field("cursor", "UNKNOWN_CURSOR") from None
+
+
+def _are_same_for_class(events: Sequence[Event], principal: Principal) -> bool:
+    """A student in a timed attempt gets less of threads and polls than their classmates."""
+    if not all(map(_is_for_class, events)):
+        return False
+    are_announcements = all(each.kind == lms.EVENT_KIND_ANNOUNCEMENT for each in events)
+    return are_announcements or _open_timed_attempt.first(principal.username) is None
 
 
 def _is_for_class(event: Event) -> bool:

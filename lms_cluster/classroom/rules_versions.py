@@ -244,3 +244,8 @@ IDENTICAL_WORK_VERSION: Final = 16
 """Identical work of different students is an effect of releasing its grade."""
 CHECKED_PAPERS_VERSION: Final = 16
 """The grade of a scanned paper with a doubtful page is released only after somebody has checked it."""
+PAUSED_FORUM_VERSION: Final = 16
+"""While a student's time limit runs, they write nothing that the class reads."""
+SHOWN_FIRST_VERSION: Final = 16
+"""A text enters the FAQ only if the command has the digest of a preview with that text. Correcting or
+endorsing the tutor's answer adds no entry."""

@@ -191,7 +191,9 @@ def _run_as_shown(
     """Raises LmsError EFFECTS_CHANGED if the command does not do what its author has seen, unless it is
     refused anyway."""
     if not (command.preview_effects or command.HasField("effects_digest") or command.submit.only_time):
-        return _run_by_current_rules(command, declared, data, context)[0]
+        accepted, _ = _run_by_current_rules(command, declared, data, context)
+        _require_shown_texts([], context)
+        return accepted
     effects = find_effects(declared.name, data, context)
     if context.made_ms and _digest(effects) != command.effects_digest and AFTER_CUTOFF not in effects:
         # A press can count from before its card was drawn. Work that is less late needs no second look.
@@ -201,6 +203,7 @@ def _run_as_shown(
         on_arrival = find_effects(declared.name, data, arriving)
         effects = on_arrival if on_arrival and _digest(on_arrival) == command.effects_digest else effects
     accepted, scores = _run_by_current_rules(command, declared, data, context)
+    _require_shown_texts(effects, context)
     if declared.is_for_staff or hasattr(data, "dry_run"):  # no other preview knows the scores
         # A card lists only the first effects.
         held = [Effect(reason, student=each) for reason, each in context.released_despite_held_work]
@@ -215,6 +218,13 @@ def _run_as_shown(
     ):
         raise lms_error("EFFECTS_CHANGED")
     return accepted
+
+
+def _require_shown_texts(shown: Iterable[Effect], context: ApplyContext) -> None:
+    """Raises LmsError TEXT_NOT_PREVIEWED unless the effects have each text that the class has got."""
+    needed = {Effect(reason, text=text).digest for reason, text in context.texts_for_class}
+    if needed - {each.digest for each in shown}:
+        raise lms_error("TEXT_NOT_PREVIEWED")
 
 
 def _digest(effects: Iterable[Effect]) -> int:

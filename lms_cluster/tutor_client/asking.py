@@ -50,7 +50,7 @@ async def ask_tutor(
     def view() -> GetLLMAnswerRequest | None:
         if all(each.query_id != query.query_id for each in pending_tutor_queries()):
             return None
-        passages = passages_for(abridged(query.text), now_ms, meaning)
+        passages = passages_for(abridged(query.text), now_ms, meaning, query.asker)
         step, passages = study_request(query.query_id, now_ms, passages) if query.study else (None, passages)
         can_continue = rules_version >= CONVERSATIONS_VERSION
         conversation = conversation_for(query.query_id, now_ms, passages) if can_continue else None

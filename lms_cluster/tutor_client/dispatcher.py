@@ -137,7 +137,8 @@ class TutorDispatcher:
         answer = None
         try:
             if query.study in (lms.STUDY_UNSPECIFIED, lms.STUDY_BELIEF, lms.STUDY_HANDING_IN):
-                answer = await self.reader.read(partial(answer_logistics, query.text, self.reader.now_ms()))
+                look_up = partial(answer_logistics, query.text, self.reader.now_ms(), asker=query.asker)
+                answer = await self.reader.read(look_up)
         except Exception as error:  # the other questions must continue
             _log.error("looking up an answer failed", query_id=query.query_id, exc_info=error)
         if answer is None:

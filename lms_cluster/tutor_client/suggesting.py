@@ -57,10 +57,13 @@ class Passages:
         meaning = WORDS_ALONE
         if self._search.is_available:
             meaning = await self._search.for_question(question, now_ms, searching)
+        passages = await self._read(
+            partial(passages_for, question, now_ms, meaning, search.principal.username)
+        )
         request = GetLLMAnswerRequest(
             query_id="draft",
             query=question,
-            context=Context(passages=await self._read(partial(passages_for, question, now_ms, meaning))),
+            context=Context(passages=passages),
             policy=POLICY_HINT if policy == lms.TUTOR_POLICY_HINT else POLICY_QUOTE,
             quotes_first=True,
         )

@@ -10,6 +10,9 @@ from collections.abc import Iterable, Mapping
 from protos.shared.discovery import merged_table
 
 SHOWS_SOLUTION = "SHOWS_SOLUTION"
+FAQ_QUESTION, FAQ_ANSWER, POST_FOR_CLASS = "FAQ_QUESTION", "FAQ_ANSWER", "POST_FOR_CLASS"
+TEXTS_FOR_CLASS = frozenset({FAQ_QUESTION, FAQ_ANSWER, POST_FOR_CLASS})
+"""Each of these effects has the whole `text` that the class would read."""
 
 LISTED: Mapping[str, str] = merged_table(__name__, "LISTED")
 """A card lists these effects."""

@@ -15,6 +15,14 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "An instructor has turned off posts to the class. You can write to the staff.",
     ),
+    "FORUM_PAUSED": (
+        Code.FAILED_PRECONDITION,
+        "You cannot write to the class until you finish {assignment}. You can write to the staff.",
+    ),
+    "TEXT_NOT_PREVIEWED": (
+        Code.FAILED_PRECONDITION,
+        "The class would read this text. Preview the write, and send it with the digest of its effects.",
+    ),
     "THREAD_CLOSED": (Code.FAILED_PRECONDITION, "{question} is closed. Ask a new question."),
     "NOT_OWN_THREAD": (Code.FAILED_PRECONDITION, "Only the asker and the staff can close a thread."),
     "THREAD_FULL": (Code.FAILED_PRECONDITION, "{question} is full. Start a new thread."),

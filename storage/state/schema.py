@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="7a8ec56a461efbb65b702534da6ac2a0cfa67d16b658599e1c922a013a3ddba3",
+    digest="a1f7d1163b1f702cc311155d17dc095e3acbb73ccfa24ccdfd04578f9f23857d",
 )

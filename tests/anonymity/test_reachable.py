@@ -94,6 +94,7 @@ def staff(course: Course) -> None:
         answer = Answer(text=quote, citations=[citation], model="small")
         course.outcome("", record_tutor_answer=RecordTutorAnswer(query_id=query_id, answer=answer))
     course.outcome("grace", endorse=NewEndorsement(query_id="Q1"))
+    course.outcome("grace", answer=NewAnswer(query_id="Q1", publish=True))
     course.outcome("alan", correct=NewCorrection(query_id="Q2", text="More than half."))
     course.outcome("grace", answer=NewAnswer(query_id="Q4", text="At noon.", publish=True))
     course.outcome("grace", answer=NewAnswer(query_id="Q5", text="Yes.", publish=True))

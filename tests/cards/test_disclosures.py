@@ -85,12 +85,11 @@ CASES = {
     "The answer names Barbara (barbara).": (
         [
             "/answer Q3 faq=yes Ask Barbara.",
-            "/correct Q1 Ask Barbara.",
             "/answergap Q2 Ask Barbara. | [Keep]",
             "/answer Q3 Ask Barbara. | /publish Q3",
             "/rephrase Q3 Where is the exam?",
         ],
-        ["/answer Q2 Ask Barbara."],
+        ["/answer Q2 Ask Barbara.", "/correct Q1 Ask Barbara."],
     ),
 }
 

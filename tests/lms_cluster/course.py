@@ -55,6 +55,7 @@ MINUTE_MS = 60_000
 """Work is late from this long after a deadline, which lasts for its whole minute."""
 HASH = "$argon2id$v=19$m=8,t=1,p=1$c2FsdA$aGFzaA"
 TUTOR, INSTRUCTOR = 1, 2
+_PUBLISHING_TEXTS = {"answer", "reply_in_thread", "moderate_thread", "reword_question"}
 
 
 def token(username: str) -> bytes:
@@ -119,7 +120,17 @@ class Course:
         return [Outcome.FromString(response) for response in self.classroom.apply(entries)]
 
     def outcome(self, username: str, request_id: str | None = None, **data: Any) -> Outcome:
-        return self.apply(self.command(username, request_id, **data))[0]
+        """Confirms a text for the class, as its author does on a card. `apply` does not."""
+        return self.apply(self.confirmed(self.command(username, request_id, **data)))[0]
+
+    def confirmed(self, command: Command) -> Command:
+        """Adds the digest of the command's preview, if it has a text for the class that needs one."""
+        may_need_digest = command.WhichOneof("data") in _PUBLISHING_TEXTS
+        if may_need_digest and self.classroom.preview(command).details.reason == "TEXT_NOT_PREVIEWED":
+            asking = Command(preview_effects=True)
+            asking.MergeFrom(command)
+            command.effects_digest = self.classroom.preview(asking).accepted.preview.digest
+        return command
 
     def accepted(self, username: str, request_id: str | None = None, **data: Any) -> PostResponse:
         outcome = self.outcome(username, request_id, **data)
@@ -179,6 +190,10 @@ class Course:
         ask = NewQuery(text=text, private=private)
         ask.recipient = recipient  # type: ignore[assignment]
         return self.accepted(student, ask=ask).item.id
+
+    def into_faq(self, query: str) -> None:
+        """Publishes the staff's newest answer, or else the tutor's endorsed one."""
+        self.accepted("grace", answer={"query_id": query, "publish": True})
 
     def model_server(self, id_: str = "llm", per_day: int = 20) -> None:
         """One that has passed its check, and is on."""

@@ -222,9 +222,9 @@ async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
         assert await ids(other, lms.KIND_QUERY, "And the price?") == tutor.compared == []
         gaps = (await grace.get("n3", kind=lms.KIND_GAP)).items
         assert [list(each.gap.query_ids) for each in gaps] == [["Q2", "Q3"], ["Q4"]]
-        await grace.post(
-            answer=lms.NewAnswer(query_id="Q2", same_query_ids=["Q3"], text="Nil.", publish=True)
-        )
+        entry = lms.NewAnswer(query_id="Q2", same_query_ids=["Q3"], text="Nil.", publish=True)
+        shown = await grace.post(answer=entry, preview_effects=True)
+        await grace.post(answer=entry, effects_digest=shown.preview.digest)
         assert await ids(other, lms.KIND_FAQ, "And the price?", "n2") == ["Q2"]
         await eventually(lambda: len(tutor.index) == 3)
         before = set(tutor.index)

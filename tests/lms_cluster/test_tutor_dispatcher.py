@@ -240,7 +240,8 @@ async def test_what_an_instructor_published_is_what_the_tutor_answers_from_first
         query=NewQuery(text="Why must quorums overlap?", recipient=RECIPIENT_INSTRUCTOR)
     )
     known = NewAnswer(query_id=posted.item.id, text="Lest two of them differ.", publish=True)
-    await people["grace"].post(answer=known)
+    shown = await people["grace"].post(answer=known, preview_effects=True)
+    await people["grace"].post(answer=known, effects_digest=shown.preview.digest)
     query_id = await ask(people["ada"], "Must any two quorums overlap?", "n2")
     (answer,) = (await answered(people["ada"], query_id, "n3")).answers
     (citation,) = answer.citations

@@ -266,8 +266,7 @@ def correct(story: Story) -> None:
     else:
         story.send("reply_in_thread", author, thread_id=question.id, **new, corrects_tutor=True)
     question.answers.append(given)
-    if not question.private:
-        question.in_faq = given
+    question.in_faq = None
 
 
 @move(5)
@@ -275,8 +274,9 @@ def endorse(story: Story) -> None:
     question = _answered_by_tutor(story)
     story.send("record_short_answers", query_id=question.id, short_answers=[question.short_answer])
     story.send("endorse", query_id=question.id)
-    if not question.private:
-        question.in_faq = question.in_faq or question.answers[0]
+    if len(question.answers) == 1 and story.chance(0.8):
+        story.send("moderate_thread", thread_id=question.id, action="MODERATION_PUBLISH")
+        question.in_faq = question.answers[0]
     if story.chance():
         _reword(story, question)
 

@@ -132,7 +132,7 @@ class Story:
         """Nobody may ever read the new markers of a command that is refused. Raises NotPossible then."""
         author = by or self.author_for(name)
         command = self.course.command(author.username if author else "", None, **{name: fields})
-        (outcome,) = self.course.apply(command)
+        (outcome,) = self.course.apply(self.course.confirmed(command))
         uploaded, self._uploaded = self._uploaded, []
         assert outcome.refused.reason != "INTERNAL", command
         texts = [(field, word) for field, text in _texts(command) for word in markers_in(text)]

@@ -80,6 +80,7 @@ async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
 
     await eventually(is_answered)
     await Released(grace.lms).endorse("endorsement", "Q1")
+    await Released(grace.lms).answer("publication", "Q1", "", publish=True)
     due, rules = time_of_day() + timedelta(days=2), AssignmentRules(files=tuple(stored))
     await grace.lms.add_assignment("assignment", "Herons", files["notes.md"].decode(), 5, due, rules)
 

@@ -106,6 +106,7 @@ class Items:
             query = course.question("ann", TUTOR, text)
             course.accepted("", record_tutor_answer={"query_id": query, "answer": answer})
             course.accepted("grace", endorse={"query_id": query})
+            course.accepted("grace", answer={"query_id": query, "publish": True})
             self.story.ids.append(query)
 
     def for_tutor(self) -> Iterator[object]:

@@ -33,6 +33,7 @@ class Forum:
     needs_review: int = 0
     waiting: int = 0
     time_requests: int = 0
+    paused_by: str = ""
 
 
 class ForumMode(Enum):

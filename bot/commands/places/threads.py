@@ -123,7 +123,7 @@ async def list_threads(chat: ChatConversation, request: WhichThreads) -> ThreadL
     is_cut, term = len(found) > thread_lists.LISTED_MAX, with_term(Reply(Text()), chat.state)
     notes = (
         term.text.plain.strip() if isinstance(term, Reply) else "",
-        "" if forum.mode is ForumMode.OPEN else str(thread_lists.MODES[forum.mode]),
+        thread_lists.forum_note(forum),
         _("Search to find older threads.") if is_cut else "",
     )
     return ThreadList(
@@ -197,9 +197,8 @@ async def show_thread(chat: Chat, request: WhichThread) -> ThreadView:
     except LmsError as error:
         if error.code != "NOT_FOUND":
             raise
-        raise BadValue(
-            _("This thread is private, or does not exist. Staff can make a thread private.")
-        ) from error
+        is_private = _("This thread is private, or does not exist. Staff can make a thread private.")
+        raise BadValue(await thread_lists.pause_note(chat) or is_private) from error
     is_staff = chat.role is Role.INSTRUCTOR
     # Passing a conversation with the tutor on needs the card of /followup.
     may_reply = thread.may_reply and (is_staff or thread.with_instructors)

@@ -330,6 +330,13 @@ def tutor_draft(thread: Thread) -> Answer | None:
     return None if any(each.correction for each in thread.answer_details) else answer
 
 
+def answer_for_faq(thread: Thread) -> Answer | None:
+    """Returns the answer that /publish adds to the FAQ: the staff's newest, or else the tutor's if it is
+    endorsed."""
+    vouched = (each for each in reversed(thread.answer_details) if not each.by_tutor or each.endorsed_by)
+    return next(vouched, None)
+
+
 def _abstention(answer: Answer) -> str:
     """Why the tutor cites nothing."""
     if answer.generated:

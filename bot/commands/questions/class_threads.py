@@ -37,7 +37,6 @@ from bot.commands.questions.suggestions import similar_threads, suggestions
 from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
 from bot.commands.questions.thread_steps import (
     VOUCHING,
-    StepOffer,
     ThreadStep,
     outcome_of,
     steps_of_post,
@@ -279,6 +278,23 @@ async def _ask_for_edit(chat: Chat, values: ThreadArgs) -> PartQuestion | None:
     return PartQuestion(_("Current text:\n{text}\n\nWhat is the new text?", text=old), str, whole=True)
 
 
+async def preview_step(chat: Chat, values: ThreadArgs) -> Reply | None:
+    """Asks before a text enters the FAQ, and before the class gets a post that the user has not seen."""
+    if values["step"] not in VOUCHING:
+        return None
+    thread = await chat.lms.get(Thread, values["question"])
+    chosen = _post_of(thread, values["post"])
+    if values["seen"] not in {None, text_digest(chosen)}:
+        return None
+    if values["step"] is ThreadStep.SHOW:
+        is_unseen = values["seen"] is None and chosen.state in {PostState.HELD, PostState.HIDDEN}
+        return card(_("Show this post to the class?"), *file_lines(chosen.files)) if is_unseen else None
+    is_answer = chosen in thread.answers if thread.started_in_private else chosen.number > 0
+    if not is_answer or chosen.by_tutor or chosen.endorsed or thread.is_private:
+        return None
+    return await publication_card(chat, thread, chosen.text)
+
+
 async def _latest(chat: Chat, values: object) -> list[Choice]:
     return [Choice(each.id, label_of(each)) for each in await read_view(chat, "all", PAGE_ITEMS)]
 
@@ -307,6 +323,10 @@ async def _latest(chat: Chat, values: object) -> list[Choice]:
         required=False,
         parts=_ask_for_edit,
     ),
+    confirm=Confirmation(
+        preview_step,
+        when=N_("Asks for confirmation before it adds to the FAQ, or shows a post to the class."),
+    ),
     lists=("questions",),
     title=N_("Thread"),
 )
@@ -321,24 +341,21 @@ async def change_thread(chat: Chat, values: ThreadArgs) -> Reply:
         sure = button(_("Delete"), "thread", thread.id, step.value, f"seen={text_digest(thread.posts[0])}")
         question = _("Delete all your posts in this thread? The others' posts stay.")
         return card(question, label_of(thread), buttons=[sure, _open_button(thread.id)])
-    if (
-        step is ThreadStep.ENDORSE
-        and thread.started_in_private
-        and not thread.is_private
-        and chosen in thread.answers
-        and not values["seen"]
-    ):
-        adds = StepOffer(step, _("Add to the FAQ")).button(thread, chosen)
-        return await publication_card(chat, thread, chosen, adds)
     if step is ThreadStep.MERGE and not text:
         return await _merge_card(chat, thread)
-    text = QUESTION_ID(text) if step is ThreadStep.MERGE else chosen.text if step in VOUCHING else text
+    if step is ThreadStep.MERGE:
+        text = QUESTION_ID(text)
+    elif step in VOUCHING:
+        text = chosen.text if values["seen"] else ""
     return await saved_step(chat, thread.id, step, chosen.number, text)
 
 
 async def saved_step(chat: Chat, thread_id: str, step: ThreadStep, number: int = 0, text: str = "") -> Reply:
     receipt = await take_step(chat, thread_id, step, number, text)
     thread = await unless_failed(chat.lms.get(Thread, thread_id)) if step is ThreadStep.ENDORSE else None
+    if thread and not thread.endorsed:
+        endorsed = _("Endorsed the tutor's answer to {query}", query=label_of(thread))
+        return saved_card(receipt, endorsed, buttons=[_open_button(thread_id)])
     entry, changes = await faq_entry(chat, thread) if thread else ([], [])
     onward = view_button("all") if step is ThreadStep.DELETE else _open_button(thread_id)
     buttons = [*(changes if entry else ()), onward]

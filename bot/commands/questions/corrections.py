@@ -23,9 +23,9 @@ from bot.client import (
     ThreadPost,
 )
 from bot.commands.questions import router
-from bot.commands.questions.answers import answer_text
+from bot.commands.questions.answers import answer_for_faq
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
-from bot.commands.questions.threads import class_thread, signed_post
+from bot.commands.questions.threads import class_thread
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.command import Present
@@ -56,6 +56,7 @@ from protos.shared.person_names import people_named_in
 CHOICES_MAX = 8
 NAMES_MAX = 5
 _SILENT, _NOTIFY = "silent", "notify"
+ADD_TO_FAQ = N_("Add this to the FAQ?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -254,17 +255,16 @@ async def preview_rephrasing(chat: Chat, values: RephraseArgs) -> Card:
     text = _new_text(chat, thread.public_question, values)
     if text == thread.public_question:
         raise BadValue(_("The FAQ already shows the question like this."))
-    answer = next((each for each in reversed(thread.answer_details) if not each.by_tutor), None)
+    answer = answer_for_faq(thread)
     shown: list[Text]
     if not thread.endorsed and answer is not None and not answer.outdated:
         publishes = True
-        headline = _("Add the question to the FAQ? Everyone in the course will see this:")
-        shown = [quote(text), answer_text(answer, chat.calendar)]
+        headline, shown = str(ADD_TO_FAQ), []
     else:
         publishes = False
         headline = _("Show the question in the FAQ like this?")
         shown = marked_changes(thread.public_question, text)
-    names = await names_warning(chat, text, answer.text if answer else _explanation(thread))
+    names = await names_warning(chat, text, answer.text if answer else "")
     return Card(card(headline, *shown, *names), json.dumps([text, publishes]))
 
 
@@ -395,44 +395,17 @@ async def names_warning(chat: Chat, question: str, answer: str) -> list[Text]:
     ]
 
 
-def _explanation(thread: Thread) -> str:
-    """Returns what a model has written. Of the tutor's other answers, the FAQ has only the quotes."""
-    answer = thread.tutor_answer
-    return answer.text if answer and answer.generated else ""
-
-
 def rephrase_button(thread: Thread) -> Button:
     return button(_("Edit the question"), "rephrase", thread.id)
 
 
-async def names_card(chat: Chat, query_id: str, typed: str = "") -> Reply | None:
-    """Asks before the FAQ names students, in the question or in the answer, which is typed or the tutor's."""
-    thread = await chat.lms.get(Thread, query_id)
-    if not thread.started_in_private:
-        return None
-    question, answer = "" if thread.endorsed else thread.public_question, typed or _explanation(thread)
-    if thread.is_private or not (names := await names_warning(chat, question, answer)):
-        return None
+async def publication_card(chat: Chat, thread: Thread, answer: str, *buttons: Button) -> Reply:
+    """Asks before a thread enters the FAQ. The core adds the entry's texts, which the nodes have previewed.
+    They remove the names from the entry of a class thread."""
+    is_private = thread.started_in_private
     return card(
-        _("Add the question to the FAQ? Everyone in the course will see this:"),
-        quote(thread.public_question),
-        *names,
-        buttons=[rephrase_button(thread)],
-    )
-
-
-async def publication_card(chat: Chat, thread: Thread, answer: ThreadPost, *buttons: Button) -> Reply:
-    """Shows the entry before it is published, because a question can reveal its author. The nodes remove the
-    names from that of a class thread."""
-    return card(
-        _("Add the question to the FAQ? Everyone in the course will see this:"),
-        quote(thread.public_question),
-        answer_text(answer.details, chat.calendar) if answer.details else signed_post(answer),
+        ADD_TO_FAQ,
+        *(await names_warning(chat, thread.public_question, answer) if is_private else ()),
         *([_("The attachments are not added to the FAQ.")] if thread.all_files else []),
-        *(
-            await names_warning(chat, thread.public_question, answer.text)
-            if thread.started_in_private
-            else ()
-        ),
-        buttons=[*buttons, *([rephrase_button(thread)] if thread.started_in_private else [])],
+        buttons=[*buttons, *([rephrase_button(thread)] if is_private else [])],
     )

@@ -24,7 +24,7 @@ from bot.core.errors import ignoring
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.references import reference
-from bot.core.richtext import Text, italic, join, quote
+from bot.core.richtext import Content, Text, italic, join, quote
 from bot.replies import PAGE, PAGE_ITEMS, button, card, read_page, saved_card
 from protos.limits import POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
@@ -94,18 +94,20 @@ async def preview_answer(chat: Chat, values: AnswerGapArgs) -> Card:
         if first.private:
             raise BadValue(str(_ONLY_PRIVATE))
         wording = first.text
+    shown: list[Content]
     if wording:
-        public = [_("Everyone in the course will see this in the FAQ, and the tutor will quote it:")]
+        # The core adds the entry's texts, which the nodes have previewed.
+        shown = [
+            _("The answer enters the FAQ, and the tutor will quote it."),
+            *await names_warning(chat, wording, values["text"]),
+        ]
     else:
-        public = [_("Only the students who asked will see this:")]
+        shown = [_("Only the students who asked will see this:"), quote(values["text"])]
     reply = card(
         ngettext("Answer {count} question?", "Answer {count} questions?", len(gap.query_ids)),
         *_examples(gap, LINE_CHARACTERS),
         "",
-        *public,
-        *([quote(wording)] if wording else []),
-        quote(values["text"]),
-        *(await names_warning(chat, wording, values["text"]) if wording else []),
+        *shown,
     )
     return Card(reply, json.dumps([gap.query_ids, wording]))
 
@@ -132,7 +134,7 @@ async def _ask_for_wording(chat: Chat, values: AnswerGapSoFar) -> PartQuestion |
 async def _faq_choices(chat: Chat, values: AnswerGapSoFar) -> list[Choice]:
     first = (await _gap(chat, values["question"])).examples[0]
     keep = [] if first.private else [Choice("yes", _("Keep the question"))]
-    return [*keep, Choice("no", _("Not in the FAQ"))]
+    return [Choice("no", _("Not in the FAQ")), *keep]
 
 
 @router.command(

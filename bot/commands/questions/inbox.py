@@ -11,7 +11,6 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import (
     PAGE_SIZE,
-    FaqEntry,
     ListSlice,
     NewModeration,
     NewReply,
@@ -21,10 +20,10 @@ from bot.client import (
     Thread,
 )
 from bot.commands.questions import personal_threads, router
-from bot.commands.questions.answers import tutor_draft
+from bot.commands.questions.answers import answer_for_faq, tutor_draft
 from bot.commands.questions.attachments import FILES, file_lines, without_text
 from bot.commands.questions.class_threads import POST_NUMBER, preview_reply, saved_step, send_reply
-from bot.commands.questions.corrections import names_card, names_warning, publication_card
+from bot.commands.questions.corrections import names_warning, publication_card, rephrase_button
 from bot.commands.questions.gaps import GAPS_HINT
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION, latest_questions
 from bot.commands.questions.thread_lists import (
@@ -57,8 +56,8 @@ from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
-from bot.core.messages import FileRef, Reply
-from bot.core.richtext import Text, bold, italic, lines, plain, quote
+from bot.core.messages import Button, FileRef, Reply
+from bot.core.richtext import Content, Text, bold, italic, lines, plain, quote
 from bot.replies import (
     PAGE,
     WORD_SEARCH,
@@ -73,8 +72,6 @@ from bot.replies.disabled_students import REPLY_NOT_READ
 from protos.limits import REVEAL_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
 
 _IN_FAQ = N_("It is in the FAQ, without names, and the tutor uses it for answers.")
-_STAYS_PRIVATE = N_("The question is private, so nobody else sees the answer.")
-
 _FILES_STAY = N_("Only the student gets the attachments, unchanged. The FAQ never has them.")
 
 INBOX_ITEMS = 5
@@ -142,20 +139,42 @@ class AnswerArgs(Prepared):
 
 
 async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Reply | None:
+    if values["faq"]:
+        return await _preview_answer_for_faq(chat, values)
     if thread := await class_thread(chat, values["question"]):
         return await preview_reply(chat, thread, values)
     if values["text"] != DRAFT:
-        return await _answer_card(chat, values, for_faq=bool(values["faq"]))
+        return await _answer_card(chat, values)
     thread = await chat.lms.get(Thread, values["question"])
-    draft = _draft(thread)
     return card(
         _("Send the tutor's answer as yours?"),
-        quote(draft),
+        quote(_draft(thread)),
         *_not_read(thread),
-        *file_lines(values["files"]),
-        *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
-        *(await names_warning(chat, thread.public_question, draft) if values["faq"] else ()),
+        *await _attachment_lines(chat, values["files"]),
     )
+
+
+async def _preview_answer_for_faq(chat: Chat, values: AnswerArgs) -> Card | NoCard | Reply | None:
+    thread = await chat.lms.get(Thread, values["question"])
+    if thread.is_private:
+        return None  # the nodes refuse it
+    if not thread.started_in_private and thread.posts[0].state is not PostState.SHOWN:
+        return await preview_reply(chat, thread, values)
+    text = _draft(thread) if values["text"] == DRAFT and thread.started_in_private else values["text"]
+    # A rehearsal would end at the upload of the files.
+    await chat.lms.previewing.post(chat.request_id, NewReply(thread_id=thread.id, text=text, endorse=True))
+    return card(
+        _("Send this answer, and add it to the FAQ?"),
+        *(await names_warning(chat, thread.public_question, text) if thread.started_in_private else ()),
+        *_not_read(thread),
+        *await _attachment_lines(chat, values["files"]),
+        *([_FILES_STAY] if values["files"] and thread.started_in_private else []),
+        buttons=[rephrase_button(thread)] if thread.started_in_private else [],
+    )
+
+
+async def _attachment_lines(chat: Chat, files: Sequence[FileRef]) -> list[Content]:
+    return [*file_lines(files), *map(bold, await hidden_in_attachments(chat, files, is_feedback=False))]
 
 
 class AnswerContent(TypedDict):
@@ -169,12 +188,10 @@ def answer_needs_card(chat: Chat, thread: Thread, values: AnswerContent) -> bool
     return bool(values["files"] or thread.student_disabled)
 
 
-async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = True) -> Reply | None:
+async def _answer_card(chat: Chat, values: AnswerContent) -> Reply | None:
     """While the card for files is open, more can be added."""
     thread = await chat.lms.get(Thread, values["question"])
-    if not answer_needs_card(chat, thread, values):
-        return await names_card(chat, values["question"], values["text"]) if for_faq else None
-    if not thread.started_in_private:
+    if not (thread.started_in_private and answer_needs_card(chat, thread, values)):
         return None
     return card(
         _("Send this answer to {query}?", query=label_of(thread)),
@@ -183,11 +200,6 @@ async def _answer_card(chat: Chat, values: AnswerContent, *, for_faq: bool = Tru
         *([_FILES_STAY] if values["files"] else []),
         *_not_read(thread),
         *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
-        *(
-            await names_warning(chat, thread.public_question, values["text"])
-            if for_faq and not thread.is_private
-            else ()
-        ),
     )
 
 
@@ -236,7 +248,7 @@ async def _draft_choice(chat: Chat, values: AnswerSoFar) -> list[Choice]:
         preview_answer,
         when=N_(
             "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled "
-            "student, or adds a question to the FAQ that names a student."
+            "student, or adds a question to the FAQ."
         ),
     ),
     lists=("inbox",),
@@ -265,9 +277,7 @@ async def send_answer(chat: Chat, values: AnswerArgs) -> Reply:
             *([_("You have not granted or declined the request yet.")] if decisions else []),
             buttons=[*decisions, menu_button("inbox")],
         )
-    publish = (
-        [] if values["faq"] or thread.is_private else [button(_("Add to the FAQ"), "publish", thread.id)]
-    )
+    publish = [] if values["faq"] else _publish_buttons(thread)
     return saved_card(
         receipt,
         _("Sent your answer to this question:"),
@@ -290,9 +300,10 @@ async def preview_faq(chat: Chat, values: FaqArgs) -> Card | Reply | None:
     thread = await chat.lms.get(Thread, values["question"])
     if not thread.started_in_private:
         return await _preview_class_answer(chat, thread)
-    if thread.is_private or not thread.staff_reply or thread.answer_details[-1].outdated:
+    answer = answer_for_faq(thread)
+    if thread.is_private or answer is None or answer.outdated:
         return None
-    return await publication_card(chat, thread, thread.answers[-1])
+    return await publication_card(chat, thread, answer.text)
 
 
 async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
@@ -304,7 +315,7 @@ async def _preview_class_answer(chat: Chat, thread: Thread) -> Card:
         raise BadValue(_("No instructor has answered {query} yet.", query=label_of(thread)))
     best = max(shown, key=lambda each: (each.by_staff, each.author != question.author, each.number))
     opens = button(_("Open the thread"), "questions", thread.id)
-    return Card(await publication_card(chat, thread, best, opens), json.dumps([best.number, best.text]))
+    return Card(await publication_card(chat, thread, best.text, opens), json.dumps([best.number, best.text]))
 
 
 async def change_faq(chat: Chat, values: FaqArgs) -> Reply:
@@ -341,10 +352,9 @@ class EndorseArgs(Prepared):
     question: str
 
 
-async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply | None:
-    if thread := await class_thread(chat, values["question"]):
-        return await _preview_class_answer(chat, thread)
-    return await names_card(chat, values["question"])
+async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | None:
+    thread = await class_thread(chat, values["question"])
+    return await _preview_class_answer(chat, thread) if thread else None
 
 
 @router.command(
@@ -354,7 +364,7 @@ async def _preview_endorsement(chat: Chat, values: EndorseArgs) -> Card | Reply 
     STAFF,
     _QUESTION,
     confirm=Confirmation(
-        _preview_endorsement, when=N_("Asks for confirmation if the FAQ would name a student.")
+        _preview_endorsement, when=N_("Asks for confirmation in a class thread, whose answer enters the FAQ.")
     ),
     lists=("questions",),
     title=N_("Endorse an answer"),
@@ -374,8 +384,7 @@ async def endorse(chat: Chat, values: EndorseArgs) -> Reply:
         receipt,
         _("Endorsed the tutor's answer to {query}", query=label_of(thread)),
         _("The student is notified."),
-        *await _visibility(chat, thread),
-        buttons=[menu_button("inbox")],
+        buttons=[*([] if thread.endorsed else _publish_buttons(thread)), menu_button("inbox")],
     )
 
 
@@ -395,10 +404,7 @@ class CorrectArgs(TypedDict):
     FILES,
     confirm=Confirmation(
         _answer_card,
-        when=N_(
-            "Adds your answer to the FAQ, unless the question is private. Asks for confirmation only "
-            "for files, or if the FAQ would name a student."
-        ),
+        when=N_("Asks for confirmation before it sends files, or writes to a disabled student."),
     ),
     lists=("questions",),
     title=N_("Correct the tutor"),
@@ -409,28 +415,20 @@ async def correct(chat: Chat, values: CorrectArgs) -> Reply:
     receipt = await chat.lms.post(
         chat.request_id, NewReply(thread_id=thread.id, text=values["text"], files=files, corrects_tutor=True)
     )
+    corrected = await unless_failed(chat.lms.get(Thread, thread.id)) if thread.endorsed else None
+    has_left_faq = corrected is not None and not corrected.endorsed
     return saved_card(
         receipt,
         _("Corrected the tutor's answer to {query}", query=label_of(thread)),
         quote(values["text"]),
         _notice(thread),
-        _STAYS_PRIVATE if thread.is_private else _IN_FAQ,
-        buttons=[
-            *([] if thread.is_private else [withdraw_button(thread.id)]),
-            menu_button("inbox"),
-        ],
+        *([_("The earlier answer is no longer in the FAQ.")] if has_left_faq else []),
+        buttons=[*_publish_buttons(thread), menu_button("inbox")],
     )
 
 
-async def _visibility(chat: Chat, thread: Thread) -> list[AnyText]:
-    """Who can see the endorsed answer. In the FAQ it does not replace an instructor's answer. Empty if
-    that cannot be read now."""
-    if thread.is_private:
-        return [_STAYS_PRIVATE]
-    known = await unless_failed(chat.lms.get(FaqEntry, thread.id))
-    if known is None:
-        return []
-    return [_IN_FAQ if known.answer.by_tutor else _("The FAQ still shows the instructor's answer.")]
+def _publish_buttons(thread: Thread) -> list[Button]:
+    return [] if thread.is_private else [button(_("Add to the FAQ"), "publish", thread.id)]
 
 
 def _inbox_card(chat: Chat, thread: Thread) -> Reply:

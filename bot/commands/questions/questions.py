@@ -16,6 +16,7 @@ from bot.commands.questions.thread_lists import (
     as_choices,
     label_of,
     parse_view,
+    pause_note,
     read_view,
     view_card,
 )
@@ -108,9 +109,11 @@ async def open_thread(
     try:
         thread = await chat.lms.get(Thread, thread_id)
     except LmsError as error:
-        if error.reason != "NO_SUCH_ITEM" or not chat.incoming.press:
+        if error.reason != "NO_SUCH_ITEM":
             raise
-        why = _("You cannot open this thread. It may be private or deleted.")
+        if not ((paused := await pause_note(chat)) or chat.incoming.press):
+            raise
+        why = paused or _("You cannot open this thread. It may be private or deleted.")
         raise LmsError(error.code, error.reason, why) from error
     attached = thread.all_files
     if file:

@@ -8,6 +8,7 @@ from dataclasses import replace
 from bot import arguments
 from bot.chat import Chat
 from bot.client import (
+    Forum,
     ForumMode,
     ListSlice,
     PostState,
@@ -147,6 +148,23 @@ def _tutor_doubt(thread: Thread) -> str:
         return ""
     has_quotes = any(each.citations for each in answers)
     return _("the tutor is not sure") if has_quotes else _("the tutor found no answer")
+
+
+def forum_note(forum: Forum) -> str:
+    """Says what limits posts to the class. Empty if nothing does."""
+    if forum.paused_by:
+        return _(
+            "Until you finish {assignment}, you cannot post to the class or read its new posts. You can "
+            "write to the staff.",
+            assignment=phrases.item_label(forum.paused_by),
+        )
+    return "" if forum.mode is ForumMode.OPEN else str(MODES[forum.mode])
+
+
+async def pause_note(chat: Chat) -> str:
+    """Says why a student whose time limit runs cannot open a thread. Empty for anybody else."""
+    forum = await chat.lms.get_only(Forum)
+    return forum_note(forum) if forum.paused_by else ""
 
 
 def closed_word(thread: Thread) -> str:

@@ -16,6 +16,7 @@ from bot.client import (
 )
 from bot.commands.questions import personal_threads
 from bot.commands.questions.answers import (
+    answer_for_faq,
     answer_notes,
     answer_text,
     earlier_turns,
@@ -344,7 +345,7 @@ def _review_buttons(thread: Thread) -> list[Button]:
         if not draft.endorsed_by:
             rows.append(button(_("Endorse the tutor's answer"), "endorse", thread.id))
         rows.append(button(_("Correct the tutor's answer"), "correct", thread.id))
-    if by_instructor and not (thread.is_private or thread.endorsed):
+    if answer_for_faq(thread) and not (thread.is_private or thread.endorsed):
         rows.append(button(_("Add to the FAQ"), "publish", thread.id))
     if thread.endorsed:
         rows += [withdraw_button(thread.id), button(_("Edit the question"), "rephrase", thread.id)]

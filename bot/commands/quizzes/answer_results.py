@@ -66,11 +66,7 @@ async def result_card(
         remarks += sent_earlier.details(submission, chat.calendar) if submission.if_accepted else []
     shown = quiz.finished or quiz.right_answers
     reviewed = [_result_row(quiz, place, answers.get(place)) for place in range(len(quiz.questions)) if shown]
-    hidden = (
-        []
-        if quiz.right_answers or not quiz.finished or all(q.essay or q.opinion for q in quiz.questions)
-        else [_("You will see the correct answers once the quiz has closed for everyone.")]
-    )
+    hidden = _about_hidden_answers(assignment, quiz)
     buttons = [menu_button("grades"), menu_button("assignments")]
     if quiz.finished and assignment.can_hand_in:
         buttons.insert(0, button(_("Try again"), "quiz", assignment.id, f"question=1/{quiz.attempt}"))
@@ -82,6 +78,15 @@ async def result_card(
     return replace(
         reply.ending_question(), files=numbered_pictures(chat.lms, assignment.id, pictured, inline=True)
     )
+
+
+def _about_hidden_answers(assignment: Assignment, quiz: Quiz) -> list[str]:
+    if quiz.right_answers or all(each.essay or each.opinion for each in quiz.questions):
+        return []
+    if quiz.finished:
+        return [_("You will see the correct answers once the quiz has closed for everyone.")]
+    has_missed = assignment.closed_since and not (quiz.answers or quiz.drafts)
+    return [_("You have not taken this quiz, so you do not see its correct answers.")] if has_missed else []
 
 
 def _result_row(quiz: Quiz, place: int, answer: QuizAnswer | None) -> Row:

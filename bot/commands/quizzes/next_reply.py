@@ -56,8 +56,10 @@ async def next_reply(
         return await result_card(chat, assignment, quiz, remarks)
     if quiz.needs_start:
         remarks = [*remarks, *_which_counts(assignment, quiz)]
-        if not quiz.settings.tutor_allowed:
-            remarks.append(_("The tutor and practice are off while your time runs."))
+        if quiz.settings.tutor_allowed:
+            remarks.append(_("The forum is paused while your time runs."))
+        else:
+            remarks.append(_("The tutor, practice and the forum are paused while your time runs."))
         return quiz_clock.start_card(assignment, quiz, chat.calendar, _about(chat, assignment, quiz), remarks)
     if chat.began_plainly:
         return _offer(chat, assignment, quiz)

@@ -15,7 +15,7 @@ from bot.core.context import using
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.errors import BadArgument, LmsError
-from bot.core.i18n import AnyText, LazyText, _, decimal
+from bot.core.i18n import N_, AnyText, LazyText, _, decimal
 from bot.core.messages import Button, FileUnavailable, Reply
 from bot.core.previews.effects import (
     CONSENT,
@@ -30,13 +30,20 @@ from bot.core.previews.effects import (
 )
 from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
 from bot.core.previews.score_changes import describe_score_changes
-from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain
+from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
+from protos.effects import FAQ_ANSWER, FAQ_QUESTION, POST_FOR_CLASS
 
 EFFECTS_SHOWN = 10
 _LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
 _GRADE = "RELEASES_GRADE"
+_QUOTED = {
+    FAQ_QUESTION: N_("Everyone in the course will see this question:"),
+    FAQ_ANSWER: N_("And this answer:"),
+    POST_FOR_CLASS: N_("Everyone in the course will see this post:"),
+}
+"""The text of these effects is shown as a quote, below this line."""
 _NO_NEWS = frozenset({"CLASS_DUE", "CURRENT_TEXT"})
 """These effects only name what an extension or a correction starts from."""
 _WHILE_GRADING = frozenset(
@@ -262,7 +269,10 @@ class Cards:
         listed = [
             each for each in preview.effects if each.listed or not (are_described or each.reason in _SCORES)
         ]
+        quoted = [each for each in listed if each.reason in _QUOTED]
+        listed = [each for each in listed if each.reason not in _QUOTED]
         return [
+            *(lines(_QUOTED[each.reason], quote(each.values["text"])) for each in quoted),
             *self._listed(listed[:EFFECTS_SHOWN]),
             *phrases.and_more(len(listed) - EFFECTS_SHOWN),
             *describe_score_changes(preview.scores),
@@ -291,6 +301,8 @@ class Cards:
         """One line on how the effects differ from those with the digest `shown`."""
         before = shown_effects(shown)
         new = [each for each in now.effects if each.digest not in (before or ())]
+        if any(each.reason in _QUOTED for each in new):
+            return _("Nothing was saved. Please read the text for the class first.")
         if new and (before is not None or len(new) == 1):
             change = " ".join([*self._sentences(new[:1]), *phrases.and_more(len(new) - 1)])
             return _("Nothing was saved, because this has changed: {change}", change=change)

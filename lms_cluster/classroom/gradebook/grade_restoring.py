@@ -108,7 +108,11 @@ def _earlier_versions(
         if old is None:
             yield NewVersion(number, version, scoring, marks=())
             continue
-        scoring = scoring._replace(calculated=old.calculated, rating_adjustment=old.rating_adjustment)
+        scoring = scoring._replace(
+            calculated=old.calculated,
+            rating_adjustment=old.rating_adjustment,
+            automatic_zero=old.automatic_zero,
+        )
         row = NewVersion(
             number, version, scoring, old.feedback, scores_from=old.version, files_from=old.version
         )

@@ -37,7 +37,7 @@ def release_zeros(
     if not students:
         return
     numbers = add_work([NewWork(assignment.number, student) for student in students])
-    zero = Scoring(0, grader, context.now_ms, for_student=True)
+    zero = Scoring(0, grader, context.now_ms, for_student=True, automatic_zero=True)
     write_versions([NewVersion(number, 1, zero, released_ms=context.now_ms) for number in numbers])
     note_reasons(numbers, also_on_paper=True)
     events = [(ids.SUBMISSION.id(number), name) for number, name in zip(numbers, students, strict=True)]

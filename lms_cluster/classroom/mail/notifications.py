@@ -108,6 +108,9 @@ def happening_of(event: Event, item: lms.Item) -> Happening:
 def _is_outdated(event: Event, item: lms.Item, now_ms: int) -> bool:
     if item.assignment.withdrawn or item.material.withdrawn:
         return event.kind not in _WITHDRAWALS
+    if event.kind == lms.EVENT_KIND_THREAD_REPLIED:
+        # The reply may have been hidden or deleted since.
+        return all(instant_ms(post.posted_at) != event.time_ms for post in item.thread.posts[1:])
     if event.kind != lms.EVENT_KIND_DUE_SOON:
         return False
     assignment = item.assignment

@@ -20,6 +20,7 @@ from lms_cluster.classroom.quiz_content.quiz_questions import (
     is_right,
     without_right_answers,
 )
+from lms_cluster.classroom.quizzes.forum_pause import forum_pause
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
@@ -71,11 +72,20 @@ def vote_of(poll: Poll, student: str) -> str:
     files=lambda item, search: ItemFiles((), embedded=item.live_poll.question.pictures),
 )
 def find_polls(search: Search) -> list[lms.Item]:
-    return [poll_item(row, search.principal, search.now_ms) for row in _rows(search)]
+    return [_read_item(row, search.principal, search) for row in _rows(search)]
 
 
 def _find_for_class(search: Search) -> list[lms.Item]:
-    return [poll_item(row, None, search.now_ms) for row in _rows(search)]
+    return [_read_item(row, None, search) for row in _rows(search)]
+
+
+def _read_item(row: Poll, reader: Principal | None, search: Search) -> lms.Item:
+    """While a student's time limit runs, they do not get what classmates have typed."""
+    item = poll_item(row, reader, search.now_ms)
+    has_typed_answers = item.live_poll.bars and not row.question.choices
+    if has_typed_answers and forum_pause(search.principal.username, search.now_ms):
+        del item.live_poll.bars[:]
+    return item
 
 
 declare_event(lms.EVENT_KIND_POLL_CHANGED, of=lms.KIND_LIVE_POLL, mail=None, find=_find_for_class)

@@ -9,6 +9,7 @@ from lms_cluster.classroom.permissions import STUDENT
 from lms_cluster.classroom.polls.lectures import Seat, expect, seat_of
 from lms_cluster.classroom.polls.poll_items import POLL, attempt_at, lecture_of, poll_item, vote_of
 from lms_cluster.classroom.quiz_content.quiz_questions import checked_answer, chosen, stored_choices
+from lms_cluster.classroom.quizzes.forum_pause import require_no_pause
 from lms_cluster.classroom.section_members import sections_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -52,6 +53,8 @@ def _store(poll: Poll, data: lms.NewVote, context: ApplyContext) -> None:
     answer = lms.NewQuizAnswer(choices=data.choices, number=data.number, text=data.text)
     given = checked_answer(lms.NewQuiz(questions=[question]), 0, answer, fields, context.version)
     fields.done()
+    if question.short_text:
+        require_no_pause(context)  # the result shows the texts to the class
     if data.toggle and question.choices and question.choose_all and (earlier := vote_of(poll, student)):
         given = stored_choices(sorted(set(chosen(earlier)) ^ set(chosen(given))))
     key, now_ms = POLL.id(poll.number), context.now_ms

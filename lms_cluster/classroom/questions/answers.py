@@ -24,6 +24,7 @@ from lms_cluster.classroom.questions.turns import (
 from lms_cluster.classroom.questions.visibility import (
     require_anonymous,
 )
+from lms_cluster.classroom.rules_versions import SHOWN_FIRST_VERSION
 from lms_cluster.classroom.text_versions import edits_of, replace_text
 from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
@@ -37,10 +38,12 @@ from storage.state.models.threads import (
     IS_ANSWER,
     Post,
     PostKind,
+    Suspension,
     Thread,
 )
 from storage.state.models.tutor import AnswerPart, Endorsement
 from storage.state.search import (
+    delete_known_answer,
     store_known_answer,
 )
 from storage.state.sets import among, tuples
@@ -125,6 +128,8 @@ def edit_staff_reply(thread: Thread, given: Post, data: lms.NewPostEdit, context
     replace_text(id_, place, given.text, data.text, context, edits)
     outdated = given.outdated if is_outdated(thread.number, data.text) else 0
     change_post(given, text=data.text, outdated=outdated)
+    if given.suspension and context.version >= SHOWN_FIRST_VERSION:
+        change_post(given, suspension=Suspension.ANSWER)  # nobody has seen the new text as an entry
     known = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
     if known is not None and known.post == given.number:
         store_known_answer(
@@ -153,7 +158,10 @@ def endorse_tutor(thread: Thread, context: ApplyContext) -> None:
         raise lms_error("ALREADY_ENDORSED", instructor=shown_name(earlier.author), question=id_)
     Endorsement.create(thread=thread, author=context.author.username, endorsed_ms=context.now_ms)
     # An instructor's own answer is kept as the known answer.
-    if not thread.private and not KnownAnswer.select().where(KnownAnswer.thread == thread).exists():
+    if (
+        review_publishes(thread, context)
+        and not KnownAnswer.select().where(KnownAnswer.thread == thread).exists()
+    ):
         add_to_faq(thread, endorsed.post, context, published=False)
     last_answer = posts_of(thread, *ANSWER_KINDS)[-1]
     if any(post.text and post.number > last_answer.number for post in posts_of(thread, PostKind.STUDENT)):
@@ -163,15 +171,32 @@ def endorse_tutor(thread: Thread, context: ApplyContext) -> None:
 
 
 def correct_tutor(thread: Thread, data: lms.NewReply, context: ApplyContext) -> None:
-    """Replaces an endorsement. The newest correction is the known answer."""
+    """Replaces an endorsement. The answer that it corrects leaves the FAQ."""
     require_anonymous(thread)
     if tutor_answer(thread) is None:
         raise lms_error("NOTHING_TO_CORRECT", question=ids.QUERY.id(thread.number))
     correction = _new_answer(thread, data, context)
     Endorsement.delete().where(Endorsement.thread == thread).execute()
-    if not thread.private:
+    if review_publishes(thread, context):
         add_to_faq(thread, correction, context, published=False)
+    elif context.version >= SHOWN_FIRST_VERSION:
+        _remove_corrected_entry(thread)
+        if data.endorse:
+            reply_as_staff(thread, lms.NewReply(endorse=True), context)
     mark_answered(thread, context, lms.EVENT_KIND_ANSWER_REVIEWED)
+
+
+def _remove_corrected_entry(thread: Thread) -> None:
+    """An entry with the tutor's answer, or with an earlier correction, is now known to be wrong."""
+    entry = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
+    corrected = posts_of(thread, PostKind.TUTOR, PostKind.CORRECTION)
+    if entry is not None and any(post.number == entry.post for post in corrected):
+        delete_known_answer(thread.number)
+
+
+def review_publishes(thread: Thread, context: ApplyContext) -> bool:
+    """By the earlier rules, an endorsement or a correction of the tutor's answer entered the FAQ."""
+    return context.version < SHOWN_FIRST_VERSION and not thread.private
 
 
 def _new_answer(thread: Thread, data: lms.NewReply, context: ApplyContext) -> Post:

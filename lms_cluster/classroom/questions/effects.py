@@ -8,12 +8,14 @@ from lms_cluster.classroom.amendments.effects import extended_students, team_eff
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.due_dates import due_ms_for
 from lms_cluster.classroom.effect import Effect, effects_of
-from lms_cluster.classroom.questions.faq import text_to_reword
+from lms_cluster.classroom.questions.faq import newest_for_faq, text_in_faq, text_to_reword
 from lms_cluster.classroom.questions.personal_messages import undecided_request
 from lms_cluster.classroom.questions.posts import posts_of
 from lms_cluster.classroom.questions.visibility import faq_question, readable_question
+from lms_cluster.classroom.rules_versions import SHOWN_FIRST_VERSION
 from lms_cluster.classroom.times import instant_ms, utc
 from protos import lms_pb2 as lms
+from protos.effects import FAQ_ANSWER, FAQ_QUESTION
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.threads import IS_STAFF_REPLY, Post, PostKind, Thread
 from storage.state.sets import among, tuples
@@ -47,16 +49,28 @@ def _reword_question_effects(data: lms.NewWording, context: ApplyContext) -> Ite
     thread = faq_question(data.query_id, context.author)
     yield Effect("CURRENT_TEXT", text=text_to_reword(thread, data))
     if data.publish:
-        yield from faq_entry_effects(thread, with_answer=True)
+        yield from faq_entry_effects(thread, context, wording=data.text)
 
 
-def faq_entry_effects(thread: Thread, *, with_answer: bool) -> Iterator[Effect]:
-    yield Effect("PUBLISHES_QUESTION", text=thread.faq_wording)
-    if with_answer:
-        for text in newest_answers([thread.number]).values():
+def faq_entry_effects(
+    thread: Thread, context: ApplyContext, *, wording: str = "", answer: str | None = None
+) -> Iterator[Effect]:
+    """For a private thread. `answer` is the text of a new reply; without it, the newest is published."""
+    if context.version < SHOWN_FIRST_VERSION:
+        yield Effect("PUBLISHES_QUESTION", text=thread.faq_wording)
+        for text in newest_answers([thread.number] if answer is None else []).values():
             yield Effect("PUBLISHES_ANSWER", text=text)
+    elif answer is not None:
+        yield from entry_texts(wording or thread.faq_wording, answer)
+    elif newest := newest_for_faq(thread, context):
+        yield from entry_texts(wording or thread.faq_wording, text_in_faq(newest, context))
     if known := KnownAnswer.get_or_none(KnownAnswer.thread == thread):
         yield Effect("REPLACES_FAQ_ANSWER", text=known.answer)
+
+
+def entry_texts(question: str, answer: str) -> Iterator[Effect]:
+    yield Effect(FAQ_QUESTION, text=question)
+    yield Effect(FAQ_ANSWER, text=answer)
 
 
 def newest_answers(questions: Sequence[int]) -> dict[int, str]:

@@ -37,12 +37,14 @@ from lms_cluster.classroom.questions.visibility import (
 )
 from lms_cluster.classroom.rules_versions import (
     PRIVATE_QUESTIONS_VERSION,
+    SHOWN_FIRST_VERSION,
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
+from protos.effects import FAQ_ANSWER, FAQ_QUESTION
 from protos.limits import TEXT_CHARACTERS_MAX
 from protos.shared.typed_text import ends_with_question_mark
 from protos.texts import search_words
@@ -51,9 +53,10 @@ from storage.state.models.threads import (
     IS_FOR_CLASS,
     STAFF_KINDS,
     Post,
+    PostKind,
     Thread,
 )
-from storage.state.models.tutor import AnswerPart, TutorTurn
+from storage.state.models.tutor import AnswerPart, Endorsement, TutorTurn
 from storage.state.search import (
     delete_known_answer,
     is_narrower,
@@ -66,15 +69,36 @@ from storage.state.sets import among, tuples, values
 FAQ_MATCHES_MAX = 100
 
 
+def add_entry(
+    given: Post, question: str, answer: str, context: ApplyContext, *, published: bool = True
+) -> None:
+    """The only way into the FAQ for a new text. The command's author must have seen both texts."""
+    context.shows_to_class(FAQ_QUESTION, question)
+    context.shows_to_class(FAQ_ANSWER, answer)
+    store_known_answer(given.thread_id, question, answer, given.number, published, context.now_ms)
+
+
 def add_to_faq(thread: Thread, given: Post, context: ApplyContext, *, published: bool) -> None:
-    question, text = thread.faq_wording, given.text
+    add_entry(given, thread.faq_wording, text_in_faq(given, context), context, published=published)
+
+
+def text_in_faq(given: Post, context: ApplyContext) -> str:
+    """Of the tutor's answer, the FAQ has only the quotes."""
     if given.author_id is None and context.version >= PRIVATE_QUESTIONS_VERSION:
-        text = quotable_text(tutor_answers([thread.number])[thread.number])
-    store_known_answer(thread.number, question, text, given.number, published, context.now_ms)
+        return quotable_text(tutor_answers([given.thread_id])[given.thread_id])
+    return str(given.text)
+
+
+def newest_for_faq(thread: Thread, context: ApplyContext) -> Post | None:
+    """Returns the newest answer of staff, or else the tutor's if it is endorsed."""
+    answers = posts_of(thread, *STAFF_KINDS)
+    if not answers and context.version >= SHOWN_FIRST_VERSION and Endorsement.get_or_none(thread=thread):
+        answers = posts_of(thread, PostKind.TUTOR)
+    return answers[-1] if answers else None
 
 
 def publish_newest(thread: Thread, context: ApplyContext) -> None:
-    newest = next(reversed(posts_of(thread, *STAFF_KINDS)), None)
+    newest = newest_for_faq(thread, context)
     if newest is None:
         raise lms_error("NOTHING_TO_PUBLISH", question=ids.QUERY.id(thread.number))
     if newest.outdated:
@@ -189,7 +213,8 @@ def find_faq(search: Search) -> list[lms.Item]:
     )
     for row, item in zip(rows, items, strict=True):
         is_reworded = row.thread_id not in corrected
-        if is_reworded:
+        # Staff who have published an answer of the tutor have seen only its quotes.
+        if is_reworded or row.published:
             (given,) = item.query.answers
             given.text = quotable_text(given)
             del given.parts[:]
@@ -212,7 +237,7 @@ def _nameless(entry: KnownAnswer) -> lms.Answer:
 
 def _faq_page(search: Search) -> list[KnownAnswer]:
     entries = KnownAnswer.select().where(
-        KnownAnswer.known_ms >= search.since_ms, reads_entry(search.principal)
+        KnownAnswer.known_ms >= search.since_ms, reads_entry(search.principal, search.now_ms)
     )
     return list(search.page(entries, KnownAnswer.thread))
 
@@ -229,7 +254,7 @@ def _matching_faq(search: Search) -> list[KnownAnswer]:
     by_meaning = faq_meant(words, search.meaning, newest_faq())
     both = {row.thread_id: row for row in (*by_meaning, *by_words)}
     entries = KnownAnswer.select(KnownAnswer.thread).where(among(KnownAnswer.thread, both))
-    readable = set(values(entries.where(reads_entry(search.principal))))
+    readable = set(values(entries.where(reads_entry(search.principal, search.now_ms))))
     found = [row for row in both.values() if row.known_ms >= search.since_ms and row.thread_id in readable]
     places = {row.thread_id: place for place, row in enumerate(found)}
     after = places.get(search.after, -1) if isinstance(search.after, int) else -1

@@ -37,6 +37,7 @@ from lms_cluster.classroom.questions.logistics_statements import (
     sentences,
 )
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, logistics_faq, tutor_policy
+from lms_cluster.classroom.questions.visibility import is_quotable_to
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.times import written
 from lms_cluster.errors import translatable
@@ -72,8 +73,12 @@ _CHANGES = re.compile(
 class LogisticsAnswers:
     """Answers for one student, or for everybody. Valid within one snapshot."""
 
-    def __init__(self, now_ms: int, principal: Principal | None = None, past_term: int = 0) -> None:
+    def __init__(
+        self, now_ms: int, principal: Principal | None = None, past_term: int = 0, asker: str = ""
+    ) -> None:
+        """Without a `principal`, the answers have the dates of the class, and quote what `asker` may read."""
         self._now_ms = now_ms
+        self._asker = principal.username if principal else asker
         # A student who has left never gets the dates and announcements of the current term.
         self._past_term = past_term or (principal.left_term if principal else 0)
         self._student = principal.username if principal and principal.role == lms.ROLE_STUDENT else None
@@ -244,7 +249,9 @@ class LogisticsAnswers:
         )
         announcements = announcements.order_by(Announcement.number.desc()).limit(STATEMENTS_MAX)
         known = KnownAnswer.select().join(Thread).where(Thread.past_term == self._past_term)
-        known = known.where(KnownAnswer.thread.not_in(logistics_faq()))
+        known = known.where(
+            KnownAnswer.thread.not_in(logistics_faq()), is_quotable_to(self._asker, self._now_ms)
+        )
         statements = [
             Statement(ids.ANNOUNCEMENT.id(row.number), row.text, row.announced_ms) for row in announcements
         ]
@@ -255,9 +262,11 @@ class LogisticsAnswers:
         return sorted(statements, key=lambda each: each.made_ms, reverse=True)
 
 
-def answer_logistics(question: str, now_ms: int, reader: Principal | None = None) -> lms.Answer | None:
+def answer_logistics(
+    question: str, now_ms: int, reader: Principal | None = None, asker: str = ""
+) -> lms.Answer | None:
     """The answer for the reader, or else for everybody, as far as the tutor's policy allows."""
-    answer = LogisticsAnswers(now_ms, reader).answer(question)
+    answer = LogisticsAnswers(now_ms, reader, asker=asker).answer(question)
     return _as_hint(answer) if answer is not None and tutor_policy() == lms.TUTOR_POLICY_HINT else answer
 
 

@@ -37,7 +37,7 @@ from lms_cluster.classroom.questions.visibility import (
     is_staff_message,
     readable_question,
     readable_thread,
-    reads_thread,
+    reads_private_thread,
     show_to_staff,
     staff_audience,
 )
@@ -406,12 +406,12 @@ def require_below_limit(
 def find_questions(search: Search) -> list[lms.Item]:
     """The filter `pending` selects unanswered questions, and for instructors those that wait for them. The
     filter `words` selects similar questions."""
-    return _find(search, reads_thread(search.principal, of_class=False))
+    return _find(search, reads_private_thread(search.principal))
 
 
 @collection(lms.KIND_TUTOR_TURN, ids=ids.QUERY, see_own=STUDENT | GROUP, action="ask questions", windows=True)
 def find_tutor_turns(search: Search) -> list[lms.Item]:
-    is_own = reads_thread(search.principal, of_class=False)
+    is_own = reads_private_thread(search.principal)
     return _find(search, is_own & (Thread.recipient == lms.RECIPIENT_TUTOR))
 
 
@@ -513,7 +513,7 @@ def searched_questions(search: Search) -> list[Post]:
         .join(Thread, on=IS_QUESTION)
         .where(Thread.past_term == search.past_term)
     )
-    posts = posts.where(reads_thread(search.principal, of_class=False) & is_anonymous() & ~is_staff_message())
+    posts = posts.where(reads_private_thread(search.principal) & is_anonymous() & ~is_staff_message())
     return records(posts.order_by(Thread.number.desc()).limit(QUESTIONS_SEARCHED_MAX))
 
 

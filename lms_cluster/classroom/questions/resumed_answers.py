@@ -5,13 +5,14 @@ from __future__ import annotations
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import erased_usernames
-from lms_cluster.classroom.questions.faq import add_to_faq
+from lms_cluster.classroom.questions.faq import text_in_faq
 from lms_cluster.classroom.questions.outdated_answers import cites_outdated_source
 from lms_cluster.classroom.questions.posts import posts_of
 from protos import lms_pb2 as lms
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.threads import ANSWER_KINDS, Post, Suspension, Thread
 from storage.state.models.tutor import AnswerCitation
+from storage.state.search import store_known_answer
 from storage.state.sets import among
 
 
@@ -39,7 +40,9 @@ def _resume(post: Post, context: ApplyContext) -> None:
     Post.update(outdated=0, suspension=Suspension.NONE).where(own).execute()
     was_in_faq = post.suspension != Suspension.ANSWER and post.outdated == lms.OUTDATED_WITHDRAWN
     if was_in_faq and _may_return(post):
-        add_to_faq(post.thread, post, context, published=post.suspension == Suspension.PUBLISHED_ENTRY)
+        question, answer = post.thread.faq_wording, text_in_faq(post, context)
+        published = post.suspension == Suspension.PUBLISHED_ENTRY
+        store_known_answer(post.thread_id, question, answer, post.number, published, context.now_ms)
 
 
 def _may_return(post: Post) -> bool:

@@ -20,6 +20,7 @@ from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, READERS
 from lms_cluster.classroom.questions.model_server import model_server_for
+from lms_cluster.classroom.questions.visibility import is_quotable_to
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.times import timestamp, written
@@ -54,6 +55,7 @@ from storage.state.search import (
     search_passages,
     split_passages,
 )
+from storage.state.sets import values
 
 POLICIES = {lms.TUTOR_POLICY_QUOTE: "quote", lms.TUTOR_POLICY_HINT: "hint", lms.TUTOR_POLICY_OFF: "off"}
 SWITCHES = {"code_check_off": "code", "protection_off": "protect", "reuses_questions": "reuse"}
@@ -242,7 +244,9 @@ def _pending() -> Expression:
     return unanswered & ~has_post(IS_ANSWER)
 
 
-def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> list[Passage]:
+def passages_for(
+    question: str, now_ms: int, meaning: Meaning = WORDS_ALONE, asker: str = ""
+) -> list[Passage]:
     """Passages for the tutor: FAQ, announcements, then materials by words and by meaning, each best first.
     The tutor may quote them to everybody, so there are none of private questions, assignments and unquotable
     materials. If nothing matches, a few passages show the language of the course."""
@@ -256,8 +260,17 @@ def passages_for(question: str, now_ms: int, meaning: Meaning = WORDS_ALONE) -> 
     matches = matches or first_passages(UNRELATED_PASSAGES, without=unquotable)
     # Scores of different indexes are not comparable, so instructors' answers get the best score.
     best = max((found.score for found in matches), default=1.0)
-    by_staff = [*_faq_passages(question, best, meaning), *_announcement_passages(question, best, meaning)]
-    return [*by_staff, *map(material_passage, matches)]
+    from_faq = _quotable_to(asker, _faq_passages(question, best, meaning), now_ms)
+    return [*from_faq, *_announcement_passages(question, best, meaning), *map(material_passage, matches)]
+
+
+def _quotable_to(asker: str, from_faq: Sequence[Passage], now_ms: int) -> list[Passage]:
+    if not from_faq:
+        return []
+    numbers = [ids.QUERY.number(each.material_id) for each in from_faq]
+    entries = KnownAnswer.select(KnownAnswer.thread).where(KnownAnswer.thread.in_(numbers))
+    quotable = set(values(entries.where(is_quotable_to(asker, now_ms))))
+    return [each for number, each in zip(numbers, from_faq, strict=True) if number in quotable]
 
 
 def _neighbours(

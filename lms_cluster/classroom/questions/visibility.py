@@ -8,6 +8,9 @@ for more time also the assistants who may grant it. It never leaves its thread: 
 and the tutor get their questions through `shared_question` and `is_shared`, which leave it out.
 
 A question about the asker's feedback has quotes that the grader would recognise. Only the asker reads it.
+
+While a student's time limit runs, they read no class thread and no entry of the FAQ with a text from after
+their start. The whole thread waits, because its counts, its place in lists and searches would show the text.
 """
 
 from __future__ import annotations
@@ -23,6 +26,7 @@ from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
 from lms_cluster.classroom.questions.posts import PRIVATE, REMOVED, SHOWN, LoadedThread, load_threads
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.turns import turn_of
+from lms_cluster.classroom.quizzes.forum_pause import forum_pause
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import Audience
@@ -116,24 +120,46 @@ def is_public() -> Expression:
     return IS_FOR_CLASS & has_post(Post.number == 0, Post.state == SHOWN)
 
 
-def reads_thread(reader: Principal, *, of_class: bool = True) -> Expression:
-    """A condition on Thread. The caller restricts the term. The calls for questions promise their writers a
-    private thread, so they leave out those `of_class`."""
+def reads_thread(reader: Principal, now_ms: int) -> Expression:
+    """A condition on Thread. The caller restricts the term."""
+    readable = _is_in_audience(reader)
+    if pause := forum_pause(reader.username, now_ms):
+        is_new = (Post.posted_ms >= pause.since_ms) | (Post.edited_ms >= pause.since_ms)
+        readable &= ~(IS_FOR_CLASS & has_post(Post.state == SHOWN, is_new))
+    return readable
+
+
+def _is_in_audience(reader: Principal) -> Expression:
+    """A condition on Thread. It is enough for writes, because their responses have no text of the class."""
+    if reader.is_staff:
+        return reads_private_thread(reader) | IS_FOR_CLASS
+    return is_public() | (Thread.asker == reader.username)
+
+
+def reads_private_thread(reader: Principal) -> Expression:
+    """A condition on Thread. The calls for questions promise their writers a private thread, so they use
+    this one."""
     if not reader.is_staff:
         own: Expression = Thread.asker == reader.username
-        return is_public() | own if of_class else own & ~IS_FOR_CLASS
+        return own & ~IS_FOR_CLASS
     readable = is_shared()
     if reader.role in INSTRUCTOR:
         readable |= IS_PERSONAL
     elif reader.may(lms.PERMISSION_EXTENSIONS):
         readable |= Thread.number.in_(TimeRequest.select(TimeRequest.thread))
-    return readable | IS_FOR_CLASS if of_class else readable
+    return readable
 
 
-def reads_entry(reader: Principal) -> Expression:
+def reads_entry(reader: Principal, now_ms: int) -> Expression:
     """A condition on KnownAnswer: the reader finds it in the FAQ."""
-    endorsed = KnownAnswer.provisional == 0
+    endorsed = (KnownAnswer.provisional == 0) & is_quotable_to(reader.username, now_ms)
     return endorsed & faq_existed_in(reader.left_term) if reader.left_term else endorsed
+
+
+def is_quotable_to(username: str, now_ms: int) -> Expression:
+    """A condition on KnownAnswer: it does not wait for the end of the user's time limit."""
+    pause = forum_pause(username, now_ms)
+    return KnownAnswer.known_ms < pause.since_ms if pause else KnownAnswer.thread.is_null(False)
 
 
 def seen_posts(thread: LoadedThread, reader: Principal) -> list[SeenPost]:
@@ -169,7 +195,7 @@ def names_student(student: str, reader: Principal) -> Expression:
 
 def _readable_row(thread_id: str, reader: Principal) -> Thread:
     row = existing_question(thread_id)
-    if not Thread.select().where(Thread.number == row.number, reads_thread(reader)).exists():
+    if not Thread.select().where(Thread.number == row.number, _is_in_audience(reader)).exists():
         raise ids.QUERY.unknown(thread_id)
     return row
 

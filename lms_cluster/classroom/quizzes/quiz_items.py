@@ -33,6 +33,7 @@ from lms_cluster.classroom.quiz_content.typed_answers import comparable
 from lms_cluster.classroom.quizzes.answer_times import has_closed
 from lms_cluster.classroom.quizzes.attempt_rows import find_attempt, past_end_ms, unfinished_rows
 from lms_cluster.classroom.quizzes.held_scores import holds_scores
+from lms_cluster.classroom.quizzes.key_readers import has_grade_from_staff
 from lms_cluster.classroom.quizzes.open_questions import open_question, question_at_close
 from lms_cluster.classroom.quizzes.timed_attempts import describe_clock
 from lms_cluster.classroom.rules_versions import CHANGED_ANSWERS_VERSION, WAITING_MARKS_VERSION
@@ -132,18 +133,17 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     is_over = is_past and has_closed(assignment, everybody().of_class(assignment), now_ms)
     # The right answers and the points for each answer would tell a hidden score.
     is_hidden = cache(lambda: not quiz.practice and bool(hidden_students(assignment.number, [student])))
-    is_over = is_over and not is_hidden()
-    data.right_answers = quiz.practice or is_over
+    answers, undecided = unfinished_rows(assignment, student)
+    has_taken = attempt > 1 or bool(answers)
+    gets_key = is_over and not is_hidden() and (has_taken or has_grade_from_staff(assignment, student))
+    data.right_answers = quiz.practice or gets_key
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(
             lms.OpenQuestion(
                 attempt=shown.attempt, question=shown.question, version=shown.version, left=shown.is_left
             )
         )
-    (answers, undecided), own_ms = (
-        unfinished_rows(assignment, student),
-        extensions.due_ms(assignment, student),
-    )
+    own_ms = extensions.due_ms(assignment, student)
     data.undecided_in_time = any(not has_passed_ms(own_ms, row.claimed_ms) for row in undecided)
     current = find_attempt(assignment, student, attempt) if assignment.limit_minutes else None
     describe_clock(data, assignment, student, current, answers, extensions, now_ms)
@@ -173,7 +173,7 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
         )
         answers = [row for row in answers if not row.is_draft]
     # With unlimited attempts, the keys of a practice quiz are no secret, and Telegram's polls can have them.
-    has_all_keys = is_over or (quiz.practice and (attempt > 1 or not assignment.attempts_max))
+    has_all_keys = gets_key or (quiz.practice and (attempt > 1 or not assignment.attempts_max))
     checked = {row.question for row in answers if quiz.practice and not quiz.questions[row.question].essay}
     data.questions.extend(
         question if has_all_keys or place in checked else without_right_answers(question)

@@ -38,6 +38,7 @@ class Scoring(NamedTuple):
     by_tests: bool = False
     calculated: bool = False
     rating_adjustment: int | None = None
+    automatic_zero: bool = False
 
 
 class StoredGrade(NamedTuple):
@@ -54,6 +55,7 @@ class StoredGrade(NamedTuple):
     by_tests: bool
     calculated: bool
     rating_adjustment: int | None
+    automatic_zero: bool
     submission: int
     version: int
     feedback: str
@@ -113,6 +115,7 @@ _SCORING = (
     GradeVersion.by_tests,
     GradeVersion.calculated,
     GradeVersion.rating_adjustment,
+    GradeVersion.automatic_zero,
 )
 """The columns for the fields of Scoring, except `earned`."""
 _VERSION = (GradeVersion.submission, GradeVersion.version, GradeVersion.feedback, GradeVersion.released_ms)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import ERASED
 from lms_cluster.classroom.permissions import STAFF
+from lms_cluster.classroom.questions.faq import add_entry
 from lms_cluster.classroom.questions.faq_copies import question_of_entry, retract_quotes
 from lms_cluster.classroom.questions.posts import HIDDEN, PRIVATE, SHOWN, LoadedThread, load_thread
 from lms_cluster.classroom.questions.visibility import CLASSMATE, seen_posts
@@ -26,14 +27,24 @@ def public_replies(thread: LoadedThread) -> list[Post]:
     return [seen.post for seen in seen_posts(thread, CLASSMATE)[1:]]
 
 
-def endorse_reply(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
-    """The entry of a class thread has no names from the start, so staff see what later classes get."""
-    row, question, answer = thread.row, thread.row.question.text, post.text
+def endorsed_texts(row: Thread, answer: str) -> tuple[str, str]:
+    """Returns the question and the answer for the FAQ. The entry of a class thread has no names from the
+    start, so staff see what later classes get."""
+    question = row.question.text
     if row.for_class:
         question, answer = map(TypedNames(row.past_term).removed_from, (question, answer))
-    question = question_of_entry(row.wording or question, answer)
-    end_endorsements([row.number])
-    store_known_answer(row.number, question, answer, post.number, True, context.now_ms)
+    return question_of_entry(row.wording or question, answer), answer
+
+
+def endorse_reply(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
+    end_endorsements([thread.row.number])
+    add_entry(post, *endorsed_texts(thread.row, post.text), context)
+
+
+def renew_entry(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
+    """Stores the entry again after staff have edited one of its posts in front of the class."""
+    question, answer = endorsed_texts(thread.row, post.text)
+    store_known_answer(thread.row.number, question, answer, post.number, True, context.now_ms)
 
 
 def end_endorsements(numbers: Sequence[int]) -> None:

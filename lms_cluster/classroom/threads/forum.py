@@ -5,12 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import Final
 
-from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR, Principal
 from lms_cluster.classroom.questions.posts import HIDDEN, SHOWN, LoadedThread
 from lms_cluster.classroom.questions.visibility import is_about_feedback
+from lms_cluster.classroom.quizzes.forum_pause import forum_pause
 from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
@@ -27,6 +28,11 @@ _MODES: Final = {lms.FORUM_MODE_OPEN: "open", lms.FORUM_MODE_HELD: "held", lms.F
 def forum_mode() -> lms.ForumMode.ValueType:
     row = Forum.get_or_none(Forum.id == 1)
     return lms.FORUM_MODE_OPEN if row is None else lms.ForumMode.ValueType(row.mode)
+
+
+def forum_mode_of(search: Search) -> lms.ForumMode.ValueType:
+    """Posts are off for a reader whose time limit runs."""
+    return lms.FORUM_MODE_OFF if forum_pause(search.principal.username, search.now_ms) else forum_mode()
 
 
 def change_forum(**columns: int) -> None:

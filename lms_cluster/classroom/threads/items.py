@@ -29,7 +29,7 @@ from lms_cluster.classroom.questions.posts import (
 from lms_cluster.classroom.questions.pseudonyms import pseudonym
 from lms_cluster.classroom.questions.questions import awaits_instructors, find_questions
 from lms_cluster.classroom.questions.visibility import SeenPost, seen_posts
-from lms_cluster.classroom.threads.forum import forum_mode, may_edit, may_reply
+from lms_cluster.classroom.threads.forum import forum_mode_of, may_edit, may_reply
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.shared import fences
@@ -147,7 +147,7 @@ class _Page:
 
     def __init__(self, threads: Sequence[LoadedThread], search: Search) -> None:
         numbers, reader = [thread.row.number for thread in threads], search.principal
-        self._reader, self._is_whole, self._mode = reader, search.keys is not None, forum_mode()
+        self._reader, self._is_whole, self._mode = reader, search.keys is not None, forum_mode_of(search)
         self._all_read_ms = all_read_ms(reader)
         self._marks = {number: mark for number, *mark in _marks.tuples(reader.username, numbers)}
         self._me_too = dict(_me_too.tuples(numbers))

@@ -26,9 +26,11 @@ from lms_cluster.classroom.questions.visibility import (
     is_staff_message,
     names_student,
     reads_entry,
+    reads_private_thread,
     reads_thread,
 )
-from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode
+from lms_cluster.classroom.quizzes.forum_pause import forum_pause
+from lms_cluster.classroom.threads.forum import FORUM_ID, forum_mode_of
 from lms_cluster.classroom.threads.items import all_read_ms, excerpt_items, thread_items, title_of
 from lms_cluster.classroom.threads.suggestions import similar_threads
 from lms_cluster.classroom.threads.unindexed_search import unindexed_matches
@@ -90,9 +92,10 @@ def find_threads(search: Search) -> list[lms.Item]:
 
 
 def find_titles(search: Search) -> list[lms.Item]:
-    """These items are the same for the whole class, so that they are read once for all its streams."""
+    """These items are the same for all students whose time does not run, so they are read once for them."""
     rows = Thread.select(Thread.number, of_question(Post.text), Thread.subject_id)
     rows = rows.where(among(Thread.number, search.keys or ()), is_public(), Thread.past_term == 0)
+    rows = rows.where(reads_thread(search.principal, search.now_ms))
     items = []
     for number, text, subject_id in tuples(rows):
         thread = lms.Thread(title=title_of(text), subject_id=subject_id, started_for_class=True)
@@ -112,11 +115,14 @@ declare_event(
 
 @collection(lms.KIND_FORUM, noun="forum", see_all=STAFF | STUDENT, action="see threads")
 def find_forum(search: Search) -> list[lms.Item]:
+    readable, pause = _reads_whole(search), forum_pause(search.principal.username, search.now_ms)
+
     def count(condition: Expression) -> int:
-        return len(tuples(_listed().where(_reads_whole(search), condition).limit(COUNT_MAX)))
+        return len(tuples(_listed().where(readable, condition).limit(COUNT_MAX)))
 
     forum = lms.Forum(
-        mode=forum_mode(),
+        mode=forum_mode_of(search),
+        paused_by=pause.quiz_id if pause else "",
         unread=count(is_unread(search.principal)),
         unanswered=count(awaits_instructors()),
         needs_review=count(_needs_review(search.principal)),
@@ -138,7 +144,7 @@ def _similar(search: Search) -> list[int]:
 
 
 def _reads_whole(search: Search) -> Expression:
-    return reads_thread(search.principal) & search.may_read(Thread.past_term)
+    return reads_thread(search.principal, search.now_ms) & search.may_read(Thread.past_term)
 
 
 def _listed() -> ModelSelect[Any]:
@@ -150,7 +156,7 @@ def _tutor_chats(search: Search) -> ModelSelect[Any]:
     """The questions that only the tutor has got. They are not in the index."""
     questions = Thread.select(0, Post.posted_ms, Thread.number).join(Post, on=IS_QUESTION)
     return questions.where(
-        reads_thread(search.principal, of_class=False),
+        reads_private_thread(search.principal),
         search.may_read(Thread.past_term),
         ~fn.EXISTS(ListedThread.select(1).where(ListedThread.number == Thread.number)),
     )
@@ -254,7 +260,7 @@ def _has_excerpts(search: Search) -> bool:
 
 def _is_excerpt(search: Search) -> Expression:
     """A condition on KnownAnswer and Thread. The subject of a thread for the staff is not published."""
-    condition: Expression = reads_entry(search.principal) & ~_reads_whole(search)
+    condition: Expression = reads_entry(search.principal, search.now_ms) & ~_reads_whole(search)
     return condition & IS_FOR_CLASS if search.filter.subject_id else condition
 
 

@@ -8,6 +8,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT, current_rights
 from lms_cluster.classroom.questions.posts import HELD, SHOWN, LoadedThread
 from lms_cluster.classroom.questions.visibility import readable_thread, require_class_thread, seen_posts
+from lms_cluster.classroom.quizzes.forum_pause import authors_pause
 from lms_cluster.classroom.threads.forum import change_forum
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
@@ -50,6 +51,8 @@ def mark_thread(data: lms.NewThreadMark, context: ApplyContext) -> lms.PostRespo
     reader = context.author
     read_ms = min(instant_ms(data.read_until) or context.now_ms, context.now_ms)
     if data.read and not data.thread_id:
+        if pause := authors_pause(context):
+            read_ms = min(read_ms, pause.since_ms - 1)  # the threads that wait stay unread
         AllThreadsRead.delete().where(AllThreadsRead.user == reader.username).execute()
         AllThreadsRead.create(user=reader.username, read_ms=max(read_ms, 0))
         return context.accepted()

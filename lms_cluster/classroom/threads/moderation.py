@@ -47,6 +47,7 @@ from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
+from protos.effects import POST_FOR_CLASS
 from protos.limits import REPORT_REASON_CHARACTERS_MAX, REVEAL_REASON_CHARACTERS_MAX
 from storage.state.events import Audience
 from storage.state.models.forum import PostReport
@@ -132,7 +133,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_HIDE:
             _hide(thread, post, context)
         case lms.MODERATION_SHOW:
-            _show(thread, post, context)
+            _show(thread, post, data.text, context)
         case _:
             raise invalid_field("action", "UNKNOWN_THREAD_OPTION")
     if thread.row.for_class:
@@ -192,10 +193,12 @@ def _hide(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
         add_followers(thread.row.number, [context.author.username])
 
 
-def _show(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
+def _show(thread: LoadedThread, post: Post, seen_text: str, context: ApplyContext) -> None:
     _close_reports(thread, post)
     if post.state not in (HELD, HIDDEN):
         return
+    if seen_text != post.text:
+        context.shows_to_class(POST_FOR_CLASS, post.text)
     change_post(post, state=SHOWN, **({"posted_ms": context.now_ms} if post.state == HELD else {}))
     shown = load_thread(thread.row.number)
     restore_entry(shown, context)

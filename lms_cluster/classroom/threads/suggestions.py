@@ -15,7 +15,7 @@ from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.outdated_answers import require_current
 from lms_cluster.classroom.questions.tutoring import tutor_policy
-from lms_cluster.classroom.questions.visibility import is_public, reads_entry
+from lms_cluster.classroom.questions.visibility import is_public, reads_entry, reads_thread
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
@@ -47,9 +47,16 @@ def compared_questions(search: Search) -> dict[int, str]:
             ThreadIndex,
             Thread.number,
             of_question(Post.text),
-            is_public() & (Thread.past_term == search.past_term),
+            is_public()
+            & reads_thread(search.principal, search.now_ms)
+            & (Thread.past_term == search.past_term),
         ),
-        (KnownAnswerIndex, KnownAnswer.thread, KnownAnswer.question, reads_entry(search.principal)),
+        (
+            KnownAnswerIndex,
+            KnownAnswer.thread,
+            KnownAnswer.question,
+            reads_entry(search.principal, search.now_ms),
+        ),
     ]
     words = f"question : ({match_any(terms_in_any_script(search.filter.words) or [''])})"
     by_words, newest = [], []

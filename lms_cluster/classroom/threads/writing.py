@@ -30,12 +30,14 @@ from lms_cluster.classroom.questions.questions import (
     store_question,
 )
 from lms_cluster.classroom.questions.visibility import readable_post, readable_thread
+from lms_cluster.classroom.quizzes.forum_pause import require_no_pause
 from lms_cluster.classroom.text_versions import EDITS_MAX
 from lms_cluster.classroom.threads.answers import (
     end_endorsements,
     endorse_reply,
     public_replies,
     remove_lost_quotes,
+    renew_entry,
     update_answer,
 )
 from lms_cluster.classroom.threads.forum import forum_mode, is_reported, may_edit, may_reply
@@ -117,7 +119,8 @@ def _subject_id(id_: str, context: ApplyContext) -> str:
 
 
 def _admit(context: ApplyContext, *, shows_name: bool, is_private: bool) -> int:
-    """Returns the state of a new post to the class. Raises LmsError CLASS_THREADS_OFF, TOO_MANY_POSTS."""
+    """Returns the state of a new post to the class. Raises LmsError CLASS_THREADS_OFF, FORUM_PAUSED,
+    TOO_MANY_POSTS."""
     if context.author.is_staff:
         return PRIVATE if is_private else SHOWN
     # Named posts are counted apart: their number must not show who has written many anonymous ones.
@@ -127,6 +130,7 @@ def _admit(context: ApplyContext, *, shows_name: bool, is_private: bool) -> int:
         raise lms_error("TOO_MANY_POSTS", max=POSTS_AN_HOUR)
     if is_private:
         return PRIVATE
+    require_no_pause(context)
     if (mode := forum_mode()) == lms.FORUM_MODE_OFF:
         raise lms_error("CLASS_THREADS_OFF")
     return HELD if mode == lms.FORUM_MODE_HELD else SHOWN
@@ -246,6 +250,8 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     is_correction = has_history and context.author.is_staff and bool(post.text)
     if is_with_staff or not (is_correction or may_edit(thread, post, context.author, forum_mode())):
         raise lms_error("POST_NOT_EDITABLE")
+    if thread.row.for_class and post.state == SHOWN:
+        require_no_pause(context)
     characters_max = TEXT_CHARACTERS_MAX if post.is_staff_reply else post_characters_max(context.version)
     require_text("text", data.text, characters_max)
     mark = own_mark(number, context)
@@ -278,5 +284,5 @@ def _replace_text(thread: LoadedThread, post: Post, data: lms.NewPostEdit, conte
         end_endorsements([row.number])
         if context.author.is_staff:
             edited = load_thread(row.number)
-            endorse_reply(edited, edited.posts[thread.endorsed.number], context)
+            renew_entry(edited, edited.posts[thread.endorsed.number], context)
     remove_lost_quotes(update_answer(row.number), context)

@@ -56,6 +56,8 @@ class GradeVersion(BaseModel):
     """The points come from the source of the assignment's Calculation, and follow it."""
     rating_adjustment = since(15, IntegerField(null=True))
     """The hundredths of a point that the ratings of teammates have added. Null if the grade follows none."""
+    automatic_zero = since(15, BooleanField(default=False))
+    """A zero for missing work that a release or the close of a quiz has given. Nobody has entered it."""
 
     @property
     def earned(self) -> int:

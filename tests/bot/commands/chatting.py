@@ -8,6 +8,8 @@ from contextlib import asynccontextmanager
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from bot.client import LmsClient
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
@@ -18,6 +20,7 @@ from bot.core.declarations.running_chat import RunningChat, Services
 from bot.core.declarations.understanding import Recent
 from bot.core.errors import LmsError
 from bot.core.messages import FileRef, Incoming, Reply, Role, StreamedReply
+from bot.core.previews.effects import EffectsChanged, agreed_to
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.bot.place import Place
@@ -81,6 +84,13 @@ class Chat(RunningChat[LmsClient, Registry]):
         """Run a command with these values, the others missing; a growing reply is read to its end."""
         self._begin(name)
         return await self.run_again(name, **values)
+
+    async def run_confirmed(self, name: str, **values: Any) -> Reply:
+        """Run a command that the nodes refuse unless the user has seen its effects."""
+        with pytest.raises(EffectsChanged) as unseen:
+            await self.run(name, **values)
+        with agreed_to(unseen.value.preview.digest):
+            return await self.run(name, **values)
 
     async def typed(self, name: str, arg: str, words: str) -> str:
         """The value with usernames in the place of names, as the core passes it on."""

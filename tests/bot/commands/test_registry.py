@@ -159,7 +159,7 @@ async def test_help_and_reference_say_when_a_command_asks_for_confirmation(regis
     for name, when in {
         "announce": "Asks for confirmation.",
         "answer": "Asks for confirmation before it sends files or the tutor's answer, writes to a disabled",
-        "correct": "Adds your answer to the FAQ, unless the question is private.",
+        "correct": "Asks for confirmation before it sends files",
     }.items():
         assert f"\n{when}" in (await instructor.run("help", command=name)).text.plain
         assert f". {when}" in described

@@ -63,6 +63,7 @@ async def test_the_readers_of_an_answer_see_that_a_colleague_has_changed_it(room
     for page in (grace, alan):
         await page.shows("Which room?")
     await grace.say("/answer Q1 faq=yes Room 4.")
+    await grace.press("Confirm")
     await ada.shows("Room 4.")
     assert "Edit the answer" in str(await result(alan, "thread", thread="Q1"))
     await alan.say("/edit Q1 notify=no 4 -> 5")
@@ -99,7 +100,7 @@ async def test_a_question_to_the_staff_is_endorsed_after_a_look_and_never_a_priv
     await grace.say("/answer Q2 Room 4.")
     assert "Everyone in the course" in text_of(await grace.say("/thread Q2 endorse post=1"))
     assert await listed(linus) == []
-    await grace.press("Add to the FAQ")
+    await grace.press("Confirm")
     assert await listed(linus) == ["Q2"]
 
 
@@ -116,6 +117,7 @@ async def test_a_row_says_when_the_class_does_not_read_its_thread(room) -> None:
 async def test_the_faq_keeps_the_answer_to_a_deleted_question(room) -> None:
     (ada, grace), linus = await answered(room, "class"), await room.open("linus")
     await grace.say("/thread Q1 endorse post=1")
+    await grace.press("Confirm")
     await ada.say("/thread Q1 delete")
     await ada.press("Delete")
     for line in ("/faq", "/faq version", "/faq Q1"):
@@ -126,6 +128,7 @@ async def test_the_faq_keeps_the_answer_to_a_deleted_question(room) -> None:
 async def test_an_endorsement_outlasts_the_time_in_which_its_thread_is_private(room) -> None:
     (_ada, grace), linus = await answered(room, "class"), await room.open("linus")
     await grace.say("/thread Q1 endorse post=1")
+    await grace.press("Confirm")
     await grace.say("/thread Q1 hide")
     shown = text_of(await grace.say("/questions Q1"))
     assert ("Endorsed" in shown, "In the FAQ" in shown) == (True, False)
@@ -138,6 +141,7 @@ async def test_the_notice_of_a_hidden_reply_does_not_call_it_endorsed(room) -> N
     ada, grace = await answered(room, "class")
     await ada.say("/followup Q1 It needs version 3.")
     await grace.say("/thread Q1 endorse post=2")
+    await grace.press("Confirm")
     await ada.shows("Your answer is endorsed.")
     await grace.say("/thread Q1 hide post=2")
     assert "endorsed" not in text_of(await ada.shows("One of your posts was hidden"))

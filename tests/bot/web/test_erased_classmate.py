@@ -43,6 +43,7 @@ async def discuss(her: Page, ada: Page, grace: Page) -> None:
     notice = await ada.shows("zqxreply")
     await ada.say("Thank you!", replyTo=notice["id"])
     await grace.say("/thread Q3 endorse post=1")
+    await grace.press("Confirm")
     await ada.say("/ask tutor What does a candidate need?")
     await confirm(grace, f"/message {HER} Please come zqxmessage.", "Send")
     await confirm(her, "/personal I am zqxpersonal.", "Send")

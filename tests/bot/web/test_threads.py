@@ -118,6 +118,7 @@ async def test_a_duplicate_is_merged_and_released_commands_reach_a_class_thread(
     assert "Which version?" in text_of(await grace.say("/endorse Q1"))
     await grace.press("Cancel")
     await grace.say("/answer Q1 faq=yes Use 3.12.")
+    await grace.press("Confirm")
     assert "1 answered question" in text_of(await ada.say("/faq"))
     await grace.say("/resolve Q1")
     assert not (await result(ada, "thread", thread="Q1"))["mayReply"]
@@ -131,6 +132,7 @@ async def test_no_private_reply_reaches_the_class_because_its_thread_is_shown_ag
     notice = await ada.shows("Did you copy it?")
     assert "Only the asker and the staff" in text_of(await ada.say(LINE, blocks=True))
     await grace.say("/thread Q1 show")
+    await grace.press("Confirm")
     await ada.shows("The post is visible to the class.")
     await ada.press("Send")
     assert "The class can read" in text_of(await ada.say("From my brother.", replyTo=notice["id"]))
@@ -219,6 +221,7 @@ async def test_staff_see_and_change_what_later_classes_get(room) -> None:
     _ada, grace = await answered(room, "class")
     await grace.say("/answer Q1 Ask Linus or Zoe.")
     assert "Ask […] or Zoe." in text_of(await grace.say("/thread Q1 endorse post=2"))
+    await grace.press("Confirm")
     await grace.press("Edit the FAQ answer")
     await grace.say("Ask the help desk.")
     await grace.press("Confirm")

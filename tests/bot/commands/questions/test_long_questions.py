@@ -28,9 +28,10 @@ async def test_every_command_stores_it_whole_and_lists_and_notifications_stay_sh
             await everybody.say("ada", f"{command} {LONG_QUESTION}")
             await everybody.say("ada", "yes")
         await everybody.hears("grace", "Personal message from Ada")
-        for line in ("/inbox", "/questions", "/answer Q1 faq=yes Add the recipe.", "/faq"):
+        for line in ("/inbox", "/questions", "/answer Q1 faq=yes Add the recipe.", "yes", "/faq"):
             await everybody.say("grace", line)
-        assert max(len(reply.text.plain) for reply in everybody.told("grace")) < 2_500
+        (card,) = [reply.text.plain for reply in everybody.told("grace") if len(reply.text.plain) >= 2_500]
+        assert "add it to the FAQ?" in card and LONG_QUESTION in card
         alan = await instructor(everybody)
         assert [thread.posts[0].text for thread in await alan.threads(10)] == 3 * [LONG_QUESTION]
         await everybody.say("grace", "/rephrase Q1 Why does my -> Why does this")

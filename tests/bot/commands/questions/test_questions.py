@@ -110,7 +110,7 @@ async def test_at_most_three_similar_questions_are_shown_each_once(chat: Chats, 
     ada, grace = await chat("ada"), await chat("grace")
     for number in range(4):
         await ask(ada, f"Why do clocks drift in room {number}?")
-        await grace.run("answer", question=f"Q{number + 1}", text="By heat.", faq=True)
+        await grace.run_confirmed("answer", question=f"Q{number + 1}", text="By heat.", faq=True)
     card = await similar(ada, "Why do clocks drift in this room?")
     assert card is not None
     assert labels(card)[3:] == ["Add my name"]
@@ -220,26 +220,29 @@ async def test_an_answer_beside_the_one_in_the_faq_is_not_said_to_be_there_and_c
 ) -> None:
     ada, grace, alan = await chat("ada"), await chat("grace"), await chat("alan")
     await ask(ada)
-    await grace.run("answer", question="Q1", text="By heat.", faq=True)
+    await grace.run_confirmed("answer", question="Q1", text="By heat.", faq=True)
     answered = await alan.run("answer", question="Q1", text="By wear.")
     assert "The student is notified." in answered.text.plain
     assert "FAQ" not in answered.text.plain
     assert data(answered, "Add to the FAQ") == "publish:Q1"
-    await alan.run("publish", question="Q1")
+    await alan.run_confirmed("publish", question="Q1")
     assert "By wear." in (await ada.run("faq", which="Q1")).text.plain
 
 
-async def test_an_endorsed_answer_is_said_to_be_in_the_faq_only_where_it_is(
-    chat: Chats, classroom: SoloClassroom
+@pytest.mark.parametrize("command", ["endorse", "correct"])
+async def test_reviewing_the_tutor_only_offers_the_faq(
+    chat: Chats, classroom: SoloClassroom, command: str
 ) -> None:
     classroom.set_tutor(tutor)
     ada, grace = await chat("ada"), await chat("grace")
-    for question, in_faq in (("Q1", True), ("Q2", False)):
-        await ask(ada, f"Why do clocks drift, {question}?", to=Recipient.TUTOR)
-        await grace.run("answer", question=question, text="By heat.", faq=in_faq)
-    endorsed = [(await grace.run("endorse", question=question)).text.plain for question in ("Q1", "Q2")]
-    assert "The FAQ still shows the instructor's answer." in endorsed[0]
-    assert "It is in the FAQ, without names" in endorsed[1]
+    await ask(ada, to=Recipient.TUTOR)
+    reviewed = await grace.run(
+        command, question="Q1", **({"text": "By heat."} if command == "correct" else {})
+    )
+    assert data(reviewed, "Add to the FAQ") == "publish:Q1"
+    assert await ada.lms.faq() == []
+    await grace.run_confirmed("publish", question="Q1")
+    assert [each.id for each in await ada.lms.faq()] == ["Q1"]
 
 
 async def test_doubt_said_again_after_the_question_was_resolved_is_looked_at_again(

@@ -169,6 +169,7 @@ def test_a_published_material_is_hidden_until_its_new_time_and_keeps_its_id(cour
     query = course.question("ann", TUTOR, "Which room is it?")
     course.accepted("", record_tutor_answer={"query_id": query, "answer": cited})
     course.accepted("grace", endorse={"query_id": query})
+    course.into_faq(query)
     assert course.ids("bob", lms.KIND_FAQ) == [query]
     course.accepted("grace", schedule_material=material(course, material_id="M1"))
     assert "zeppelin" not in str(known_to(course, "bob")).lower()

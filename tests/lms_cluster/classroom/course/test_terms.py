@@ -274,6 +274,7 @@ def test_the_faq_stays_without_answers_from_announcements(course: Course) -> Non
     answer = Answer(text=citation.quote, citations=[citation], by_tutor=True, model="quotes")
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=dated, answer=answer))
     course.accepted("grace", endorse=NewEndorsement(query_id=dated))
+    course.into_faq(dated)
     assert course.ids("grace", KIND_FAQ) == [question, dated]
     start(course)
     assert course.ids("grace", KIND_FAQ) == [question]
@@ -288,6 +289,7 @@ def test_a_student_who_has_left_reads_no_later_announcement_in_the_faq(course: C
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
     start(course)
     course.accepted("grace", endorse=NewEndorsement(query_id=question))
+    course.into_faq(question)
     course.accepted("grace", announce={"text": "The exam is in room Annex."})
     assert "Annex" in str(course.get("grace", KIND_FAQ))
     assert "Annex" not in str(course.get("bob", KIND_FAQ))

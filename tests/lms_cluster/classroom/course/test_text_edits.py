@@ -111,6 +111,7 @@ def test_an_instructors_answer_is_corrected_in_place(course: Course) -> None:
 def test_corrections_of_the_tutor_can_be_corrected(course: Course) -> None:
     question = quoted(course, "M1")
     course.accepted("grace", correct=NewCorrection(query_id=question, text=TEXT))
+    course.into_faq(question)
     wrong = NewAnswerEdit(query_id=question, answer=0, text=NEW)
     assert course.refused("grace", edit_answer=wrong).reason == "NOT_AN_INSTRUCTORS_ANSWER"
     edit_answer(course, answer=1)

@@ -156,6 +156,7 @@ def test_an_answer_that_quotes_it_is_outdated_and_leaves_the_faq(course: Course)
     question, unrelated = answered(course, material, ROOM), answered(course, other, BOOKS)
     for each in (question, unrelated):
         course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.into_faq(each)
     assert course.ids("bob", KIND_FAQ) == [question, unrelated]
     withdraw(course, material)
     assert outdated(course, question) == [OUTDATED_WITHDRAWN]
@@ -183,6 +184,7 @@ def test_answers_that_quote_it_from_the_faq_are_outdated_too(course: Course) -> 
     material = course.material("Solutions", ROOM)
     first = answered(course, material, ROOM)
     course.accepted("grace", endorse=NewEndorsement(query_id=first))
+    course.into_faq(first)
     second = answered(course, first, ROOM, "bob")
     withdraw(course, material)
     assert outdated(course, second, "bob") == [OUTDATED_WITHDRAWN]
@@ -192,6 +194,7 @@ def test_an_answer_that_the_tutor_began_before_is_refused_and_the_question_waits
     material = course.material("Solutions", ROOM)
     first = answered(course, material, ROOM)
     course.accepted("grace", endorse=NewEndorsement(query_id=first))
+    course.into_faq(first)
     question = course.question("ann", TUTOR, QUESTION)
     withdraw(course, material)
     for source in (material, first):
@@ -237,6 +240,7 @@ def test_an_answer_stays_valid_if_its_quote_is_in_the_new_text(course: Course) -
     room, books = answered(course, material, ROOM), answered(course, material, BOOKS)
     for each in (room, books):
         course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.into_faq(each)
     text = "Bring a pen. You may\nbring one book."
     replace(course, material, "The exam is on Friday.", text)
     assert outdated(course, room) == [OUTDATED_REPLACED]
@@ -318,6 +322,7 @@ def test_answers_return_with_the_last_hidden_source_unless_their_quote_is_gone(c
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=both, answer=answer))
     for each in (first, changed, both):
         course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.into_faq(each)
     second = answered(course, first, ROOM, "bob")
     withdraw(course, rooms)
     set_state(books, "UNPUBLISHED")

@@ -192,6 +192,7 @@ def _ask(course: Course) -> None:
     course.accepted("", record_explanation={"query_id": tutored, "attempt": 1, "text": "zqxexplained"})
     course.accepted(HER, rate={"query_id": tutored, "rating": lms.RATING_HELPFUL})
     course.accepted("grace", endorse={"query_id": tutored})
+    course.into_faq(tutored)
     course.accepted("grace", resolve={"dismissed_ids": [tutored]})
     from_faq = {"material_id": "Q2", "heading": "Why zqxcommon a quorum?", "quote": "For safety."}
     answer = {"text": "For safety.", "citations": [from_faq]}

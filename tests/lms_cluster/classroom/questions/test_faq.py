@@ -64,8 +64,9 @@ def retrieved(course: Course, question: str = QUESTION) -> list[Passage]:
 
 def test_an_endorsed_answer_is_known_to_everybody_with_who_vouches_for_it(course: Course) -> None:
     query = asked_and_answered(course)
-    assert faq(course) == []
     course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    assert faq(course) == []
+    course.into_faq(query)
     for username in ("bob", "alan", "root", "ann"):
         assert faq(course, username=username) == [query]
     (answer,) = entry(course, query).answers
@@ -83,6 +84,7 @@ def test_a_correction_stands_beside_the_tutors_answer_and_is_the_known_one(cours
     wrong, right = thread(course, query).answers
     assert (wrong.by_tutor, wrong.correction) == (True, False)
     assert (right.author, right.correction) == ("Alan", True)
+    course.into_faq(query)
     (answer,) = entry(course, query).answers
     assert (answer.text, answer.correction) == ("By a majority of the voters.", True)
     assert course.events("ann")[-1].kind == EVENT_KIND_ANSWER_REVIEWED
@@ -247,6 +249,7 @@ def test_an_endorsed_answer_is_given_to_the_tutor_before_the_pages(course: Cours
     course.material("Raft", "How a leader is elected: a leader is elected by a majority, elected each term.")
     query = asked_and_answered(course)
     course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.into_faq(query)
     first, second = retrieved(course, "By whom is the leader elected?")
     assert (first.material_id, first.heading, first.text) == (query, QUESTION, OF_TUTOR)
     assert (second.material_id, second.place) == ("M1", "page 1")
@@ -256,7 +259,9 @@ def test_an_endorsed_answer_is_given_to_the_tutor_before_the_pages(course: Cours
 def test_a_corrected_answer_of_the_tutors_is_never_given_to_it_again(course: Course) -> None:
     query = asked_and_answered(course)
     course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.into_faq(query)
     course.accepted("grace", correct=NewCorrection(query_id=query, text="By most voters."))
+    course.into_faq(query)
     assert [passage.text for passage in retrieved(course)] == ["By most voters."]
 
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import passages_for
-from lms_cluster.classroom.rules_versions import RULES_VERSION, THIRD_RULES_VERSION
+from lms_cluster.classroom.rules_versions import RULES_VERSION, SHOWN_FIRST_VERSION, THIRD_RULES_VERSION
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.privacy.test_erasure import left_in_files
@@ -48,6 +48,8 @@ def endorsed(course: Course, version: int = RULES_VERSION) -> None:
     }
     course.accepted("", record_tutor_answer={"query_id": "Q1", "answer": answer}, version=version)
     course.accepted("grace", endorse={"query_id": "Q1"}, version=version)
+    if version >= SHOWN_FIRST_VERSION:
+        course.into_faq("Q1")
     course.accepted("bob", ask={"text": "Why?", "recipient": TUTOR}, version=version)
 
 

@@ -98,6 +98,7 @@ def test_an_extension_counts_for_its_student_and_is_seen_by_nobody_else(course: 
     assert read(course, "ann", query) == own
     assert read(course, "grace", query) == DUE
     course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.into_faq(query)
     assert {name: read(course, name, query, KIND_FAQ) for name in ("ann", "bob", "grace", "root")} == {
         "ann": own,
         "bob": DUE,
@@ -116,6 +117,7 @@ def test_others_see_the_same_whoever_has_asked(tmp_path: Path) -> None:
         extend(course)
         query = ask(course, "When is A1 due?", asker)
         course.accepted("grace", endorse=NewEndorsement(query_id=query))
+        course.into_faq(query)
         seen.append([course.one("grace", KIND_QUERY, query), course.one("root", KIND_FAQ, query)])
         course.classroom.close()
     assert seen[0] == seen[1]
@@ -126,6 +128,7 @@ def test_what_an_instructor_endorsed_is_as_new_as_its_reader(course: Course) -> 
     question = "When are office hours?"
     query = ask(course, question)
     course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.into_faq(query)
     course.announcement("Office hours are on Mondays at 9:00 from now on.")
     now = "Office hours are on Mondays at 9:00 from now on.\nOffice hours are on Tuesdays at 14:00."
     assert read(course, "bob", query, KIND_FAQ) == read(course, "ann", query) == now
@@ -175,6 +178,7 @@ def test_instructors_who_say_otherwise_are_quoted_beside_the_date(course: Course
     assert read(course, "ann", query) == announced
     course.now_ms += 1_000
     course.accepted("grace", correct=NewCorrection(query_id=query, text="Friday, at noon."))
+    course.into_faq(query)
     corrected = f"{DUE}\nFriday, at noon.\nThe deadline of A1 moves to Friday."
     assert read(course, "bob", ask(course, "deadline of the elections homework?", "bob")) == corrected
     assert course.one("ann", KIND_QUERY, query).query.answers[0].text == announced

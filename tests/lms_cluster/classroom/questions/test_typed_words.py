@@ -46,6 +46,7 @@ def test_an_answer_about_dates_follows_a_change_although_the_question_was_mistyp
         answer = answer_logistics("When is the deadline of A1?", course.now_ms)
     course.accepted("", record_tutor_answer={"query_id": id_, "answer": answer})
     course.accepted("grace", endorse={"query_id": id_})
+    course.into_faq(id_)
     later = {"title": "Elections", "points": 20, "due": at(course.now_ms + 365 * 86_400_000)}
     course.accepted("grace", change_assignment={"assignment_id": "A1", "assignment": later})
     for kind in (lms.KIND_QUERY, lms.KIND_FAQ):

@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from protos import lms_pb2 as lms
 from protos.command_pb2 import CloseQuiz, Outcome
 from protos.lms_pb2 import (
     KIND_GRADE,
@@ -283,7 +284,7 @@ def test_held_texts_cost_neither_a_text_of_another_device_nor_an_attempt(course:
 def test_staff_are_warned_if_a_held_text_arrived_after_the_right_answers(course: Course, typed_ms) -> None:
     course.accepted("grace", create_assignment=quiz(ROLE, LEADER))
     course.now_ms = CLOSES + HOUR
-    assert seen(course).right_answers
+    assert course.one("grace", lms.KIND_QUIZ, "A1").quiz.answers_shown
     save(course, 0, text="leader", typed_at=at(typed_ms), was_offline=True)
     assert CLOSES < work(course).disclosed_at.ToMilliseconds() <= CLOSES + 120_000
 

@@ -79,7 +79,6 @@ def test_the_endorsement_of_a_question_that_was_handed_over_is_unread(forum: For
     forum.reply("ann", "", handover={})
     assert (forum.listed("grace", "UNANSWERED"), forum.listed("ann", "UNREAD")) == (["Q1"], [])
     forum.moderate("ENDORSE", 1)
-    forum.moderate("UNPUBLISH")
     assert forum.course.ids("bob", lms.KIND_FAQ_ENTRY) == []
     assert (forum.listed("grace", "UNANSWERED"), forum.listed("ann", "UNREAD")) == ([], ["Q1"])
 

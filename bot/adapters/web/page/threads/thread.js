@@ -23,13 +23,20 @@ import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
 /** @import { Props } from "./writing.js" */
 /** @typedef {import("../actions.js").Outcome<{outcome: string}>} Outcome */
 
+/**
+ * What the class would read, below the post that it is from.
+ * @typedef {{post: number, spans: import("../protocol.js").Span[], confirm: () => void}} Question
+ */
+
 /** @typedef {{label: string, onClick: () => void} | null} Parent none while the list is in sight */
 
 /**
  * @typedef {object} Opened
  * @property {string} thread its id
  * @property {ThreadView} view
- * @property {(step: StepOffer["step"], post?: number, text?: string) => Promise<boolean>} take
+ * @property {(step: StepOffer["step"], post?: number, text?: string, effects?: string) => Promise<boolean>} take
+ * @property {(question: Question | null) => void} ask
+ * @property {Question | null} question
  * @property {(outcome: Outcome) => Outcome} announce
  */
 
@@ -45,6 +52,7 @@ export function Thread({ item: thread, subject: foundPost, parent, toList, isSho
   const view = read.result;
   const [notice, setNotice] = useState({ text: "", isRefusal: false });
   const [asking, setAsking] = useState("");
+  const [question, ask] = useState(/** @type {Question | null} */ (null));
   /** The posts that were unread during this visit. */
   const fresh = useMemo(() => new Set(), []);
   for (const { number, isUnread } of view?.posts ?? []) if (isUnread && number > 0) fresh.add(number);
@@ -73,14 +81,18 @@ export function Thread({ item: thread, subject: foundPost, parent, toList, isSho
   const opened = {
     thread,
     view,
+    question,
+    ask,
     announce(outcome) {
       setNotice({ text: outcome.result?.outcome ?? "", isRefusal: false });
       return outcome;
     },
-    async take(step, post = 0, text = "") {
-      const { refusal } = opened.announce(await act("change_thread", { thread, step, post, text }));
+    async take(step, post = 0, text = "", effects = undefined) {
+      const outcome = await act("change_thread", { thread, step, post, text }, { effects });
+      const { refusal, question: asked } = opened.announce(outcome);
       if (refusal) setNotice({ text: refusal, isRefusal: true });
-      return !refusal;
+      if (asked) ask({ post, spans: asked.spans, confirm: () => opened.take(step, post, text, asked.effects) });
+      return !(refusal || asked);
     },
   };
   /** @param {StepOffer["step"]} step */
@@ -146,6 +158,7 @@ function Post({ post, opened, isNew, isFound }) {
   );
   const [open, setOpen] = useState("");
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  const question = opened.question?.post === number ? opened.question : null;
   const isEditing = open === "edit" || draft.exists;
   useLayoutEffect(() => void (draft.exists && setOpen("edit")), [draft.exists]);
   function close() {
@@ -162,7 +175,12 @@ function Post({ post, opened, isNew, isFound }) {
   async function save({ text }, options) {
     const removesFiles = Boolean(draft.choices.removesFiles);
     const outcome = await act("edit_post", { thread, post: number, text, removesFiles }, options);
+    const asked = outcome.question;
     if (outcome.result) close();
+    if (asked) {
+      const confirm = () => save({ text, uploads: [] }, { ...options, effects: asked.effects });
+      opened.ask({ post: number, spans: asked.spans, confirm });
+    }
     return opened.announce(outcome);
   }
   return html`
@@ -184,8 +202,24 @@ function Post({ post, opened, isNew, isFound }) {
       <${Blocks} blocks=${post.details} controls=${CONTROLS} />
       ${files.map((file) => html`<${SentFile} key=${file.sha256} file=${{ ...storedFile(file), picture: PICTURE.test(file.name) }} onOpen=${openPanel} />`)}
       ${open === "report" && html`<${Report} opened=${opened} number=${number} onClose=${close} />`}
-      ${!open && html`<div class="post-steps">${post.steps.map((each) => html`<${Step} offer=${each} class="post-step" onStep=${onStep} />`)}</div>`}
+      ${question && html`<${Confirm} question=${question} onClose=${() => opened.ask(null)} />`}
+      ${!open && !question && html`<div class="post-steps">${post.steps.map((each) => html`<${Step} offer=${each} class="post-step" onStep=${onStep} />`)}</div>`}
     </article>`;
+}
+
+/** @param {{question: Question, onClose: () => void}} props */
+function Confirm({ question, onClose }) {
+  const frame = useRef(/** @type {HTMLElement | null} */ (null));
+  useLayoutEffect(() => frame.current?.focus(), [question]);
+  function confirm() {
+    onClose();
+    question.confirm();
+  }
+  return html`<div class="post-advice" ref=${frame} tabindex="-1">
+    <h3>${_("Not saved yet. Please read this first:")}</h3>
+    <${PostText} spans=${question.spans} />
+    <div class="buttons">${button(_("Confirm"), confirm)}${button(_("Cancel"), onClose)}</div>
+  </div>`;
 }
 
 /** @param {{opened: Opened, number: number, onClose: () => void}} props */
