@@ -13342,10 +13342,10 @@ class NewReply(_message.Message):
     """The writer saw the thread as private. The reply then stays private, even if the staff have shown the thread again meanwhile."""
     endorse: _builtins.bool
     """For staff: also adds the reply to the FAQ. A private reply in a class thread is only stored.
-    Every write that adds an entry needs the `effects_digest` of a `preview`, whose effects have the entry's texts.
+    Every write that adds an entry needs the `effects_digest` of its preview, whose effects have the entry's texts.
     """
     corrects_tutor: _builtins.bool
-    """For staff: the reply replaces the tutor's answer. The question leaves the FAQ, unless `endorse` is set."""
+    """For staff: the reply replaces the tutor's answer. The corrected answer leaves the FAQ, and only `endorse` adds this one."""
     @_builtins.property
     def files(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]: ...
     @_builtins.property
@@ -13572,7 +13572,7 @@ class NewModeration(_message.Message):
     merge_into: _builtins.str
     text: _builtins.str
     """For endorsing and showing: the post's text as the caller saw it. Fails with ABORTED if it was edited since.
-    Without it, showing a post needs the `effects_digest` of a `preview`.
+    Without it, showing a post needs the `effects_digest` of its preview.
     """
     def __init__(
         self,
@@ -13988,7 +13988,7 @@ Global___NewEndorsement: _TypeAlias = NewEndorsement  # noqa: Y015
 
 @_typing.final
 class NewCorrection(_message.Message):
-    """By an instructor: corrects the tutor's answer. The question leaves the FAQ."""
+    """By an instructor: corrects the tutor's answer, which leaves the FAQ."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
