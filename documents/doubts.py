@@ -18,7 +18,7 @@ from documents.embedded import embedded_data
 from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import in_memory
 from documents.formats import ZIP_SIGNATURE, Format, Reader, format_of, reader_of, readers
-from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, Unseen
+from documents.hidden.findings import QUOTE_CHARACTERS_MAX, Findings, RemovedPart, Unseen
 from documents.hidden.markers import marker_in_any_text, marker_in_prose
 from documents.hidden.phrases import may_be_secret
 from documents.hidden.regions import marker_of_region
@@ -69,6 +69,18 @@ class Cause(Enum):
     """Only another file hides a part."""
     SOLUTIONS = auto()
     """A section that is not hidden at all seems to have solutions."""
+    NAME = auto()
+    """The name of the file announces solutions."""
+    QUIZ = auto()
+    """It is a quiz in a format for imports, which has the answers."""
+    MEMBER_NAME = auto()
+    """The quote is a doubtful path in the archive."""
+    SOLVES = auto()
+    """It is named like the solution of the quoted file."""
+    PRIVATE = auto()
+    """A sync keeps the same content private, under the quoted path."""
+    MARKED = auto()
+    """It has marked parts, and students get it unfiltered."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,6 +98,7 @@ class Doubt:
     """The line before the quote."""
     is_question: bool = False
     """The quote of SOLUTIONS is a question of a quiz instead of a heading."""
+    marked: tuple[tuple[RemovedPart, int], ...] = ()
     is_note: bool = False
     """It is no evidence of a secret, so it needs no yes."""
 

@@ -29,6 +29,10 @@ Files = Mapping[str, Callable[[], bytes]]
 """What reads each file, by its path."""
 
 
+def may_hide_parts_of_others(name: str) -> bool:
+    return name.lower().endswith((".css", ".tex", ".sty", ".cls"))
+
+
 def hidden_by_neighbours(files: Files) -> Iterator[tuple[str, str, str]]:
     """The path of each such file, the name of the part, and the path of the file that hides it."""
     yield from _hidden_by_preambles(files)

@@ -11,11 +11,13 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from itertools import groupby, islice, pairwise
+from pathlib import PurePosixPath
 from typing import NamedTuple
 
 lazy from lxml import etree
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader
+from documents.large_files import Content, opened
 from documents.model import Styled
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
@@ -53,6 +55,23 @@ _QUESTION_COLUMN = re.compile(r"(?i)question|frage|prompt")
 _KEY_COLUMN = re.compile(
     r"(?i)correct|right|richtig|korrekt|lösung|solution|(?:answer )?key$|answers?$|antwort$"
 )
+QUIZ_FILE_BYTES_MAX = 2 * 1024 * 1024
+_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv"})
+QUIZ_ANSWER = re.compile(
+    rb"^\* .*\n- |^- .*\n\* |\?\s*+(?:- \[ \].*\n){0,9}- \[x\]|^\*[a-eA-E][.)] |[?.]\r?\n= ?\w"  # choices
+    rb"|^ANSWER: [A-Z]\r?$|\{\s*+[=~][^{}=~]++[=~]|<answer fraction="  # Aiken, GIFT and Moodle's XML
+    rb"|^\[\*\] |^Quiz title:|^\d{1,4}\.\s.*\?\r?\n(?:\*\s{2}|=\s+\[)|^\[matching\]"  # text2qti, and pairs
+    rb"|<questestinterop"  # QTI
+    rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
+    re.MULTILINE,
+)
+
+
+def is_quiz_file(name: str, content: Content) -> bool:
+    """Whether it is a quiz in one of the formats for imports, which have the answers."""
+    if PurePosixPath(name).suffix.lower() not in _QUIZ_SUFFIXES or len(content) > QUIZ_FILE_BYTES_MAX:
+        return False
+    return QUIZ_ANSWER.search(content if isinstance(content, bytes) else opened(content).read()) is not None
 
 
 class _Line(NamedTuple):

@@ -220,6 +220,7 @@ WEEKS_MAX: Final = 99
 ORDERED_WEEKS_MAX: Final = WEEKS_MAX + 1
 WEEK_ITEMS_MAX: Final = 200
 """One log entry publishes or reorders the items of a week."""
+APPROVED_FILES_MAX: Final = 5_000
 SYNC_RECORDS_AT_ONCE: Final = 100
 SYNC_SETTINGS_BYTES_MAX: Final = 20_000
 WEIGHTS_ROUNDING_MAX: Final = 10

@@ -7474,6 +7474,7 @@ class Scheduled(_message.Message):
     MATERIAL_ID_FIELD_NUMBER: _builtins.int
     STOPPED_FIELD_NUMBER: _builtins.int
     AWAITED_ID_FIELD_NUMBER: _builtins.int
+    NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
     AGREED_DATES_FIELD_NUMBER: _builtins.int
     DELAYED_UNTIL_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
@@ -7488,13 +7489,15 @@ class Scheduled(_message.Message):
     material_id: _builtins.str
     """The published material that returns with this content, if any."""
     stopped: _builtins.bool
-    """Its author may not publish it now, or lacked the right at its time; or it has `awaited_id`.
+    """Its author may not publish it now, or lacked the right at its time; or it has `awaited_id` or `needs_approval`.
     It waits until somebody who may publish it gives it a new time.
     """
     awaited_id: _builtins.str
     """It is named like a solution, and at its time somebody could still hand in this assignment for points.
     With `awaits_week`, it is not stopped yet, but would be if its week were published now.
     """
+    needs_approval: _builtins.bool
+    """It is stopped, because a file has a Finding and no yes."""
     text: _builtins.str
     """The text of a material, if one item is requested by its id."""
     awaits_week: _builtins.bool
@@ -7533,6 +7536,7 @@ class Scheduled(_message.Message):
         material_id: _builtins.str = ...,
         stopped: _builtins.bool = ...,
         awaited_id: _builtins.str = ...,
+        needs_approval: _builtins.bool = ...,
         agreed_dates: _abc.Iterable[_builtins.int] | None = ...,
         delayed_until: _timestamp_pb2.Timestamp | None = ...,
         text: _builtins.str = ...,
@@ -7542,7 +7546,7 @@ class Scheduled(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "at", b"at", "content", b"content", "delayed_until", b"delayed_until", "item_id", b"item_id", "material", b"material", "placement", b"placement"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "item_id", b"item_id", "material", b"material", "material_id", b"material_id", "placement", b"placement", "stopped", b"stopped", "text", b"text", "title", b"title"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["agreed_dates", b"agreed_dates", "announcement", b"announcement", "at", b"at", "author", b"author", "awaited_id", b"awaited_id", "awaits_week", b"awaits_week", "content", b"content", "delayed_until", b"delayed_until", "headings", b"headings", "item_id", b"item_id", "material", b"material", "material_id", b"material_id", "needs_approval", b"needs_approval", "placement", b"placement", "stopped", b"stopped", "text", b"text", "title", b"title"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_content: _TypeAlias = _typing.Literal["material", "announcement", "item_id"]  # noqa: Y015
     _WhichOneofArgType_content: _TypeAlias = _typing.Literal["content", b"content"]  # noqa: Y015
@@ -9187,9 +9191,101 @@ class Item(_message.Message):
 Global___Item: _TypeAlias = Item  # noqa: Y015
 
 @_typing.final
-class NewMaterial(_message.Message):
-    """--- materials ---"""
+class Finding(_message.Message):
+    """--- materials ---
 
+    A sign that students should not get a file.
+    """
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    @_typing.final
+    class PartsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
+
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.int
+        def __init__(
+            self,
+            *,
+            key: _builtins.str = ...,
+            value: _builtins.int = ...,
+        ) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+    FILE_FIELD_NUMBER: _builtins.int
+    CAUSE_FIELD_NUMBER: _builtins.int
+    QUOTE_FIELD_NUMBER: _builtins.int
+    PARTS_FIELD_NUMBER: _builtins.int
+    MEMBERS_FIELD_NUMBER: _builtins.int
+    NEIGHBOUR_FIELD_NUMBER: _builtins.int
+    PLACE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    IS_QUESTION_FIELD_NUMBER: _builtins.int
+    IS_NOTE_FIELD_NUMBER: _builtins.int
+    ON_HOLD_FIELD_NUMBER: _builtins.int
+    IS_ATTACHMENT_FIELD_NUMBER: _builtins.int
+    cause: _builtins.str
+    """A name of `Cause` in documents/doubts.py, such as "SOLUTIONS". Later releases can add more."""
+    quote: _builtins.str
+    neighbour: _builtins.str
+    """The other file, which hides the part."""
+    place: _builtins.str
+    """Where the quote is, such as "page 2"."""
+    after: _builtins.str
+    """The line before the quote."""
+    is_question: _builtins.bool
+    """The quote is a question of a quiz."""
+    is_note: _builtins.bool
+    """It needs no yes."""
+    on_hold: _builtins.bool
+    """The file's week is published without it, and its material is put on hold."""
+    is_attachment: _builtins.bool
+    """The file belongs to a post or to feedback. Students get it with its marked parts, and a yes holds only for this request."""
+    @_builtins.property
+    def file(self) -> Global___File:
+        """The instructions of an assignment have no name."""
+
+    @_builtins.property
+    def parts(self) -> _containers.ScalarMap[_builtins.str, _builtins.int]:
+        """The kinds of hidden parts, such as "SLIDES", each with its number if that is known."""
+
+    @_builtins.property
+    def members(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The path of the part's file in each archive around it."""
+
+    def __init__(
+        self,
+        *,
+        file: Global___File | None = ...,
+        cause: _builtins.str = ...,
+        quote: _builtins.str = ...,
+        parts: _abc.Mapping[_builtins.str, _builtins.int] | None = ...,
+        members: _abc.Iterable[_builtins.str] | None = ...,
+        neighbour: _builtins.str = ...,
+        place: _builtins.str = ...,
+        after: _builtins.str = ...,
+        is_question: _builtins.bool = ...,
+        is_note: _builtins.bool = ...,
+        on_hold: _builtins.bool = ...,
+        is_attachment: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["file", b"file"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "cause", b"cause", "file", b"file", "is_attachment", b"is_attachment", "is_note", b"is_note", "is_question", b"is_question", "members", b"members", "neighbour", b"neighbour", "on_hold", b"on_hold", "parts", b"parts", "place", b"place", "quote", b"quote"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___Finding: _TypeAlias = Finding  # noqa: Y015
+
+@_typing.final
+class NewMaterial(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     TITLE_FIELD_NUMBER: _builtins.int
@@ -14955,6 +15051,8 @@ class PostRequest(_message.Message):
     CHECK_HELD_WORK_FIELD_NUMBER: _builtins.int
     COPY_ANONYMOUS_FILES_FIELD_NUMBER: _builtins.int
     CHECK_SOLUTIONS_FIELD_NUMBER: _builtins.int
+    APPROVED_FILES_FIELD_NUMBER: _builtins.int
+    SENT_WITH_FIELD_NUMBER: _builtins.int
     THEN_READ_FIELD_NUMBER: _builtins.int
     request_id: _builtins.str
     """8 to 64 characters, the same for every attempt. A repeated post changes nothing and returns the first response."""
@@ -14991,7 +15089,8 @@ class PostRequest(_message.Message):
     """
     check_solutions: _builtins.bool
     """Without `effects_digest`: refuses with EFFECTS_CHANGED to publish or schedule a material that is named like a solution, if somebody
-    can still hand in its assignment for points at that time. The effects of a preview name these students.
+    can still hand in its assignment for points at that time. The effects of a preview name these students. Without both, such a
+    material needs `approved_files` to be published now, and is put on hold if it is scheduled.
     """
     @_builtins.property
     def material(self) -> Global___NewMaterial: ...
@@ -15290,6 +15389,16 @@ class PostRequest(_message.Message):
     @_builtins.property
     def work_shown_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property
+    def approved_files(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The SHA-256 of each file that students may get despite its Findings. Otherwise the request is refused with FILE_NEEDS_APPROVAL.
+        For a material or an assignment, and with NewSyncRecords, the nodes keep this yes until the term ends.
+        """
+
+    @_builtins.property
+    def sent_with(self) -> _containers.RepeatedCompositeFieldContainer[Global___File]:
+        """Uploaded files that other requests publish together with this one. A file can solve another, or hide parts of it."""
+
+    @_builtins.property
     def then_read(self) -> _containers.RepeatedCompositeFieldContainer[Global___GetRequest]:
         """The node answers these after the post or its preview, which saves a call and a round of Raft for each. They search by words only."""
 
@@ -15436,11 +15545,13 @@ class PostRequest(_message.Message):
         check_held_work: _builtins.bool = ...,
         copy_anonymous_files: _builtins.bool = ...,
         check_solutions: _builtins.bool = ...,
+        approved_files: _abc.Iterable[_builtins.str] | None = ...,
+        sent_with: _abc.Iterable[Global___File] | None = ...,
         then_read: _abc.Iterable[Global___GetRequest] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "approved_files", b"approved_files", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "sent_with", b"sent_with", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
@@ -15551,6 +15662,7 @@ class PostResponse(_message.Message):
     SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     TEST_RUN_FIELD_NUMBER: _builtins.int
     PREVIEW_FIELD_NUMBER: _builtins.int
+    FINDINGS_FIELD_NUMBER: _builtins.int
     REPORT_FIELD_NUMBER: _builtins.int
     READ_FIELD_NUMBER: _builtins.int
     PUBLICATION_FIELD_NUMBER: _builtins.int
@@ -15643,6 +15755,12 @@ class PostResponse(_message.Message):
         """For PostRequest.preview_effects."""
 
     @_builtins.property
+    def findings(self) -> _containers.RepeatedCompositeFieldContainer[Global___Finding]:
+        """About the uploaded files that the request gives to students, unless they have a yes. A saved request has only those that are notes
+        or on hold, and a repeated one has none.
+        """
+
+    @_builtins.property
     def report(self) -> Global___WriteReport:
         """For posts by staff and administrators, also in a preview. Absent until all nodes know it."""
 
@@ -15684,13 +15802,14 @@ class PostResponse(_message.Message):
         score_changes: Global___ScoreChanges | None = ...,
         test_run: Global___TestRun | None = ...,
         preview: Global___Preview | None = ...,
+        findings: _abc.Iterable[Global___Finding] | None = ...,
         report: Global___WriteReport | None = ...,
         read: _abc.Iterable[Global___GetResponse] | None = ...,
         publication: Global___PublicationResult | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["course_details", b"course_details", "effects", b"effects", "hidden_grades", b"hidden_grades", "item", b"item", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "term_effects", b"term_effects", "test_run", b"test_run", "unread", b"unread"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["added", b"added", "changed", b"changed", "changes", b"changes", "conflicts", b"conflicts", "course_details", b"course_details", "drafts_digest", b"drafts_digest", "effects", b"effects", "findings", b"findings", "hidden_grades", b"hidden_grades", "index", b"index", "item", b"item", "items", b"items", "link_codes", b"link_codes", "missing_files", b"missing_files", "piece", b"piece", "preview", b"preview", "publication", b"publication", "rating_grades", b"rating_grades", "read", b"read", "released", b"released", "report", b"report", "resume", b"resume", "score_changes", b"score_changes", "skipped_count", b"skipped_count", "skipped_files", b"skipped_files", "term", b"term", "term_effects", b"term_effects", "test_run", b"test_run", "unchanged", b"unchanged", "undo", b"undo", "unread", b"unread"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -19487,6 +19606,7 @@ class NewWeekPublication(_message.Message):
     AT_FIELD_NUMBER: _builtins.int
     SOLUTION_IDS_FIELD_NUMBER: _builtins.int
     SOLVED_IDS_FIELD_NUMBER: _builtins.int
+    UNAPPROVED_IDS_FIELD_NUMBER: _builtins.int
     week_id: _builtins.str
     now: _builtins.bool
     @_builtins.property
@@ -19499,6 +19619,10 @@ class NewWeekPublication(_message.Message):
     def solved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The accepting node also sets this: the assignment for each of them."""
 
+    @_builtins.property
+    def unapproved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The accepting node also sets this: the items with a Finding and no yes. A material is put on hold, and an assignment stops the week."""
+
     def __init__(
         self,
         *,
@@ -19507,10 +19631,11 @@ class NewWeekPublication(_message.Message):
         at: _timestamp_pb2.Timestamp | None = ...,
         solution_ids: _abc.Iterable[_builtins.str] | None = ...,
         solved_ids: _abc.Iterable[_builtins.str] | None = ...,
+        unapproved_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["at", b"at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "now", b"now", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids", "week_id", b"week_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["at", b"at", "now", b"now", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids", "unapproved_ids", b"unapproved_ids", "week_id", b"week_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -19561,16 +19686,19 @@ class NewPublication(_message.Message):
     SILENT_FIELD_NUMBER: _builtins.int
     SOLUTION_IDS_FIELD_NUMBER: _builtins.int
     SOLVED_IDS_FIELD_NUMBER: _builtins.int
+    UNAPPROVED_IDS_FIELD_NUMBER: _builtins.int
     silent: _builtins.bool
     """Students are not notified of what is published now. They are never notified that something is unpublished."""
     @_builtins.property
     def items(self) -> _containers.RepeatedCompositeFieldContainer[Global___Publication]: ...
     @_builtins.property
     def solution_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The accepting node sets these two, as in NewWeekPublication."""
+        """The accepting node sets these three, as in NewWeekPublication."""
 
     @_builtins.property
     def solved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
+    @_builtins.property
+    def unapproved_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
@@ -19578,10 +19706,11 @@ class NewPublication(_message.Message):
         silent: _builtins.bool = ...,
         solution_ids: _abc.Iterable[_builtins.str] | None = ...,
         solved_ids: _abc.Iterable[_builtins.str] | None = ...,
+        unapproved_ids: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["items", b"items", "silent", b"silent", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["items", b"items", "silent", b"silent", "solution_ids", b"solution_ids", "solved_ids", b"solved_ids", "unapproved_ids", b"unapproved_ids"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -6,7 +6,6 @@ import asyncio
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from pathlib import PurePath
 from typing import Protocol
 
 from bot.arguments import number_of
@@ -30,7 +29,6 @@ from bot.core.declarations.args import Arg
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
-from documents.formats import Format, format_of
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.logs import Logger
 from protos.shared.name_search import Fit, called
@@ -211,14 +209,6 @@ async def publishable_items(chat: Chat) -> list[Titled]:
         *(_Named(each.id, each.title) for each in weeks if each.title),
         *(_Named(id_, " ".join(text.split())[:TITLE_CHARACTERS_MAX]) for id_, text in texts.items()),
     ]
-
-
-def title_of(file_name: str) -> str:
-    """`leader_election.md` is about "leader election". Source files keep their names."""
-    if format_of(file_name) is Format.CODE:
-        return file_name[:TITLE_CHARACTERS_MAX]
-    stem = PurePath(file_name).stem
-    return re.sub(r"[\s_-]+", " ", stem).strip()[:TITLE_CHARACTERS_MAX] or file_name
 
 
 def numbered_label(submission_id: str) -> str:

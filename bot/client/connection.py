@@ -56,6 +56,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
 from bot.core.previews.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
+from bot.core.previews.findings import SENT_WITH, doubtful_files, notes_among
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
 from bot.core.previews.write_reports import WriteReport, collect_write
@@ -680,10 +681,19 @@ class Calls:
         try:
             response = await self._save(request, consent, try_seconds)
         except LmsError as error:
-            if error.reason not in {"EFFECTS_CHANGED", "SCORES_WOULD_CHANGE", "TEXT_NOT_PREVIEWED"}:
+            if error.reason not in {
+                "EFFECTS_CHANGED",
+                "SCORES_WOULD_CHANGE",
+                "TEXT_NOT_PREVIEWED",
+                "FILE_NEEDS_APPROVAL",
+            }:
                 raise
-            consent.refused_request = request.request_id
-            raise EffectsChanged(_preview_in(await self._preview(request, try_seconds))) from error
+            refused_before, consent.refused_request = consent.refused_request, request.request_id
+            preview = _preview_in(await self._preview(request, try_seconds))
+            if not consent.approve_files_of(preview):
+                raise EffectsChanged(preview) from error
+            consent.refused_request = refused_before
+            return await self._post(request, try_seconds)
         consent.digest, consent.keeps_scores = None, False
         if response.HasField("score_changes"):
             collect(from_message(ScoreChanges, response.score_changes))
@@ -710,6 +720,7 @@ class Calls:
             keep_scores=keeps_scores,
             check_held_work=keeps_scores,
             check_solutions=keeps_scores,
+            approved_files=sorted(consent.approved_files),
         )
         sent.MergeFrom(request)
         _add_time_of_press(sent)
@@ -738,6 +749,8 @@ class Calls:
         ahead.responses = ()
         del request.then_read[:]
         request.then_read.extend(ahead.requests)
+        del request.sent_with[:]
+        request.sent_with.extend(lms_pb2.File(name=each.name, sha256=each.sha256) for each in SENT_WITH.get())
         with using(REHEARSING, False):
             response = await self._call(
                 lambda stub: stub.Post,
@@ -777,6 +790,7 @@ def receipt[T](response: lms_pb2.PostResponse, item: T) -> Receipt[T]:
         response.term,
         skipped_files=tuple(response.skipped_files),
         skipped_count=response.skipped_count,
+        notes=tuple(notes_among(response.findings)),
         without_text=bool(why.reason),
         unread=translation(FIELD_ERRORS.get(why.reason, ""), why.english, why.metadata) if is_fault else "",
         test_run=from_message(TestRun, response.test_run) if response.HasField("test_run") else None,
@@ -860,6 +874,7 @@ def _preview_in(response: lms_pb2.PostResponse) -> Preview:
         (from_message(ScoreChanges, response.score_changes),) if response.HasField("score_changes") else (),
         preview.pressed_at.ToDatetime(UTC) if preview.HasField("pressed_at") else None,
         _reports_in(response),
+        doubtful_files(response.findings),
     )
 
 

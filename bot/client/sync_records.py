@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from itertools import batched
 
 from bot.client.connection import Calls, post_request
 from bot.client.types import to_message
 from bot.client.values import EmbeddedFile, FileDecision, Origin
+from bot.core.context import using
+from bot.core.previews.effects import CONSENT, Consent
 from protos import lms_pb2
-from protos.limits import SYNC_RECORDS_AT_ONCE
+from protos.limits import APPROVED_FILES_MAX, SYNC_RECORDS_AT_ONCE
 
 
 class SyncRecordCalls(Calls):
@@ -19,6 +22,12 @@ class SyncRecordCalls(Calls):
         new = lms_pb2.NewEmbeddedFiles(item_id=item_id, sha256=text_sha256, embedded=embedded)
         records = lms_pb2.NewSyncRecords(embedded_files=new)
         await self._post(post_request(secrets.token_hex(16), records))
+
+    async def approve_files(self, digests: Collection[str]) -> None:
+        """Stores the yes to these files, which need not be uploaded yet. Needs no request id."""
+        for part in batched(sorted(digests), APPROVED_FILES_MAX, strict=False):
+            with using(CONSENT, Consent(approved_files=frozenset(part))):
+                await self._post(post_request(secrets.token_hex(16), lms_pb2.NewSyncRecords()))
 
     async def record_sync(self, origins: Sequence[Origin], decisions: Sequence[FileDecision] = ()) -> None:
         """Needs no request id: a record replaces the one for the same item or path."""

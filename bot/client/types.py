@@ -70,6 +70,8 @@ class Receipt[T]:
     skipped_files: tuple[str, ...] = ()
     """For a material that is a zip archive: the first of its files that were not read."""
     skipped_count: int = 0
+    notes: tuple[str, ...] = ()
+    """About the parts of its file that students get, and that need no yes."""
     without_text: bool = False
     """The nodes could read no text in the material."""
     unread: AnyText = ""

@@ -45,7 +45,7 @@ _POSTS = {
 """The fields of PostRequest that get a class, by the name of their message."""
 _FOR_RELEASED_CLIENTS = ("Behind", "Query")
 """The nodes still list these, but the bot reads selections of students and threads instead."""
-_USED_AS_THEY_ARE = ("EventKind", "FoundChat", "Preview", "WriteReport")
+_USED_AS_THEY_ARE = ("EventKind", "Finding", "FoundChat", "Preview", "WriteReport")
 _OTHER_TYPES = {
     "Timestamp": "datetime",
     "Text": "LazyText",

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from functools import partial
 
 from documents import worker
@@ -46,13 +47,23 @@ class Extractor:
     async def extracted(self, name: str, sha256: str, content: Callable[[], Awaitable[Content]]) -> Extracted:
         """The text of the file `name`. `content` is called only if the result for `sha256` is not known.
         Cancelling the caller does not stop the process. Raises ExtractionError and ExtractorBusy."""
+        return await asyncio.shield(self._reading(name, sha256, content))
+
+    def begin(self, name: str, sha256: str, content: Callable[[], Awaitable[Content]]) -> None:
+        """Starts the job for a later call of `extracted`, which reports any failure."""
+        with suppress(ExtractionError, ExtractorBusy):
+            self._reading(name, sha256, content)
+
+    def _reading(
+        self, name: str, sha256: str, content: Callable[[], Awaitable[Content]]
+    ) -> asyncio.Task[Extracted]:
         key = (format_named(name), sha256)
         if key in self._readings and _may_be_retried(self._readings[key]):
             del self._readings[key]
         if key not in self._readings:
             self._forget_old_results()
             self._readings[key] = asyncio.create_task(self._read(key[0], content))
-        return await asyncio.shield(self._readings[key])
+        return self._readings[key]
 
     async def close(self) -> None:
         """Kills running processes."""

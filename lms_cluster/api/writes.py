@@ -21,9 +21,10 @@ from lms_cluster.api.auth import require_permission
 from lms_cluster.api.autograder_archives import stored_archive
 from lms_cluster.api.extractor import Extractor, ExtractorBusy
 from lms_cluster.api.files import FileTransfers, require_size
+from lms_cluster.api.gate.early_solution import PUBLISHING_POSTS, early_solution
+from lms_cluster.api.gate.gate import Gate, Verdict
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.post_modes import MATERIAL_POSTS, PostMode, can_roll_back, mode_of
-from lms_cluster.api.solution_consent import PUBLISHING_POSTS, early_solution
 from lms_cluster.api.student_files import files_in
 from lms_cluster.bucket.marks import Marks
 from lms_cluster.bucket.moves import Moves
@@ -32,7 +33,12 @@ from lms_cluster.classroom.materials.materials import is_late_after_solution
 from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
-from lms_cluster.classroom.rules_versions import EXERCISES_VERSION, LATE_HOLD_VERSION, STANDING_VERSION
+from lms_cluster.classroom.rules_versions import (
+    EXERCISES_VERSION,
+    GATE_VERSION,
+    LATE_HOLD_VERSION,
+    STANDING_VERSION,
+)
 from lms_cluster.classroom.submissions.submissions import (
     has_unlimited_attempts,
     is_past_due,
@@ -71,6 +77,7 @@ class Writes:
     previews: Previews
     accounts: AccountWrites
     extractor: Extractor
+    gate: Gate
     files: FileTransfers
     submissions_per_hour: int
 
@@ -85,8 +92,10 @@ class Writes:
         """Returns when the command is durable on a majority and applied here. Raises LmsError."""
         kind, command = _checked_kind(request), self.proposer.command_for(request, token_sha256)
         mode, solution = mode_of(kind, request), None
-        if kind in PUBLISHING_POSTS:
-            await self.reader.barrier(deadline)
+        if staged := getattr(getattr(request, kind), "staged_sha256", ""):
+            await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
+        verdict = await self._pass_gate(kind, mode, request, command, deadline)
+        if kind in PUBLISHING_POSTS:  # the gate has waited for earlier writes
             solution = await self.reader.read(
                 partial(early_solution, request, token_sha256, self.reader.now_ms())
             )
@@ -96,7 +105,9 @@ class Writes:
         files = _used_files(kind, request) if mode is PostMode.SAVE else []
         if needs_mark := await self._needs_mark(files, request.request_id, token_sha256, deadline):
             await Marks(self.reader, self.proposer).add()  # so that an outage refuses the write unstored
+        await self._add_holds(kind, request, verdict)
         response = await self._post(kind, mode, request, command, deadline)
+        response.findings.extend(verdict.findings)
         if response.HasField("report"):
             await self._complete_report(kind, mode, request, response.report)
         if kind in {"course_details", "undo"} and (details := self.reader.read_now(stored_details)):
@@ -111,6 +122,36 @@ class Writes:
                 async with asyncio.timeout(deadline.remaining() / 2):
                     await Marks(self.reader, self.proposer).add()
         return response
+
+    async def _pass_gate(
+        self, kind: str, mode: PostMode, request: lms.PostRequest, command: Command, deadline: Deadline
+    ) -> Verdict:
+        """Puts the yes to its files into the command. Raises LmsError, also if a file needs one."""
+        files, approved = await self.gate.files_of(kind, request, command.token_sha256, deadline)
+        if mode is not PostMode.SAVE:
+            return await self.gate.check(files, deadline)
+        if files and kind in MATERIAL_POSTS:  # so that reading a book twice takes no longer than once
+            file = _file_with_text(_fill_material(request, Command()))
+            if file.sha256 == files[0].exposure.file.sha256:
+                self.extractor.begin(
+                    file.name, file.sha256, partial(self.reader.contents.for_worker, file.sha256)
+                )
+        verdict = await self.gate.check(files, deadline)
+        verdict.require_no_finding()
+        if self.proposer.rules_version() >= GATE_VERSION:
+            command.approved_files.extend(approved)
+        return verdict
+
+    async def _add_holds(self, kind: str, request: lms.PostRequest, verdict: Verdict) -> None:
+        """Names the materials that the publication of a week puts on hold."""
+        data, now_ms = getattr(request, kind), self.reader.now_ms()
+        if kind == "week_publication":
+            data.CopyFrom(await self.reader.read(partial(with_solutions, data, now_ms)))
+        elif kind == "publication":
+            data.CopyFrom(await self.reader.read(partial(with_solutions_of_weeks, data, now_ms)))
+        else:
+            return
+        data.unapproved_ids.extend(dict.fromkeys(verdict.held_ids))
 
     async def _complete_report(
         self, kind: str, mode: PostMode, request: lms.PostRequest, report: lms.WriteReport
@@ -142,8 +183,6 @@ class Writes:
         self, kind: str, mode: PostMode, request: lms.PostRequest, command: Command, deadline: Deadline
     ) -> lms.PostResponse:
         token_sha256 = command.token_sha256
-        if staged := getattr(getattr(request, kind), "staged_sha256", ""):
-            await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
         if kind in _HAND_INS:
             assignment_id = getattr(request, kind).assignment_id
             command.follows_solution = await self._follows_solution(assignment_id, token_sha256, deadline)
@@ -160,13 +199,6 @@ class Writes:
         await self._require_session(token_sha256, deadline)
         if kind == "course_details":
             add_configuration(request.course_details, self.reader.configured)
-        if kind == "week_publication":
-            await self.reader.barrier(deadline)
-            find = partial(with_solutions, request.week_publication, self.reader.now_ms())
-            request.week_publication.CopyFrom(await self.reader.read(find))
-        if kind == "publication":
-            complete = partial(with_solutions_of_weeks, request.publication, self.reader.now_ms())
-            request.publication.CopyFrom(await self.reader.read(complete))
         if (prepare := POSTS[kind].prepare) is None:
             return await self._propose(kind, mode, request, command, deadline)
         await self.reader.barrier(deadline)
@@ -285,7 +317,7 @@ class Writes:
         text, and the response says what was not read."""
         part = _fill_material(request, command)
         await require_permission(self.reader, command.token_sha256, str(command.WhichOneof("data")), deadline)
-        file = part.material.captions if part.material.HasField("captions") else part.material.file
+        file = _file_with_text(part)
         extracted, unread = NOTHING_EXTRACTED, None
         try:
             extracted = await self._extracted(file, deadline)
@@ -335,6 +367,10 @@ class Writes:
             raise lms_error("EXTRACTION_RUNNING", file=file.name, retry_seconds=2.0) from error
 
 
+def _file_with_text(part: PublishMaterial) -> lms.File:
+    return part.material.captions if part.material.HasField("captions") else part.material.file
+
+
 def _fault_in(file: lms.File, error: ExtractionError) -> lms.Text:
     why = violation("file", error.reason, file=file.name, **error.values)
     return lms.Text(english=why.description, reason=why.reason, metadata=why.metadata)
@@ -343,7 +379,7 @@ def _fault_in(file: lms.File, error: ExtractionError) -> lms.Text:
 def _used_files(kind: str, request: lms.PostRequest) -> list[str]:
     """The digests of the uploads that the request puts to use."""
     data = getattr(request, kind)
-    digests = [each.sha256 for each in files_in(request)]
+    digests = [each.sha256 for each in files_in(data)]
     digests += [each.sha256 for each in (*request.papers.papers, *request.paper_change.papers)]
     return [each for each in (*digests, getattr(data, "staged_sha256", "")) if each]
 

@@ -217,6 +217,8 @@ they are told again."""
 STAFF_OUTCOMES_VERSION: Final = 15
 """Words that are erased or taken back also leave the tutor's answers in the stored responses to staff."""
 
+GATE_VERSION: Final = 16
+"""The yes to a file with findings is stored. A scheduled item or a week's material without it is held."""
 RELEASED_ZEROS_VERSION: Final = 16
 """The release of an assignment, and the close of a quiz without essays, give the zeros for missing work."""
 KEPT_CRITERIA_VERSION: Final = 16

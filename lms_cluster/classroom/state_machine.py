@@ -14,6 +14,7 @@ from lms_cluster.classroom.autograding.points import follow_persons_grades
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, find_effects, preview_message
+from lms_cluster.classroom.file_approvals import approve
 from lms_cluster.classroom.gradebook.calculations import (
     follow_changes,
     has_outdated_grades,
@@ -170,6 +171,7 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
     except LmsError:
         undo_entry_changes()
         raise
+    approve(command.approved_files)
     if getattr(data, "dry_run", False):
         undo_entry_changes()
     elif declared.audit is not AuditPolicy.NOT:

@@ -26,6 +26,7 @@ from lms_cluster.api.chats import Chats
 from lms_cluster.api.events import EventFeed, EventStreams
 from lms_cluster.api.extractor import Extractor
 from lms_cluster.api.files import FileTransfers
+from lms_cluster.api.gate.gate import Gate
 from lms_cluster.api.joining import Joining
 from lms_cluster.api.link_cuts import LinkCuts
 from lms_cluster.api.lms_service import LmsService, Reads
@@ -406,7 +407,8 @@ class Services:
         push_key = ServerKey(secret)
         pusher = Pusher(self.reader, proposer, config, push_key)
         self._provider = ProviderSignIn(proposer, self.reader, config.sign_in, clock)
-        reminders = ReminderScheduler(self.reader, proposer, clock)
+        self._gate = Gate(self.reader)
+        reminders = ReminderScheduler(self.reader, proposer, self._gate, clock)
         address = AddressWatch(config.web_url)
         self.problems = NodeProblems(
             raft_node,
@@ -436,7 +438,14 @@ class Services:
         self._student_files = StudentFiles(self.reader)
         files = FileTransfers(proposer, self.reader, self._student_files, config)
         self._writes = Writes(
-            proposer, self.reader, self._previews, accounts, self._extractor, files, config.hourly.submissions
+            proposer,
+            self.reader,
+            self._previews,
+            accounts,
+            self._extractor,
+            self._gate,
+            files,
+            config.hourly.submissions,
         )
         self._lms = LmsService(
             Sessions(proposer, self.reader, check),
@@ -528,6 +537,7 @@ class Services:
         """After an erasure: clears the caches of this node and of the tutor."""
         self._writes.forget_sessions()
         self._student_files.forget_copies()
+        self._gate.forget()
         await self.reader.contents.cache.clear()
         await self._search.forget_others(self.reader.now_ms())
 
@@ -536,6 +546,7 @@ class Services:
         await self._peer_chunks.close()
         await self._provider.close()
         await self._extractor.close()
+        await self._gate.close()
         await self._student_files.close()
         self._passwords.close()
         self._previews.close()

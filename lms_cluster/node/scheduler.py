@@ -11,6 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 
+from lms_cluster.api.gate.gate import Gate
+from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.course.details import due_after_edit
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
@@ -22,6 +24,8 @@ from protos.problems import SOLUTION_WAITS, problem
 from protos.shared.logs import Logger
 
 POLL_SECONDS = 5.0
+CHECK_SECONDS = 3.0
+"""An item whose files take longer to read is published in a later round, and does not delay the others."""
 
 _log = Logger(__name__)
 
@@ -30,6 +34,7 @@ _log = Logger(__name__)
 class ReminderScheduler:
     reader: Reader
     proposer: Proposer
+    gate: Gate
     clock: Callable[[], float]
     """Returns Unix time in seconds."""
     _has_silent_hold: bool = field(default=False, init=False)
@@ -43,7 +48,9 @@ class ReminderScheduler:
             if self.proposer.leads:
                 now_ms = int(self.clock() * 1000)
                 due = await self.reader.read(partial(self._due, now_ms))
-                holds = (each for each in due if each.publish_scheduled.awaited_id)
+                deadline = Deadline.after(CHECK_SECONDS)
+                due = [each for each in due if await self.gate.complete_scheduled(each, deadline)]
+                holds = filter(_holds_item, due)
                 self._has_silent_hold = not all(map(self._all_nodes_know, holds))
                 for command in filter(self._all_nodes_know, due):
                     await self._propose(command)
@@ -67,3 +74,8 @@ class ReminderScheduler:
             _log.info("scheduled command not applied", **subject, reason=refused.reason)
         else:
             _log.info("scheduled command applied", **subject)
+
+
+def _holds_item(command: Command) -> bool:
+    item, week = command.publish_scheduled, command.publish_scheduled_week
+    return bool(item.awaited_id or item.needs_approval or week.unapproved_ids)

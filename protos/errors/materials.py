@@ -41,6 +41,11 @@ ERRORS = {
         Code.FAILED_PRECONDITION,
         "{file} is broken or too large to check for solutions. An instructor has to replace it.",
     ),
+    "FILE_NEEDS_APPROVAL": (
+        Code.FAILED_PRECONDITION,
+        "Nothing was saved, because {file} may give away a secret ({why}). "
+        "If students may get it as it is, repeat the request with {sha256} in approved_files.",
+    ),
     # Materials
     "MATERIAL_WITHDRAWN": (Code.FAILED_PRECONDITION, "{material} was already withdrawn."),
     "UNPUBLISHED": (

@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="a1f7d1163b1f702cc311155d17dc095e3acbb73ccfa24ccdfd04578f9f23857d",
+    digest="13899f67e5044dfef19f13864f9bafd509073b7202c0ae06124db9b37d96e2ff",
 )

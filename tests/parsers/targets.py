@@ -25,7 +25,6 @@ from bot.commands.polls.choices import split_sentence
 from bot.content.course_folder.contents import read_contents
 from bot.content.course_folder.folder import read_archive
 from bot.content.files.archives import NamesInFolder, portable_name
-from bot.content.files.doubtful_parts import doubt_inside
 from bot.content.files.previews import Preview
 from bot.content.quiz_formats.quiz_files import read_quiz_file
 from bot.content.quiz_formats.typed_answers import parse_number
@@ -37,6 +36,7 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
+from bot.core.files.doubtful_parts import doubt_inside
 from bot.core.messages import OutgoingFile
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments

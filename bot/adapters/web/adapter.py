@@ -458,7 +458,9 @@ class WebAdapter:
 
     def _is_buried_card(self, chat: str, message: Message) -> bool:
         """Whether it asks for a confirmation above newer messages. Users look for the receipt at the end."""
-        is_card = any(each["data"].startswith("confirm:") for row in message.buttons for each in row)
+        is_card = any(
+            each["data"].startswith(("confirm:", "anyway:")) for row in message.buttons for each in row
+        )
         return is_card and any(each.id > message.id for each in self.timelines.before(chat)[0])
 
     async def stream(self, chat: str, reply: StreamedReply) -> tuple[str, ...]:

@@ -83,6 +83,7 @@ class Scheduled:
     material_id: str = ""
     stopped: bool = False
     awaited_id: str = ""
+    needs_approval: bool = False
     agreed_dates: tuple[int, ...] = ()
     delayed_until: datetime | None = None
     text: str = ""

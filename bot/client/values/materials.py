@@ -91,6 +91,7 @@ class NewPublication(Post["PublicationResult"]):
     silent: bool = False
     solution_ids: Sequence[str] = ()
     solved_ids: Sequence[str] = ()
+    unapproved_ids: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -136,6 +137,7 @@ class NewWeekPublication(Post["Week"]):
     at: datetime | None = None
     solution_ids: Sequence[str] = ()
     solved_ids: Sequence[str] = ()
+    unapproved_ids: Sequence[str] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -44,7 +44,6 @@ from bot.commands.assignments.rescoring import (
 )
 from bot.commands.assignments.section_dates import reopening_warnings
 from bot.commands.routing import menu_button
-from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.command import Present
@@ -149,7 +148,6 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
         *map(bold, unwarned_authors(assignment, changed.assignment)),
         *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),
         *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
-        *map(bold, await doubts_about_new(chat, content.title, values["files"], instructions)),
         buttons=rescoring_buttons(changed.effects),
     )
     return Card(reply, prepared)

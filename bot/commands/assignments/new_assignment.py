@@ -49,7 +49,6 @@ from bot.commands.assignments.first_state import (
 from bot.commands.assignments.rating_links import missing_teams
 from bot.commands.assignments.resits import RESIT, resit_cap, resit_line
 from bot.commands.routing import menu_button
-from bot.content.course_folder.sent_files import doubts_about_copy, doubts_about_new
 from bot.content.files.hidden_parts import removed_from_assignment
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -122,8 +121,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     group = await total_group.choose(chat, values["group"], await _likely_group(chat, values))
     content = _content(values, default, group.name)
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
-    doubts = await doubts_about_new(chat, values["title"], values["files"], values["instructions"] or "")
-    shown, has_remarks = _publication_card(chat, content, values["files"], group.notes, doubts=doubts)
+    shown, has_remarks = _publication_card(chat, content, values["files"], group.notes)
     shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(chat, content.rules))))
     if values["group"] is None and group.name and not content.rules.unpublished:
         has_remarks = True
@@ -202,10 +200,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
     )
     notes = [*section_lines(chat, template, content.due), *(group.notes if values["resit"] is None else [])]
     quiz = await chat.lms.get(Quiz, template.id) if template.questions else None
-    doubts = await doubts_about_copy(chat, content.title, template)
-    shown, _has_remarks = _publication_card(
-        chat, content, template.rules.files, notes, template.questions, doubts
-    )
+    shown, _has_remarks = _publication_card(chat, content, template.rules.files, notes, template.questions)
     for line in early_marks(content.rules.attempts_max) if quiz and not quiz.practice else ():
         shown = shown.with_line(line)
     for line in await _teams_of_copy(chat, template):
@@ -292,12 +287,11 @@ def _publication_card(
     files: Sequence[File | FileRef],
     notes: Sequence[str],
     questions: int = 0,
-    doubts: Sequence[str] = (),
 ) -> tuple[Reply, bool]:
     """Also returns whether the card has a remark or a warning."""
     has_task = content.instructions or files or questions or content.rules.on_paper
     remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
-    warnings = [*readable_exam(content, chat.calendar.now(), has_files=bool(files)), *doubts]
+    warnings = readable_exam(content, chat.calendar.now(), has_files=bool(files))
     shown = card(
         saving_question(content.title, content.rules)
         or _("Publish the assignment “{title}”?", title=content.title),

@@ -3,10 +3,8 @@ in its CSV file: all of it or nothing."""
 
 from __future__ import annotations
 
-import asyncio
 import json
 import mimetypes
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
@@ -25,7 +23,6 @@ from bot.commands.gradebook.grade_requests import stage
 from bot.commands.gradebook.import_penalties import PenaltyQuestion, deduct_option
 from bot.commands.grading import router
 from bot.commands.grading.grading import release_buttons
-from bot.content.files.unfiltered_files import hidden_in
 from bot.content.submission_archives.returned_feedback import (
     Contents,
     FeedbackFile,
@@ -42,11 +39,9 @@ from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Pre
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, duration, ngettext, unless_zero
 from bot.core.messages import FileRef, Reply
-from bot.core.phrases import and_more
 from bot.core.richtext import Content, lines
 from bot.replies import card, saved_card
 from bot.replies.people_lists import first_rows, in_name_order
-from documents.formats import Format, format_of
 
 LINES_SHOWN = 10
 ANNOUNCED_BYTES_MIN = 16 * 1024 * 1024
@@ -89,7 +84,6 @@ async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
     place, sheet = await _check_sheets(chat, contents, deduct=values["deduct"])
     matched = await match(chat.lms, contents, sheet.graded)
     details = [*_feedback_rows(matched.feedback), *_left_out(matched)]
-    details += await _hidden_parts(archives, matched.feedback)
     if sheet.details:
         details += [_("Grades:"), *sheet.details]
     if matched.feedback:
@@ -103,22 +97,6 @@ async def preview_feedback(chat: Chat, values: ImportFeedbackArgs) -> Card:
         [archives.digest, place, sheet.prepared, _chosen(matched.feedback, contents), assignments]
     )
     return Card(card(headline, *details), prepared)
-
-
-async def _hidden_parts(archives: ReturnedArchives, feedback: Feedback) -> list[str]:
-    """Leaves out a PDF that only one student gets: it is their own work with annotations, and those of a
-    whole class would take minutes."""
-    returned = [file for _work, files in feedback.values() for file in files]
-    distinct, copies = {file.sha256: file for file in returned}, Counter(file.sha256 for file in returned)
-    found = [
-        line
-        for file in distinct.values()
-        if format_of(file.name) is not Format.PDF or copies[file.sha256] > 1
-        if (
-            line := await asyncio.to_thread(hidden_in, file.name, await archives.read(file), is_feedback=True)
-        )
-    ]
-    return [*found[:LINES_SHOWN], *and_more(len(found) - LINES_SHOWN)]
 
 
 async def _check_sheets(chat: Chat, contents: Contents, *, deduct: Deduct | None) -> tuple[int, CheckedSheet]:

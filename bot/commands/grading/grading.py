@@ -48,13 +48,11 @@ from bot.commands.submissions.submissions import (
     one_for_each_team,
 )
 from bot.content.autograder.overview import release_warnings
-from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
 from bot.core.declarations.args import Arg, Choice, Choices, Words
-from bot.core.declarations.confirmation import Confirmation
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_EXTEND, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
@@ -289,17 +287,9 @@ async def _latest_graded(chat: Chat, values: object) -> list[Choice]:
 VERSION_FOR_FEEDBACK = VersionArgument("replaces", grade_of, CONTINUE_ANYWAY_PROMPT, for_teams=True)
 
 
-_CONFIRMS_FILES = N_("Asks for confirmation if a file has hidden parts.")
-
-
 async def _attachments(chat: Chat, values: WithFiles) -> Sequence[File]:
     """A rehearsal has none, because the nodes would miss the files before they report a conflict."""
     return () if REHEARSING.get() else await upload_files(chat, values["files"])
-
-
-async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:
-    hidden = await hidden_in_attachments(chat, values["files"], is_feedback=True)
-    return card(_("Attach these files unchanged?"), *hidden) if hidden else None
 
 
 @router.command(
@@ -317,7 +307,6 @@ async def _preview_files(chat: Chat, values: WithFiles) -> Reply | None:
     points_arg(required=False),
     arguments.text_arg("text", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT),
-    confirm=Confirmation(_preview_files, when=_CONFIRMS_FILES),
     subject=GRADED_WORK,
     lists=("submissions",),
     label=N_("Add feedback"),
@@ -525,7 +514,6 @@ class _OverwrittenGrade(VersionOption):
     _OverwrittenGrade.like(VERSION_TO_OVERWRITE.arg(_versions_to_overwrite)),
     arguments.text_arg("feedback", N_("What is your feedback?"), FEEDBACK_CHARACTERS_MAX, required=False),
     OptionalFiles("files", FEEDBACK_OR_FILES_PROMPT, unasked=True),
-    confirm=Confirmation(_preview_files, when=_CONFIRMS_FILES),
     subject=GRADED_WORK,
     lists=("pending",),
     title=N_("Grade"),

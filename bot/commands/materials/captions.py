@@ -6,7 +6,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
-from bot.arguments.titles import title_of
 from bot.chat import Chat
 from bot.client import (
     File,
@@ -33,6 +32,7 @@ from bot.core.i18n import _
 from bot.core.messages import FileRef
 from bot.settings.materials import content_of
 from documents.addresses import recording_type
+from documents.screening import title_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress
 from dataclasses import replace
@@ -9,7 +10,6 @@ from functools import partial
 from typing import Any
 
 from bot import arguments
-from bot.arguments.titles import title_of
 from bot.arguments.weeks import week_named
 from bot.chat import Chat
 from bot.client import (
@@ -47,13 +47,8 @@ from bot.commands.materials.replacement import (
 from bot.commands.materials.scheduled_cards import scheduled_card
 from bot.commands.materials.search import material_titled, result_card, search
 from bot.commands.routing import menu_button
-from bot.content.course_folder.sent_files import (
-    doubts_about_material,
-    doubts_between_materials,
-    notes_about_captions,
-    notes_about_material,
-)
 from bot.content.files.caption_names import is_captions
+from bot.content.files.code_pages import encoding_remarks, is_text_format
 from bot.content.files.hidden_parts import removed_from_stored
 from bot.content.reading.blocks import Block, missing_files, text_of
 from bot.content.reading.display import Display, material_document, published_materials
@@ -66,10 +61,12 @@ from bot.core.declarations.confirmation import Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import GROUP, MAY_PUBLISH, SIGNED_IN
 from bot.core.errors import unless_failed
+from bot.core.files.file_content import for_screening
 from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, FileRef, OutgoingFile, Reply, Role
-from bot.core.previews.effects import report, several_writes
-from bot.core.previews.rehearsal import rehearse
+from bot.core.previews.effects import Preview, report, several_writes
+from bot.core.previews.findings import sent_together
+from bot.core.previews.rehearsal import REHEARSING, rehearse
 from bot.core.richtext import Content, italic
 from bot.replies import (
     PAGE,
@@ -389,12 +386,10 @@ async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
         return await _preview_several(chat, values)
     first, *more = await planned_uploads(chat, [File(name=file.name) for file in values["file"]], values)
     if more:
-        await _report_effects(chat, values)
+        await _report_effects(chat, [first, *more])
     if first.adds_captions:
         return None
-    is_chosen = bool(values["title"] or values["replaces"])
-    doubts = await doubts_about_material(chat, first.content.title, sent, is_chosen=is_chosen)
-    doubts += await doubts_about_captions(chat, sent)
+    doubts = await doubts_about_captions(chat, sent)
     doubts += await doubts_about_replacement(chat, sent, values)
     return card(_("Publish this file?"), *doubts).dangerous if doubts else None
 
@@ -404,21 +399,24 @@ async def _preview_several(chat: Chat, values: UploadArgs) -> Reply | None:
         raise BadValue(
             _("Several files become new materials under their own names. Send one alone to change that.")
         )
-    published, doubts = await published_materials(chat), await doubts_between_materials(chat, values["file"])
+    published, doubts = await published_materials(chat), []
     for file in main_files(values["file"]):
         doubts += await doubts_about_captions(chat, file)
-        doubts += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
         if named_alike(published, file):
             doubts.append(_("{file} is already published. To replace it, send it alone.", file=file.name))
-    await _report_effects(chat, values)
+    named = [File(name=file.name) for file in values["file"]]
+    await _report_effects(chat, await planned_uploads(chat, named, values))
     return card(_("Publish these files?"), *doubts).dangerous if doubts else None
 
 
-async def _report_effects(chat: Chat, values: UploadArgs) -> None:
-    """Any of the files may be the solution of open work, and a rehearsal ends at its first write."""
-    for planned in await planned_uploads(chat, [File(name=file.name) for file in values["file"]], values):
-        for preview in await rehearse(partial(planned.save, chat, chat.request_id)):
-            report(preview)
+async def _report_effects(chat: Chat, uploads: Sequence[Upload]) -> None:
+    """Any of the files may be a solution, and a rehearsal ends at its first write."""
+    for planned in uploads:
+        report(await preview_of(chat, planned))
+
+
+async def preview_of(chat: Chat, planned: Upload) -> Preview:
+    return Preview.sum_of(await rehearse(partial(planned.save, chat, chat.request_id)))
 
 
 @router.command(
@@ -461,7 +459,8 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
         uploads = await planned_uploads(chat, files, values)
         unused = unused_lines(files, [each.content for each in uploads])
         if len(uploads) > 1:
-            return await _upload_several(chat, uploads, values, unused)
+            with sent_together(files):
+                return await _upload_several(chat, uploads, values, unused)
         return await _upload_one(chat, uploads[0], values, unused)
 
 
@@ -469,8 +468,8 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
     new = planned.content
     main = main_files(values["file"])[0]
     others = [each for each in values["file"] if each is not main]
-    notes = await notes_about_material(chat, new.title, main)
-    notes += [*await notes_about_captions(chat, new.captions, others), *unused]
+    notes = await _encoding_notes(chat, main)
+    notes += [*await _notes_about_captions(chat, new.captions, others), *unused]
     receipt: Receipt[Any]
     if values["replaces"]:
         if not new.captions and (await chat.lms.get(Material, values["replaces"])).captions:
@@ -480,6 +479,7 @@ async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: S
         )
     else:
         receipt = await planned.save(chat, chat.request_id)
+    notes[:0] = receipt.notes
     if isinstance(receipt.item, Scheduled):
         return await _scheduled(chat, new, receipt, notes)
     material = receipt.item
@@ -507,7 +507,7 @@ async def _upload_several(
     chat: Chat, uploads: Sequence[Upload], values: UploadArgs, unused: Sequence[str]
 ) -> Reply:
     with several_writes():
-        await _report_effects(chat, values)
+        await _report_effects(chat, uploads)
     receipt, rows = await save_all(chat, uploads, values["file"])
     at = values["at"]
     if all(each.adds_captions for each in uploads):
@@ -530,12 +530,25 @@ async def save_all(
         new, notes = planned.content, captions_lines(planned.content)
         if source := next((file for file in waiting if file.name == new.file.name), None):
             waiting.remove(source)  # two files can have the same name
-            notes += await notes_about_material(chat, new.title, source)
-        notes += await notes_about_captions(chat, new.captions, sent)
+            notes += await _encoding_notes(chat, source)
+        notes += await _notes_about_captions(chat, new.captions, sent)
         receipt = await planned.save(chat, f"{chat.request_id}-{number}")
         removed = await removed_from_stored(chat, receipt.item.id, new.file)
-        rows.append(Row(new.title, [*removed, *notes, *unread_file_lines(receipt)]))
+        rows.append(Row(new.title, [*removed, *receipt.notes, *notes, *unread_file_lines(receipt)]))
     return receipt, rows
+
+
+async def _encoding_notes(chat: Chat, file: FileRef) -> list[str]:
+    """Returns a line if the file's encoding was guessed. Raises FileUnavailable."""
+    if REHEARSING.get() or not (is_text_format(file.name) or format_of(file.name) is Format.ZIP):
+        return []
+    content = await asyncio.to_thread(for_screening, await chat.content_of(file))
+    return await asyncio.to_thread(encoding_remarks, file.name, content)
+
+
+async def _notes_about_captions(chat: Chat, captions: File | None, sent: Sequence[FileRef]) -> list[str]:
+    file = next((each for each in sent if captions and each.name == captions.name), None)
+    return [f"{file.name}: {each}" for each in await _encoding_notes(chat, file)] if file else []
 
 
 async def _scheduled(

@@ -274,6 +274,6 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
 
 def why_stopped() -> str:
     return _(
-        "At its time, an assignment was already due, or the person who scheduled it had lost the permission. "
-        "Check the due dates, and publish it again."
+        "At its time, an assignment was already due or could have given away a secret, or the person who "
+        "scheduled it had lost the permission. Publish it again to see why."
     )

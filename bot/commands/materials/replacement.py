@@ -8,7 +8,6 @@ from datetime import datetime
 from typing import TypedDict
 
 from bot import arguments
-from bot.arguments.titles import title_of
 from bot.chat import Chat
 from bot.client import File, Material, NewMaterial, PublicationState
 from bot.commands.materials.captions import (
@@ -30,6 +29,7 @@ from bot.core.messages import FileRef
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
 from documents.addresses import recording_type
 from documents.file_names import is_named_as_solution
+from documents.screening import title_of
 
 OFFERED_MAX = 3
 

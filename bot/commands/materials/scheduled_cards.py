@@ -56,6 +56,8 @@ def why_stopped(item: Scheduled) -> str:
             "Publish it now, or give it a new date.",
             assignment=phrases.item_label(item.awaited_id),
         )
+    if item.needs_approval:
+        return _("It is on hold, because it may give away a secret. Choose “Publish now” to see why.")
     return _(
         "It is on hold, because {author} lost the right to publish it. An instructor can publish, move or "
         "delete it.",

@@ -7,7 +7,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from bot.arguments.titles import title_of
 from bot.arguments.weeks import week_in
 from bot.chat import Chat
 from bot.client import File, NewMaterial
@@ -21,20 +20,19 @@ from bot.commands.materials.captions import (
     stored_materials,
     unused_lines,
 )
-from bot.commands.materials.materials import save_all
+from bot.commands.materials.materials import preview_of, save_all
 from bot.commands.materials.outline import Outline, read_outline, set_week_title
-from bot.content.course_folder.sent_files import (
-    doubts_about_material,
-    doubts_between_materials,
-)
 from bot.core.blocks import Listing
-from bot.core.declarations.confirmation import Card, NoCard
+from bot.core.declarations.confirmation import NoCard
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, FileRef, Reply
-from bot.core.richtext import Text, bold, lines
+from bot.core.previews.effects import Preview, approving
+from bot.core.previews.findings import DoubtfulFile, sent_together
+from bot.core.richtext import bold, lines
 from bot.core.turn import repeatable
 from bot.replies import button, card, saved_card, upload_files
 from documents.file_names import is_named_as_solution
+from documents.screening import title_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,12 +41,12 @@ class Addition:
 
     week: int
     added: Sequence[int] = ()
-    held: Sequence[int] = ()
-    """These need a yes, for which the others do not wait."""
+    approved: Sequence[str] = ()
+    """The SHA-256 of the files that students may get despite their findings."""
 
     @property
     def prepared(self) -> str:
-        return json.dumps([self.week, list(self.added), list(self.held)])
+        return json.dumps([self.week, list(self.added), list(self.approved)])
 
     @staticmethod
     def is_in(prepared: str) -> bool:
@@ -56,31 +54,14 @@ class Addition:
 
     @classmethod
     def read(cls, prepared: str) -> Addition:
-        return cls(*json.loads(prepared))
+        week, added, approved = json.loads(prepared)
+        return cls(week, added, list(map(str, approved)))
 
 
-async def preview_files(chat: Chat, word: str | None, files: Sequence[FileRef]) -> Card | NoCard:
-    """Prepares an Addition. Asks now about hidden text, since the publication does not."""
+async def prepare_files(chat: Chat, word: str | None, files: Sequence[FileRef]) -> NoCard:
     outline = await read_outline(chat)
     week = outline.number_of(word) if word else _week_for(files, outline)
-    positions = range(len(files))
-    doubts = await _doubts(chat, files, positions)
-    if harmless := [position for position in positions if position not in doubts]:
-        return NoCard(Addition(week, harmless, held=list(doubts)).prepared)
-    question = card(_("Add this to “{week}”?", week=outline.week(week).name), *doubts.values())
-    return Card(question.dangerous, Addition(week, positions).prepared)
-
-
-async def _doubts(chat: Chat, files: Sequence[FileRef], positions: Sequence[int]) -> dict[int, Text]:
-    """The reasons why files at these positions need a yes."""
-    between, doubts = await doubts_between_materials(chat, files), {}
-    for position in positions:
-        file = files[position]
-        reasons = [line for line in between if line.startswith(f"{file.name}: ")]
-        reasons += await doubts_about_material(chat, title_of(file.name), file, is_chosen=False)
-        if reasons:
-            doubts[position] = lines(*reasons)
-    return doubts
+    return NoCard(Addition(week, range(len(files))).prepared)
 
 
 def _week_for(files: Sequence[FileRef], outline: Outline) -> int:
@@ -117,28 +98,34 @@ async def _planned(chat: Chat, week: int, files: Sequence[File]) -> list[Upload]
 async def add_files(
     chat: Chat, addition: Addition, all_files: Sequence[FileRef], week_title: str | None = None
 ) -> Reply:
-    """All files are stored first, so that a refused one changes nothing."""
+    """All files are stored first, so that a refused one changes nothing. Those that need a yes are left out,
+    and the others do not wait for it."""
     week, sent_files = addition.week, [all_files[position] for position in addition.added]
-    doubts = await _doubts(chat, all_files, addition.held) if addition.held else {}
     with long_work():
         files = [file for sent in sent_files for file in await upload_files(chat, [sent])]
         if week_title:
             await set_week_title(chat, week, week_title)
-        uploads = await _planned(chat, week, files)
-        receipt, rows = await save_all(chat, uploads, sent_files)
-    unused = unused_lines(files, [each.content for each in uploads])
+        planned = await _planned(chat, week, files)
+        with sent_together(files), approving(addition.approved):
+            found = Preview.sum_of([await preview_of(chat, each) for each in planned]).doubtful_files
+            held = [each for each in found if each.sha256 not in addition.approved]
+            uploads = [each for each in planned if not _is_among(each.content.file, held)]
+            if not uploads:
+                why = [each.line for each in held]
+                return card(_("Not added"), *why, buttons=_answers(chat, addition, files, held))
+            receipt, rows = await save_all(chat, uploads, sent_files)
+    unused = unused_lines(files, [each.content for each in planned])
     shown = (await read_outline(chat)).week(week)
     headline = ngettext(
         "Added {count} file to “{week}”",
         "Added {count} files to “{week}”",
-        len(files) - len(unused),
+        len(files) - len(unused) - (len(planned) - len(uploads)),
         week=shown.name,
     )
-    if addition.held:
-        anyway = repeatable.again(chat, _("Add anyway"), Addition(week, addition.held).prepared).dangerous
-        left_out = lines(bold(_("Not added")), *doubts.values())
-        opening = button(_("Open the week"), "week", week_id(week)).outside_page
-        return saved_card(receipt, headline, Listing(rows), *unused, left_out, buttons=[anyway, opening])
+    if held:
+        left_out = lines(bold(_("Not added")), *(each.line for each in held))
+        buttons = _answers(chat, addition, files, held)
+        return saved_card(receipt, headline, Listing(rows), *unused, left_out, buttons=buttons)
     return saved_card(
         receipt,
         headline,
@@ -147,3 +134,19 @@ async def add_files(
         shown.note,
         buttons=[*shown.publishing, files_button(week), *shown.adding],
     )
+
+
+def _is_among(file: File, doubtful: Sequence[DoubtfulFile]) -> bool:
+    return any((each.name, each.sha256) == (file.name, file.sha256) for each in doubtful)
+
+
+def _answers(
+    chat: Chat, addition: Addition, files: Sequence[File], held: Sequence[DoubtfulFile]
+) -> list[Button]:
+    """The main button leaves these files out."""
+    positions = [at for at, file in zip(addition.added, files, strict=True) if _is_among(file, held)]
+    approval = Addition(addition.week, positions, [each.sha256 for each in held])
+    return [
+        button(_("Open the week"), "week", week_id(addition.week)).primary,
+        repeatable.again(chat, _("Add anyway"), approval.prepared).dangerous,
+    ]

@@ -22,7 +22,7 @@ from bot.commands.materials.outline import (
     why_stopped,
 )
 from bot.commands.materials.overview import LONG_PAGE_ITEMS
-from bot.commands.materials.week_files import Addition, add_files, files_button, preview_files
+from bot.commands.materials.week_files import Addition, add_files, files_button, prepare_files
 from bot.commands.routing import Notice, menu_button
 from bot.core import phrases
 from bot.core.bad_values import BadValue
@@ -31,7 +31,7 @@ from bot.core.command import Present
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import ButtonOption, DateArg, OptionalFiles
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
-from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
+from bot.core.declarations.confirmation import PREPARED, Confirmation, NoCard, Prepared
 from bot.core.declarations.inputs import Input, Kind
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.roles import MAY_PUBLISH
@@ -65,9 +65,9 @@ class WeekArgs(Prepared):
     files: tuple[FileRef, ...]
 
 
-async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
+async def preview_week(chat: Chat, values: WeekArgs) -> NoCard | None:
     if values["files"]:
-        return await preview_files(chat, values["week"], values["files"])
+        return await prepare_files(chat, values["week"], values["files"])
     if values["material"] and values["week"]:
         return NoCard(Addition((await read_outline(chat)).number_of(values["week"])).prepared)
     if values["title"]:
@@ -96,9 +96,7 @@ async def preview_week(chat: Chat, values: WeekArgs) -> Card | NoCard | None:
         asked_for=lambda words: _SEND if "add" in words else "",
     ),
     confirm=Confirmation(
-        preview_week,
-        when=N_("Asks first if it finds hidden text or solutions that it cannot remove."),
-        label=N_("Add anyway"),
+        preview_week, when=N_("Asks first if it finds hidden text or solutions that it cannot remove.")
     ),
     label=N_("Weeks"),
     only_shows=lambda chat, values: not (values["title"] or values["files"] or values["material"]),
@@ -256,8 +254,10 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
     receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), now=True))
     held = [
         _("“{title}” is on hold, because it may be the solution of open work.", title=each.material.title)
+        if each.awaited_id
+        else _("“{title}” is on hold, because it may give away a secret.", title=each.material.title)
         for each in await chat.lms.get_all(Scheduled)
-        if each.material and each.awaited_id and each.placement.week == number
+        if each.material and (each.awaited_id or each.needs_approval) and each.placement.week == number
     ]
     return saved_card(
         receipt,

@@ -41,8 +41,6 @@ from bot.commands.questions.thread_steps import (
     steps_of_thread,
     take_step,
 )
-from bot.content.course_folder.sent_files import doubts_about_new
-from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Badge, Blocks, Row
@@ -331,7 +329,6 @@ class UnsentPost:
     text: str
     is_question: bool = False
     """It starts a thread, and is no personal message."""
-    uploads: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -354,9 +351,7 @@ class PostAdvice:
 @router.query("advice_for_post", MEMBERS)
 async def advice_for_post(chat: Chat, request: UnsentPost) -> PostAdvice:
     if chat.role is not Role.STUDENT:
-        files = chat.incoming.files
-        doubts = await doubts_about_new(chat, "", files) if files else ()
-        return PostAdvice(details(*await hidden_in_attachments(chat, files, is_feedback=False), *doubts))
+        return PostAdvice(details())
     reader = chat.registry.understanding
     signs = await reader.distress_in(request.text, after_distress=False) if reader else None
     if signs and not signs.are_weak:

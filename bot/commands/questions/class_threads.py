@@ -44,9 +44,7 @@ from bot.commands.questions.thread_steps import (
     text_digest,
 )
 from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
-from bot.content.course_folder.sent_files import doubts_about_new
 from bot.content.files.photos import upload_anonymously_for_staff
-from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
@@ -56,7 +54,7 @@ from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Button, FileRef, Reply, Role
-from bot.core.richtext import Content, bold
+from bot.core.richtext import Content
 from bot.core.turn import repeatable
 from bot.replies import PAGE_ITEMS, button, card, saved_card, upload_files
 from bot.replies.disabled_students import REPLY_NOT_READ
@@ -95,9 +93,6 @@ async def _post_card(
             if own_name
             else _("Classmates and staff see a pseudonym.")
         )
-    else:
-        notes += map(bold, await hidden_in_attachments(chat, files, is_feedback=False))
-        notes += map(bold, await doubts_about_new(chat, "", files) if files else ())
     others = [repeatable.again(chat, _("Send under my name"), _NAMED)] if is_student and not own_name else []
     if thread and _was_private(thread):
         others.append(repeatable.again(chat, _("Reply privately"), _PRIVATE))

@@ -44,7 +44,6 @@ from bot.commands.questions.threads import (
     withdraw_button,
 )
 from bot.commands.routing import menu_button
-from bot.content.files.unfiltered_files import hidden_in_attachments
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing
@@ -57,7 +56,7 @@ from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, Reply
-from bot.core.richtext import Content, Text, bold, italic, lines, plain, quote
+from bot.core.richtext import Text, bold, italic, lines, plain, quote
 from bot.replies import (
     PAGE,
     WORD_SEARCH,
@@ -150,7 +149,7 @@ async def preview_answer(chat: Chat, values: AnswerArgs) -> Card | NoCard | Repl
         _("Send the tutor's answer as yours?"),
         quote(_draft(thread)),
         *_not_read(thread),
-        *await _attachment_lines(chat, values["files"]),
+        *file_lines(values["files"]),
     )
 
 
@@ -167,14 +166,10 @@ async def _preview_answer_for_faq(chat: Chat, values: AnswerArgs) -> Card | NoCa
         _("Send this answer, and add it to the FAQ?"),
         *(await names_warning(chat, thread.public_question, text) if thread.started_in_private else ()),
         *_not_read(thread),
-        *await _attachment_lines(chat, values["files"]),
+        *file_lines(values["files"]),
         *([_FILES_STAY] if values["files"] and thread.started_in_private else []),
         buttons=[rephrase_button(thread)] if thread.started_in_private else [],
     )
-
-
-async def _attachment_lines(chat: Chat, files: Sequence[FileRef]) -> list[Content]:
-    return [*file_lines(files), *map(bold, await hidden_in_attachments(chat, files, is_feedback=False))]
 
 
 class AnswerContent(TypedDict):
@@ -199,7 +194,6 @@ async def _answer_card(chat: Chat, values: AnswerContent) -> Reply | None:
         *file_lines(values["files"]),
         *([_FILES_STAY] if values["files"] else []),
         *_not_read(thread),
-        *map(bold, await hidden_in_attachments(chat, values["files"], is_feedback=False)),
     )
 
 

@@ -17,7 +17,7 @@ from bot.chat import Chat
 from bot.client import LmsError
 from bot.client.long_work import long_work
 from bot.commands.materials.materials import UPLOADS_MAX
-from bot.commands.materials.week_files import Addition, add_files, preview_files
+from bot.commands.materials.week_files import Addition, add_files, prepare_files
 from bot.commands.routing import menu_button
 from bot.commands.sync import router
 from bot.commands.sync.cards import Viewed, file_card, list_card, summary_card
@@ -84,7 +84,7 @@ async def preview_sync(chat: Chat, values: SyncArgs) -> Card | NoCard | None:
     if values["export"]:
         return None
     if _are_loose(values["file"]):
-        return await preview_files(chat, None, values["file"])
+        return await prepare_files(chat, None, values["file"])
     targets, review = _targets(values), _review(values)
     # A new card begins with the summary. The other views confirm what that has shown.
     views = {verb: key for verb, key, _item_id in _amendments(values) if verb in {LIST, SHOW}}

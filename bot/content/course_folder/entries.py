@@ -11,7 +11,6 @@ from itertools import takewhile
 from pathlib import PurePosixPath
 
 from bot import arguments
-from bot.arguments.titles import title_of
 from bot.arguments.weeks import Weeks, needs_week, readable, task_number, week_in
 from bot.client import File
 from bot.content.course_folder.course_file import Table, text_of
@@ -24,6 +23,7 @@ from bot.core.phrases import quoted, shorten
 from bot.settings.kinds import CONTROL_CHARACTER
 from documents import text_files
 from documents.formats import Format, format_of
+from documents.screening import title_of
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX, WEEKS_MAX
 

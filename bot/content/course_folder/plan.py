@@ -127,6 +127,8 @@ async def carry_out(
     with long_work() as work:
         with unconfirmed():
             await plan.lms.record_sync(plan.new_origins, plan.records())
+        if steps and plan.screening.approved:
+            await plan.lms.approve_files(plan.screening.approved)
         refusals = []
         for place, step in enumerate(sorted(steps, key=lambda each: each.runs_last)):
             work.progress = changes_done(place, len(steps))
@@ -134,20 +136,38 @@ async def carry_out(
                 refusals.append(f"{step.name}: {why}")
                 continue
             try:
-                with using(CONSENT, Consent(effects=step.effects) if as_shown else None):
+                with using(CONSENT, _consent(plan, step, as_shown=as_shown)):
                     await step.run(hashlib.sha256(f"{request_id} {place} {step.key}".encode()).hexdigest())
-            except EffectsChanged:
-                why = _("The course has changed. Sync again to review the new list.")
-                refusals.append(f"{step.name}: {why}")
+            except EffectsChanged as changed:
+                refusals.append(f"{step.name}: {_why_refused(changed.preview)}")
             except LmsError as error:
                 refusals.append(f"{step.name}: {plan.refusal(error)}")
             await progress.made(place + 1, len(steps))
     return refusals
 
 
+def _consent(plan: Plan, step: Step, *, as_shown: bool) -> Consent:
+    """A script compares no effects, so the yes to its file is also the one to an early solution."""
+    if as_shown:
+        return Consent(effects=step.effects)
+    is_agreed = _is_answered_with_publish(plan, step)
+    return Consent(approved_files=frozenset(plan.screening.approved if is_agreed else ()))
+
+
+def _is_answered_with_publish(plan: Plan, step: Step) -> bool:
+    return any(each.verb == Verb.PUBLISH and each.key == step.key for each in plan.answers)
+
+
+def _why_refused(preview: Preview) -> str:
+    if not preview.unapproved_files:
+        return _("The course has changed. Sync again to review the new list.")
+    why = " ".join(each.line for each in preview.doubtful_files)
+    return _("{why} To publish it anyway, sync again and answer “publish” with its path.", why=why)
+
+
 async def _unagreed_solution(plan: Plan, step: Step) -> str:
     """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
-    if not step.runs_last or any(each.verb == Verb.PUBLISH and each.key == step.key for each in plan.answers):
+    if not step.runs_last or _is_answered_with_publish(plan, step):
         return ""
     effect = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16)))).effect(SHOWS_SOLUTION)
     if effect is None:

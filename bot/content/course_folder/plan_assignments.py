@@ -37,12 +37,12 @@ from bot.content.course_folder.origins import (
     state_setting,
 )
 from bot.content.course_folder.plan_states import add_with_state, as_removal, state_change
-from bot.content.course_folder.sent_files import doubt_about_instructions
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.hidden_parts import removed_from_file, removed_from_text
 from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import upload_pictures
+from bot.core.files.doubtful_parts import doubt_inside
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import title_among
 from bot.core.previews.effects import Preview, collecting_previews
@@ -61,6 +61,7 @@ from bot.settings.quizzes import (
     describe_settings,
 )
 from bot.settings.setting import NONE
+from documents.screening import instructions_digest
 
 Existing = tuple[Assignment, Quiz | None]
 _SETTINGS = ASSIGNMENT_SETTINGS.without("group")
@@ -161,7 +162,7 @@ async def _doubt_about_typed(new: FolderAssignment, old: Assignment | None) -> s
     """Only a file can get a yes. Instructions that the assignment has already are not checked again."""
     if " ".join(new.typed.split()) in " ".join(old.instructions.split() if old else ()):
         return ""
-    why = await doubt_about_instructions(new.typed)
+    why = await asyncio.to_thread(doubt_inside, "instructions.md", new.typed.encode())
     return why and _("{why} To publish these instructions, move them from course.toml into a file.", why=why)
 
 
@@ -178,6 +179,8 @@ async def plan_assignments(plan: Plan, default_late: LatePolicy | None) -> dict[
         content = default_penalty.applied(written.value.content, default_late)
         # The digests stay as the file has them, so another default changes no stored assignment.
         entry = replace(written, value=replace(written.value, content=content))
+        if (source := entry.value.source) and source.sha256 in plan.screening.approved:
+            plan.screening.approved.add(instructions_digest(content.instructions))
         if why := await _doubt_about_typed(entry.value, item.value[0] if item else None):
             plan.screening.leave_out(entry.key, why, decides_points=True)
             if item and not item.value[0].withdrawn:

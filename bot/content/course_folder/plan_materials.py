@@ -47,11 +47,11 @@ from bot.content.course_folder.plan_states import add_with_state, as_removal, st
 from bot.content.course_folder.steps import Plan, overwritten, section_of_missing
 from bot.content.files.archives import portable_name
 from bot.content.files.caption_names import is_captions, recordings_for
-from bot.content.files.doubtful_parts import explained
 from bot.content.files.hidden_parts import removed_from_file
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
+from bot.core.files.doubtful_parts import explained
 from bot.core.i18n import N_, _
 from bot.core.phrases import title_among
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of

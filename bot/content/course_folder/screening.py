@@ -16,7 +16,7 @@ from bot.content.course_folder.places import Places
 from bot.content.course_folder.staff_files import marked_for_staff
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.doubtful_names import reasons_in_names
-from bot.content.files.doubtful_parts import explained, hidden_by_other_files
+from bot.core.files.doubtful_parts import explained, hidden_by_other_files
 from bot.core.i18n import _
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
@@ -48,6 +48,8 @@ class Screening:
         """What students do not get, by its path or place."""
         self.held_back: dict[str, str] = {}
         """The SHA-256 of each file that waits for an answer, by its path."""
+        self.approved: set[str] = set()
+        """The SHA-256 of the files that have the instructor's yes, which the nodes ask for."""
         self.screened: list[str] = []
         """The paths that an answer can name."""
         self.suspicions: dict[PurePosixPath, str] = {}
@@ -150,6 +152,8 @@ class Screening:
             self.lines[path] = Line(section, path, [reason], path, ABOUT_FILES)
         if reason and section is Section.HELD_BACK:
             self.held_back[path] = file.sha256 if file.size <= self.bytes_max else ""
+        if not reason and (path in self._decisions or (is_meant and file.path in self._by_name)):
+            self.approved.add(file.sha256)
         if not reason and path in self.ticked:
             self._decisions[path] = FileDecision(path=path, content=file.sha256, publish=True)
         return not reason

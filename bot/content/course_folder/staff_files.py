@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 
-from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, texts_of
+from bot.content.course_folder.file_checks import texts_of
 from bot.content.course_folder.folder import FolderFile
 from bot.content.course_folder.kinds import Kind
 from bot.content.reading.reading import shown_text
@@ -16,7 +16,8 @@ from documents.archives import Archive, ArchiveError
 from documents.file_names import any_of, is_private, is_syllabus, words_of
 from documents.formats import Format, format_of
 from documents.formats.notebook.cells import sources_of
-from documents.large_files import Content
+from documents.quiz_keys import QUIZ_ANSWER, QUIZ_FILE_BYTES_MAX, is_quiz_file
+from documents.screening import paths_in
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
 from protos.limits import FILE_BYTES_MAX
@@ -40,15 +41,6 @@ _SECRET = re.compile(
     r"|BEGIN [A-Z ]{0,20}PRIVATE KEY",
     re.IGNORECASE,
 )
-_QUIZ_SUFFIXES = frozenset({".txt", ".md", ".gift", ".xml", ".csv"})
-_QUIZ_ANSWER = re.compile(
-    rb"^\* .*\n- |^- .*\n\* |\?\s*+(?:- \[ \].*\n){0,9}- \[x\]|^\*[a-eA-E][.)] |[?.]\r?\n= ?\w"  # choices
-    rb"|^ANSWER: [A-Z]\r?$|\{\s*+[=~][^{}=~]++[=~]|<answer fraction="  # Aiken, GIFT and Moodle's XML
-    rb"|^\[\*\] |^Quiz title:|^\d{1,4}\.\s.*\?\r?\n(?:\*\s{2}|=\s+\[)|^\[matching\]"  # text2qti, and pairs
-    rb"|<questestinterop"  # QTI
-    rb"|\A(?i:\W*+question\b.*[,;]\W?(?:answer|correct|right))",  # a table
-    re.MULTILINE,
-)
 _GAP = re.compile(
     r"(?i)\b(?:your|ihre?|deine?) (?:code|answer|solution|antwort|lösung)(?: goes)? (?:here|hier)\b"
 )
@@ -63,7 +55,7 @@ def marked_for_staff(file: FolderFile) -> str:
     text = texts_of([file]).get(file.path, "") if format_ is Format.WORD else ""
     if (
         has_quiz_answers(file)
-        or _QUIZ_ANSWER.search(text.encode(errors="replace"))
+        or QUIZ_ANSWER.search(text.encode(errors="replace"))
         or "imsmanifest.xml" in names
     ):
         return _("It looks like a quiz with its answers.")
@@ -71,14 +63,6 @@ def marked_for_staff(file: FolderFile) -> str:
     if format_ in {Format.MARKDOWN, Format.HTML} and (front := _FRONT_MATTER.match(file.read())):
         mark = b"".join(_DRAFT.findall(front[2])[:1]).decode()
     return _("It contains “{words}”.", words=shorten(mark, 60)) if mark else ""
-
-
-def paths_in(archive: Content) -> list[str]:
-    """Nothing is unpacked, so its files may have any size. Empty if it is damaged."""
-    paths: list[str] = []
-    with suppress(ArchiveError):
-        Archive(archive, 0, only=paths.append)
-    return paths
 
 
 def filled_in(task: FolderFile) -> str:
@@ -94,8 +78,7 @@ def filled_in(task: FolderFile) -> str:
 
 
 def has_quiz_answers(file: FolderFile) -> bool:
-    suffix = file.path.suffix.lower() if file.size <= MARKUP_BYTES_MAX else ""
-    return suffix in _QUIZ_SUFFIXES and _QUIZ_ANSWER.search(file.read()) is not None
+    return file.size <= QUIZ_FILE_BYTES_MAX and is_quiz_file(file.path.name, file.content())
 
 
 def personal_or_secret(file: FolderFile, kind: Kind) -> str:

@@ -108,7 +108,8 @@ class Plan:
             self.changes.append(step)
             # The step's line says what it replaces.
             effects = (replace(each, listed=each.reason == SHOWS_SOLUTION) for each in found.effects)
-            report(replace(found, effects=tuple(effects)))
+            # Only an answer about a file is a yes to its findings.
+            report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True
 
     def refusal(self, error: LmsError) -> str:

@@ -9,7 +9,8 @@ from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
 from bot.content.files.code_pages import encoding_remarks, is_text_format
 from bot.content.files.stored_content import stored_content
-from bot.core.i18n import _, megabytes, ngettext
+from bot.core.files.doubtful_parts import counted_part
+from bot.core.i18n import _, megabytes
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of
 from documents.hidden.findings import RemovedPart
@@ -70,14 +71,3 @@ async def removed_from_assignment(chat: Chat, assignment: Assignment) -> list[st
             remarks = await _about_stored(chat, assignment.id, file, encoding_remarks)
             lines += [f"{file.name}: {remark}" for remark in remarks]
     return [line for line in lines if line]
-
-
-def counted_part(part: RemovedPart, count: int) -> str:
-    return {
-        RemovedPart.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
-        RemovedPart.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),
-        RemovedPart.CELL: ngettext("{count} hidden cell", "{count} hidden cells", count),
-        RemovedPart.BLOCK: ngettext("{count} hidden block", "{count} hidden blocks", count),
-        RemovedPart.COMMENT: ngettext("{count} comment", "{count} comments", count),
-        RemovedPart.UNCLEAR: ngettext("{count} unclear part", "{count} unclear parts", count),
-    }[part]

@@ -42,7 +42,7 @@ UNREADABLE = N_("I can only read plain text, photos and files.")
 OLD_BUTTON = N_("This button no longer works. Use a newer message, or enter the command again.")
 _BEFORE_REMARK = re.compile(r"[,;:.!]\s+|\s[-–—]\s|\s(?=(?:because|weil)\b)", re.IGNORECASE)
 _VALUE_CHARACTERS_MAX = 60
-_DECISIONS = frozenset({"confirm", "cancel", "remove"})
+_DECISIONS = frozenset({"confirm", "anyway", "cancel", "remove"})
 
 
 def with_sent_files(conversation: ChatConversation, command: Command, dialog: Dialog) -> tuple[Dialog, str]:

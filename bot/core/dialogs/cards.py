@@ -28,6 +28,7 @@ from bot.core.previews.effects import (
     shown_effects,
     with_digest,
 )
+from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.rehearsal import ReadOnlyChat, rehearse
 from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
@@ -87,6 +88,8 @@ class Drawn:
     only_raises_scores: bool = False
     """Whether a typed command has this card only because scores change, and none of them falls."""
     repeats_form: bool = False
+    with_secret: Preview | None = None
+    """What the card shows, if that gives away a secret. Its main button then cancels."""
 
     @property
     def only_repeats_form(self) -> bool:
@@ -118,7 +121,9 @@ class Cards:
     async def draw(self, command: Command, dialog: Dialog, refusal: Refusal | None = None) -> Drawn:
         drawn = await self._draw_unsaved(command, dialog)
         preview = explained = Preview.sum_of(drawn.previews)
-        if (
+        if refusal and refusal.preview and refusal.preview.unapproved_files:
+            preview = explained = refusal.preview  # a rehearsal uploads no files
+        elif (
             refusal
             and refusal.preview
             and not (drawn.card and drawn.previews and preview.digest != dialog.effects)
@@ -131,17 +136,24 @@ class Cards:
         elif drawn.card and not drawn.previews and drawn.dialog.words == dialog.words:
             return replace(drawn, dialog=replace(drawn.dialog, effects=dialog.effects or 0))
         if drawn.card is None and not (
-            preview.digests or preview.scores if refusal else dialog.asks_about_effects
+            preview.digests or preview.scores or preview.unapproved_files
+            if refusal
+            else dialog.asks_about_effects
         ):
             return replace(drawn, dialog=replace(drawn.dialog, effects=0)) if refusal else drawn
         card = self._with_effects(command, drawn.card, preview)
         if preview.digest != dialog.effects:
             card = replace(card, brief=None)
         # A button without a digest has shown nothing that could have changed.
-        if refusal and (dialog.effects or (drawn.card and dialog.effects is not None)):
+        was_shown = dialog.effects or (drawn.card and dialog.effects is not None)
+        only_lacks_yes = preview.reveals_secret and dialog.effects == preview.safe_digest
+        if refusal and was_shown and not only_lacks_yes:
             why = self._difference(dialog.effects or 0, explained, refusal.why)
             card = replace(card, text=lines(why, card.text), refused=True, brief=None)
-        shown = replace(drawn.dialog, effects=remember(preview), asks_about_effects=drawn.card is None)
+        remember(preview)
+        shown = replace(drawn.dialog, effects=preview.safe_digest, asks_about_effects=drawn.card is None)
+        if preview.reveals_secret:
+            return Drawn(shown, replace(card, brief=None), previews=drawn.previews, with_secret=preview)
         is_typed = drawn.card is None and dialog.effects is None
         return replace(drawn, dialog=shown, card=card, only_raises_scores=is_typed and _only_raises(preview))
 
@@ -158,6 +170,8 @@ class Cards:
         if drawn.rejected or (is_script and drawn.is_own):
             return None
         preview, card = Preview.sum_of(drawn.previews), drawn.card
+        if preview.reveals_secret:
+            return None
         digest = remember(preview)
         question = question.changing_buttons(
             lambda each: with_digest(each.dangerous if card and card.is_dangerous else each, digest)
@@ -253,6 +267,8 @@ class Cards:
 
     def _with_effects(self, command: Command, card: Reply | None, preview: Preview) -> Reply:
         """Without a card of the command, all effects are listed."""
+        if card is None and preview.reveals_secret:
+            card = Reply(bold(_("Should students get this?")))
         added = self._effect_lines(preview, are_described=card is not None)
         if card is None and preview.scores:
             card = Reply(plain(_("{command} also changes scores. Continue?", command=f"/{command.name}")))
@@ -273,6 +289,7 @@ class Cards:
         listed = [each for each in listed if each.reason not in _QUOTED]
         return [
             *(lines(_QUOTED[each.reason], quote(each.values["text"])) for each in quoted),
+            *_about_files(preview.doubtful_files),
             *self._listed(listed[:EFFECTS_SHOWN]),
             *phrases.and_more(len(listed) - EFFECTS_SHOWN),
             *describe_score_changes(preview.scores),
@@ -309,6 +326,13 @@ class Cards:
         if before is not None and now.digests < before and not otherwise:
             return _("Nothing was saved, because a part of what you saw no longer applies.")
         return str(otherwise) or _("Something has changed meanwhile, so nothing was saved.")
+
+
+def _about_files(files: Sequence[DoubtfulFile]) -> list[Content]:
+    found = [
+        _("{why} It will be put on hold.", why=each.line) if each.on_hold else each.line for each in files
+    ]
+    return [*found[:EFFECTS_SHOWN], *phrases.and_more(len(found) - EFFECTS_SHOWN)]
 
 
 def _only_raises(preview: Preview) -> bool:

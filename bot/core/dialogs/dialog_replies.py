@@ -23,7 +23,7 @@ from bot.core.i18n import N_, AnyText, _
 from bot.core.memory.known_passwords import COMPARE_SECONDS
 from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.phrases import shorten
-from bot.core.previews.effects import with_digest
+from bot.core.previews.effects import Preview, with_digest
 from bot.core.richtext import Text, lines, plain
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
@@ -94,13 +94,15 @@ class DialogReplies:
             with_digest(with_version(confirm, dialog), dialog.effects or 0),
             with_version(Button(_("Cancel"), f"cancel:{steps.tag(dialog)}"), dialog),
         )
+        if drawn.with_secret:
+            answers = _answers_about_secret(dialog, drawn.with_secret)
         if drawn.only_raises_scores:
             card = replace(card, for_scripts=replace(card.for_scripts, if_unanswered=answers[0].data))
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))
         amends_by_buttons = isinstance(command.confirm, AmendableConfirmation) and command.confirm.by_buttons
-        comes_first = amends_by_buttons or card.has_other_ways_to_confirm
+        comes_first = amends_by_buttons or card.has_other_ways_to_confirm or drawn.with_secret
         rows = (answers, *card.buttons) if comes_first else (*card.buttons, answers)
         rows += (removals,) if removals else ()
         await self.suspended.drop()
@@ -217,6 +219,18 @@ class DialogReplies:
             self._conversation.notified_at = 0.0
             self._note_sign_in(self._registry.commands[dialog.command])
         self._conversation.state = replace(self._conversation.state, dialog=dialog)
+
+
+def _answers_about_secret(dialog: Dialog, preview: Preview) -> tuple[Button, Button]:
+    """Only the second button has the digest that agrees to the secret. So neither a typed "yes" nor a script
+    that confirms each card gives it away."""
+    is_attached = any(each.is_attachment for each in preview.doubtful_files)
+    label = _("Send anyway") if is_attached else _("Publish anyway")
+    anyway = Button(label, f"anyway:{steps.tag(dialog)}").dangerous
+    return (
+        with_version(Button(_("Keep it private"), f"cancel:{steps.tag(dialog)}").primary, dialog),
+        with_digest(with_version(anyway, dialog), preview.digest_anyway),
+    )
 
 
 def with_unused(reply: Reply, dialog: Dialog) -> Reply:

@@ -75,7 +75,7 @@ async def _outcome(chat: ChatConversation, call: ActionCall) -> ActionOutcome:
         result = await call.action.perform(chat, call.request)
     except EffectsChanged as changed:
         question = Cards(chat, {}).question_about(changed.preview)
-        return ActionOutcome(Reply(question), effects=changed.preview.digest)
+        return ActionOutcome(Reply(question), effects=changed.preview.digest_anyway)
     except ActionRefused as refused:
         return ActionOutcome(Reply(plain(str(refused)), refused=True, result=refused.result))
     except BadValue as bad:

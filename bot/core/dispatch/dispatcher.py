@@ -44,7 +44,7 @@ ID_CHARACTERS_MAX = 16
 OFFER_SECONDS = 24 * 3600.0
 """For so long a button offers another meaning of a message."""
 
-_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "amend", "confirm", "cancel"})
+_DIALOG_BUTTONS = frozenset({"pick", "done", "remove", "amend", "confirm", "anyway", "cancel"})
 
 _PATH_OR_CODE = re.compile(r"(?!//\w+$)/\S*[/*]")
 """The start of a line that is no mistyped command: "/etc/hosts", "// a comment"."""

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from bot.core.chat_state import ChatState, Dialog
 from bot.core.messages import ELSEWHERE, Adapter, Incoming, Mark
 
-DIALOG_BUTTONS = ("pick:", "done:", "remove:", "amend:", "confirm:", "cancel:", "instead:")
+DIALOG_BUTTONS = ("pick:", "done:", "remove:", "amend:", "confirm:", "anyway:", "cancel:", "instead:")
 """The starts of the data of buttons that belong to a dialog."""
 ONCE_BUTTONS = (*DIALOG_BUTTONS, "repeat:", "useline:")
 """After a press of one of these, its message loses all of them."""

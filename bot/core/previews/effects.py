@@ -19,6 +19,7 @@ from cachetools import LRUCache
 from bot.core.context import using
 from bot.core.i18n import LazyText, _
 from bot.core.messages import BUTTON_BYTES_MAX, Button
+from bot.core.previews.findings import DoubtfulFile
 from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
 from protos.effects import SHOWS_SOLUTION, digest_of
@@ -53,10 +54,31 @@ class Preview:
     """The time of an earlier press, from which the work counts."""
     reports: tuple[WriteReport, ...] = ()
     """One for each write by staff."""
+    doubtful_files: tuple[DoubtfulFile, ...] = ()
 
     @property
     def digest(self) -> int:
         return digest_of(self.digests)
+
+    @property
+    def unapproved_files(self) -> frozenset[str]:
+        """The SHA-256 of the files without whose yes the nodes refuse the write."""
+        return frozenset(each.sha256 for each in self.doubtful_files if not each.on_hold)
+
+    @property
+    def reveals_secret(self) -> bool:
+        return bool(self.unapproved_files or self.effect(SHOWS_SOLUTION))
+
+    @property
+    def safe_digest(self) -> int:
+        """The digest that an ordinary confirmation sends. It agrees to no secret."""
+        early = {each.digest for each in self.effects if each.reason == SHOWS_SOLUTION}
+        return digest_of(self.digests - early)
+
+    @property
+    def digest_anyway(self) -> int:
+        """The digest of the button that also gives away the secrets."""
+        return digest_of([*self.digests, *(int(each[:16], 16) for each in self.unapproved_files)])
 
     @classmethod
     def sum_of(cls, previews: Iterable[Preview]) -> Preview:
@@ -66,6 +88,7 @@ class Preview:
             frozenset(each for part in parts for each in part.digests),
             tuple(each for part in parts for each in part.scores),
             reports=tuple(each for part in parts for each in part.reports),
+            doubtful_files=tuple(dict.fromkeys(each for part in parts for each in part.doubtful_files)),
         )
 
     def effect(self, reason: str) -> Effect | None:
@@ -97,6 +120,15 @@ class Consent:
     """The id under which the same input was refused with EffectsChanged."""
     only_time: bool = False
     """The user has not seen this work. The nodes note its time, and refuse it with EffectsChanged."""
+    approved_files: frozenset[str] = frozenset()
+    """The SHA-256 of the files that students may get despite their findings."""
+
+    def approve_files_of(self, preview: Preview) -> bool:
+        """Takes over the yes to its files, if the user has given that. Returns whether they have."""
+        if not preview.unapproved_files or self.digest != preview.digest_anyway:
+            return False
+        self.digest, self.approved_files = preview.digest, preview.unapproved_files
+        return True
 
 
 CONSENT: ContextVar[Consent | None] = ContextVar("consent", default=None)
@@ -108,6 +140,11 @@ def agreed_to(digest: int) -> AbstractContextManager[None]:
     """For a write whose effects the command has shown itself. Unless they still have this digest, the write
     raises EffectsChanged."""
     return using(CONSENT, Consent(digest))
+
+
+def approving(files: Iterable[str]) -> AbstractContextManager[None]:
+    """For writes with the files of these digests, to whose findings the user has said yes."""
+    return using(CONSENT, replace(CONSENT.get() or Consent(), approved_files=frozenset(files)))
 
 
 def unconfirmed() -> AbstractContextManager[None]:
@@ -137,6 +174,8 @@ def several_writes() -> Iterator[None]:
         yield
     preview = Preview.sum_of(found)
     if (consent := CONSENT.get()) is not None:
+        if preview.unapproved_files and not consent.approve_files_of(preview):
+            raise EffectsChanged(preview)
         needs_yes = preview.scores or preview.effect(SHOWS_SOLUTION)
         if needs_yes if consent.digest is None else preview.digest != consent.digest:
             raise EffectsChanged(preview)
@@ -145,7 +184,7 @@ def several_writes() -> Iterator[None]:
 
 def remember(preview: Preview) -> int:
     """Returns its digest. Only numbers are kept, so an erasure finds nothing here."""
-    _shown[preview.digest] = preview.digests
+    _shown[preview.digest] = _shown[preview.digest_anyway] = preview.digests
     return preview.digest
 
 

@@ -48,7 +48,12 @@ from lms_cluster.classroom.permissions import (
 from lms_cluster.classroom.placements import Placements, embedded_files
 from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.classroom.questions.resumed_answers import resume_answers
-from lms_cluster.classroom.rules_versions import HIDDEN_PARTS_VERSION, PUBLICATION_VERSION, RIGHTS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    GATE_VERSION,
+    HIDDEN_PARTS_VERSION,
+    PUBLICATION_VERSION,
+    RIGHTS_VERSION,
+)
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms, timestamp
@@ -315,7 +320,7 @@ def _due_publications(now_ms: int) -> list[PublishScheduled]:
     audit=AuditPolicy.NAMELESS,
     once=False,
     since=9,
-    new_fields={"PublishScheduled.awaited_id": 12},
+    new_fields={"PublishScheduled.awaited_id": 12, "PublishScheduled.needs_approval": GATE_VERSION},
 )
 def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.PostResponse:
     """The author of an announcement is notified too, and so learns that it was sent."""
@@ -324,8 +329,8 @@ def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.Post
         raise lms_error("NO_OPENING", assignment=data.scheduled_id)
     if context.version >= RIGHTS_VERSION and not _author_may_publish(row):
         return _stop(row, context)
-    if data.awaited_id:
-        set_awaited(row, data.awaited_id)
+    if data.awaited_id or data.needs_approval:
+        set_awaited(row, data.awaited_id, needs_approval=data.needs_approval)
         return _stop(row, context)
     if (assignment := _assignment_of(row)) and is_due_before(assignment, context.now_ms):
         return _stop(row, context)
@@ -362,20 +367,23 @@ def _assignment_of(row: Scheduled) -> Assignment | None:
     return None if number is None else Assignment.get_by_id(number)
 
 
-def hold_solution(row: Scheduled, assignment_id: str, context: ApplyContext) -> None:
+def hold_solution(row: Scheduled, assignment_id: str, context: ApplyContext, *, needs_approval: bool) -> None:
     """The material no longer waits for its week, but for the decision of an instructor."""
     row.at_ms, row.stopped = context.now_ms, True
     row.save()
-    set_awaited(row, assignment_id)
+    set_awaited(row, assignment_id, needs_approval=needs_approval)
     id_ = ids.SCHEDULED.id(row.number)
     context.notify(lms.EVENT_KIND_SCHEDULED_STOPPED, id_, Audience.INSTRUCTORS_ONLY, "")
 
 
-def set_awaited(row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = ()) -> None:
+def set_awaited(
+    row: Scheduled, assignment_id: str, agreed_dates: tuple[int, ...] = (), *, needs_approval: bool = False
+) -> None:
     content = content_of(row)
-    if (content.awaited_id, tuple(content.agreed_dates)) != (assignment_id, agreed_dates):
+    stored = content.awaited_id, tuple(content.agreed_dates), content.needs_approval
+    if stored != (assignment_id, agreed_dates, needs_approval):
         content.agreed_dates[:] = agreed_dates
-        content.awaited_id = assignment_id
+        content.awaited_id, content.needs_approval = assignment_id, needs_approval
         row.content = content.SerializeToString(deterministic=True)
         row.save()
 

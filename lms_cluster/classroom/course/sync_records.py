@@ -11,6 +11,7 @@ from typing import Final
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.file_approvals import end_approvals
 from lms_cluster.classroom.files import attached
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -74,6 +75,7 @@ def record_sync(data: lms.NewSyncRecords, context: ApplyContext) -> lms.PostResp
         FileDecision.delete().where(FileDecision.path == decision.path).execute()
         if decision.content:
             FileDecision.create(path=decision.path, content=decision.content, publish=decision.publish)
+    end_approvals(each.content for each in data.decisions if not each.publish)
     for field, table in (("origins", Origin), ("decisions", FileDecision), ("embedded", EmbeddedFile)):
         if (count := table.select().count()) > RECORDS_MAX:
             raise invalid_field(field, "TOO_MANY", max=RECORDS_MAX, sent=count)

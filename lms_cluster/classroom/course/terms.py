@@ -19,6 +19,7 @@ from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
+from lms_cluster.classroom.file_approvals import end_all_approvals
 from lms_cluster.classroom.gradebook.weights import copy_weights, current_rules
 from lms_cluster.classroom.grading.comments import copy_comments
 from lms_cluster.classroom.invitations.invitation import end_invitation
@@ -117,6 +118,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     copy_weights(new_ids, ended.number, context)
     carry_weeks_into_new_term(new_ids, ended.number)
     carry_into_new_term(new_ids)
+    end_all_approvals()
     store_rules(course_rules(ended.number))
     ended_id, started_id = ids.TERM.id(ended.number), ids.TERM.id(started.number)
     context.notify_each(lms.EVENT_KIND_TERM_ENDED, [(ended_id, student) for student in students])

@@ -101,15 +101,21 @@ def staged_rows(data: lms.NewGradeImport, context: ApplyContext) -> lms.StagedIm
     """Raises LmsError INVALID_FIELD."""
     if data.grades:
         raise invalid_field("grades", "NOT_WITH_STAGED")
-    if (size := blobs.owned_file_size(data.staged_sha256, context.author.username)) is None:
+    counts_entries = context.version >= COUNTED_ENTRIES_VERSION
+    return read_staged(data.staged_sha256, context.author.username, counts_entries=counts_entries)
+
+
+def read_staged(sha256: str, author: str, *, counts_entries: bool = True) -> lms.StagedImport:
+    """Raises LmsError INVALID_FIELD."""
+    if (size := blobs.owned_file_size(sha256, author)) is None:
         raise invalid_field("staged_sha256", "NOT_UPLOADED")
     if size > FILE_BYTES_MAX:
         raise invalid_field("staged_sha256", "FILE_TOO_LARGE", max=FILE_BYTES_MAX)
-    if objects_of_file(data.staged_sha256):  # the accepting node has moved it out of the bucket
+    if objects_of_file(sha256):  # the accepting node has moved it out of the bucket
         raise lms_error("FILE_INCOMPLETE")
-    parse = _parse_counting if context.version >= COUNTED_ENTRIES_VERSION else lms.StagedImport.FromString
+    parse = _parse_counting if counts_entries else lms.StagedImport.FromString
     try:
-        staged = parse(b"".join(blobs.read_file(data.staged_sha256)))
+        staged = parse(b"".join(blobs.read_file(sha256)))
     except DecodeError:
         raise invalid_field("staged_sha256", "NOT_A_STAGED_IMPORT") from None
     if staged.feedback:

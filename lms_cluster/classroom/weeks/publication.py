@@ -17,6 +17,7 @@ from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, Showing, declare_event
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, INSTRUCTOR, Principal, current_rights
+from lms_cluster.classroom.rules_versions import GATE_VERSION
 from lms_cluster.classroom.scheduled_work import Stage, when_due
 from lms_cluster.classroom.submissions.counted_time import arrival_periods, quizzes_awaiting_answers
 from lms_cluster.classroom.times import instant_ms
@@ -36,6 +37,7 @@ from storage.state.models.weeks import Week, WeekItem
 from storage.state.sets import among
 
 _WITH_WEEK = Showing(notifies=False)
+_HOLD_FIELD = {"NewWeekPublication.unapproved_ids": GATE_VERSION}
 
 declare_event(
     lms.EVENT_KIND_WEEK_PUBLISHED, of=lms.KIND_WEEK, mail=MailText(en="New materials", de="Neue Materialien")
@@ -67,6 +69,7 @@ def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
     label="{author} publishes or schedules a week",
     fingerprint=_requested,
     since=14,
+    new_fields=_HOLD_FIELD,
 )
 def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
     return context.accepted(week_item(set_week_publication(data, context)))
@@ -115,23 +118,30 @@ def publish_week_effects(data: lms.NewWeekPublication, context: ApplyContext) ->
     audit=AuditPolicy.NAMELESS,
     once=False,
     since=14,
+    new_fields=_HOLD_FIELD,
 )
 def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
     week = ids.WEEK.existing(Week, data.week_id)
     if week.publish_ms is None or week.publish_ms > context.now_ms:
         raise lms_error("NO_OPENING", assignment=data.week_id)
     context.object = ids.WEEK.id(week.number)
+    if _can_be_published(week, data, context):
+        _publish(week, data, context)
+    else:
+        week.stopped, context.detail = True, "stopped"
+        context.notify(lms.EVENT_KIND_WEEK_STOPPED, context.object, Audience.INSTRUCTORS_ONLY, "")
+    week.publish_ms, week.author_id = None, None
+    week.save()
+    return context.accepted()
+
+
+def _can_be_published(week: Week, data: lms.NewWeekPublication, context: ApplyContext) -> bool:
     try:
         _require_right(week, current_rights(User.get_by_id(week.author_id)))
         _require_time_to_work(week, context.now_ms)
     except LmsError:
-        week.stopped, context.detail = True, "stopped"
-        context.notify(lms.EVENT_KIND_WEEK_STOPPED, context.object, Audience.INSTRUCTORS_ONLY, "")
-    else:
-        _publish(week, data, context)
-    week.publish_ms, week.author_id = None, None
-    week.save()
-    return context.accepted()
+        return False
+    return all(ids.ASSIGNMENT.number(each) is None for each in data.unapproved_ids)
 
 
 def _require_right(week: Week, user: Principal) -> None:
@@ -154,8 +164,9 @@ def _publish(
     solved = dict(zip(data.solution_ids, data.solved_ids, strict=False))
     published = []
     for row in list(unpublished_materials(week.number)):
-        if assignment_id := solved.get(ids.SCHEDULED.id(row.number)):
-            hold_solution(row, assignment_id, context)
+        id_ = ids.SCHEDULED.id(row.number)
+        if solved.get(id_) or id_ in data.unapproved_ids:
+            hold_solution(row, solved.get(id_, ""), context, needs_approval=id_ in data.unapproved_ids)
         else:
             published.append(publish_row(row, _WITH_WEEK, context))
     assignments = list(unpublished_assignments(week.number))

@@ -14,13 +14,13 @@ from bot.client import LmsClient
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Dialog, Session, Settings
 from bot.core.command import Command
-from bot.core.context import PAST_TERM
+from bot.core.context import PAST_TERM, using
 from bot.core.declarations.confirmation import PREPARED, Card, NoCard
 from bot.core.declarations.running_chat import RunningChat, Services
 from bot.core.declarations.understanding import Recent
 from bot.core.errors import LmsError
 from bot.core.messages import FileRef, Incoming, Reply, Role, StreamedReply
-from bot.core.previews.effects import EffectsChanged, agreed_to
+from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, agreed_to
 from bot.core.registry import Registry
 from bot.core.richtext import plain
 from tests.bot.place import Place
@@ -147,6 +147,18 @@ class Chat(RunningChat[LmsClient, Registry]):
             return shown.reply
         assert isinstance(shown, Reply)
         return shown
+
+    async def findings(self, name: str, **values: Any) -> str:
+        """Runs the command. Returns the findings for which the nodes refuse its write, if they do."""
+        confirm = self.command(name).confirm
+        if confirm and isinstance(shown := await self.preview(name)(values), Card | NoCard):
+            values[PREPARED] = shown.prepared
+        try:
+            with using(CONSENT, Consent()):
+                await self.run(name, **values)
+        except EffectsChanged as refused:
+            return "\n".join(each.line for each in refused.preview.doubtful_files)
+        return ""
 
     def _complete(self, name: str, values: dict[str, Any]) -> dict[str, Any]:
         empty = {arg.name: arg.absent for arg in self.command(name).args}

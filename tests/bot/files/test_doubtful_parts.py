@@ -14,9 +14,8 @@ import pptx
 import pytest
 
 from bot.client import Material
-from bot.content.course_folder.sent_files import doubts_about_material
-from bot.content.files.doubtful_parts import doubt_inside
-from bot.content.files.unfiltered_files import hidden_in
+from bot.core.files.doubtful_parts import doubt_inside, explained
+from documents.screening import AS_ANSWER, AS_FEEDBACK, screen
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced
@@ -107,13 +106,18 @@ def test_ordinary_files_and_those_that_show_all_need_none() -> None:
     assert [name for name, content in files.items() if doubt_inside(name, content)] == []
 
 
+def hidden_in(name: str, content: bytes, *, is_feedback: bool) -> str:
+    found = screen(name, content, AS_FEEDBACK if is_feedback else AS_ANSWER)
+    return explained([each for each in found if not each.is_note])
+
+
 @pytest.mark.parametrize("is_feedback", [False, True])
 def test_only_hidden_parts_need_a_yes_in_an_answer_or_in_feedback(is_feedback: bool) -> None:
     unread = {"a.xls": b"cells", "a.zip": zipped({"a.doc": "words"}), "a.ipynb": b'{"cells": [{"cell_type"'}
     assert not any(hidden_in(*each, is_feedback=is_feedback) for each in unread.items())
     files = {
         "lab.zip": (zipped({"lab/.git/HEAD": "a"}), "folder .git"),
-        "a.md": (UNCLEAR.encode(), "Students would get the part"),
+        "a.md": (UNCLEAR.encode(), "1 unclear part"),
     }
     for name, (content, words) in files.items():
         assert words in hidden_in(name, content, is_feedback=is_feedback), name
@@ -130,17 +134,17 @@ async def test_uploads_attachments_and_instructions_are_asked_about(
     due = clock() + timedelta(days=2)
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
     new = {"title": "Speed", "points": 5, "due": due}
-    cards = [
-        await grace.card("upload", file=files),
-        await grace.card("newassignment", **new, files=files),
-        await grace.card("changeassignment", assignment="A1", field="files", value="new", files=files),
+    replies = [
+        await grace.findings("upload", file=files),
+        await grace.findings("newassignment", **new, files=files),
+        await grace.findings("changeassignment", assignment="A1", field="files", value="new", files=files),
     ]
-    assert all("a.pptx: Students would also get: speaker notes" in card.text.plain for card in cards)
-    cards = [
-        await grace.card("newassignment", **new, instructions=UNCLEAR),
-        await grace.card("changeassignment", assignment="A1", field="instructions", value=UNCLEAR),
+    assert all("a.pptx: Students would also get: speaker notes" in reply for reply in replies)
+    replies = [
+        await grace.findings("newassignment", **new, instructions=UNCLEAR),
+        await grace.findings("changeassignment", assignment="A1", field="instructions", value=UNCLEAR),
     ]
-    assert all("I cannot tell whether students may see" in card.text.plain for card in cards)
+    assert all("I cannot tell whether students may see" in reply for reply in replies)
 
 
 async def test_every_way_of_publishing_asks_about_solutions_on_the_last_page(
@@ -152,21 +156,21 @@ async def test_every_way_of_publishing_asks_about_solutions_on_the_last_page(
     files, new = (grace.attach("a.pdf", sheet),), {"title": "Speed", "points": 5, "due": due}
     await grace.lms.add_assignment("assignment", "Speed", "", 5, due)
     await synced(grace, {"materials/b.md": "Speed"})
-    cards = [
-        await grace.card("upload", file=files),
-        await grace.card("upload", file=files, at=due),
-        await grace.card("upload", file=files, replaces="M1"),
-        await grace.card("upload", file=(grace.attach("a.zip", in_archive("a.pdf", sheet)),)),
-        await grace.card("newassignment", **new, files=files),
-        await grace.card("changeassignment", assignment="A1", field="files", value="new", files=files),
+    replies = [
+        await grace.findings("upload", file=files),
+        await grace.findings("upload", file=files, at=due),
+        await grace.findings("upload", file=files, replaces="M1"),
+        await grace.findings("upload", file=(grace.attach("a.zip", in_archive("a.pdf", sheet)),)),
+        await grace.findings("newassignment", **new, files=files),
+        await grace.findings("changeassignment", assignment="A1", field="files", value="new", files=files),
     ]
-    assert all(f"a.pdf: {why}" in card.text.plain for card in cards)
+    assert all(f"a.pdf: {why}" in reply for reply in replies)
     text = "How fast?\n\n## Solution\n\nVery fast."
-    cards = [
-        await grace.card("newassignment", **new, instructions=text),
-        await grace.card("changeassignment", assignment="A1", field="instructions", value=text),
+    replies = [
+        await grace.findings("newassignment", **new, instructions=text),
+        await grace.findings("changeassignment", assignment="A1", field="instructions", value=text),
     ]
-    assert all("Its section “Solution” below “How fast?”" in card.text.plain for card in cards)
+    assert all("Its section “Solution” below “How fast?”" in reply for reply in replies)
 
     # To name a file is a yes only if its name says that it has solutions.
     entries = '[[material]]\nfile = "c.pdf"\n[[material]]\nfile = "solutions.pdf"\nopens = 2027-03-01'
@@ -184,14 +188,16 @@ async def test_a_style_sheet_among_the_files_of_an_assignment_counts_for_its_pag
     grace = await chat("grace")
     page = grace.attach("a.html", b'<link rel="stylesheet" href="a.css"><p class="later">42</p>')
     files = (page, grace.attach("a.css", b".later {display: none}"))
-    card = await grace.card("newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=files)
-    assert 'a.html: Students would get its “<p class="later">” blocks, which a.css hides.' in card.text.plain
+    reply = await grace.findings(
+        "newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=files
+    )
+    assert 'a.html: Students would get its “<p class="later">” blocks, which a.css hides.' in reply
 
 
 async def test_a_task_with_starter_code_passes(chat: Callable[[str], Awaitable[Chat]]) -> None:
     grace = await chat("grace")
     task = b"## Exercise 1\n\nCompute the spread.\n\n```{r}\nx <- c(1, 2)\nm <- mean(x)\n```\n"
-    assert await doubts_about_material(grace, "Homework 2", grace.attach("a.Rmd", task)) == []
+    assert not await grace.findings("upload", title="Homework 2", file=(grace.attach("a.Rmd", task),))
 
 
 async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
@@ -199,12 +205,12 @@ async def test_a_title_or_an_assignment_makes_a_file_a_sheet(
 ) -> None:
     grace = await chat("grace")
     file = grace.attach("a.md", b"How fast is it?\n\nSolution: very fast")
-    assert await doubts_about_material(grace, "Speed", file) == []
-    assert await doubts_about_material(grace, "Homework 2", file)
-    card = await grace.card(
+    assert not await grace.findings("upload", title="Speed", file=(file,))
+    assert await grace.findings("upload", title="Homework 2", file=(file,))
+    reply = await grace.findings(
         "newassignment", title="Speed", points=5, due=clock() + timedelta(2), files=(file,)
     )
-    assert "a.md: Its section “Solution: very fast”" in card.text.plain
+    assert "a.md: Its section “Solution: very fast”" in reply
 
 
 async def test_a_stray_word_and_an_old_format_are_published_with_a_note(
@@ -219,7 +225,6 @@ async def test_a_stray_word_and_an_old_format_are_published_with_a_note(
         "I cannot check it": grace.attach("b.ppt", b"\xd0\xcf\x11\xe0"),
     }
     for note, file in notes.items():
-        assert await doubts_about_material(grace, "Speed", file) == []
         for at in (None, clock() + timedelta(2)):
             assert note in (await grace.run("upload", file=(file,), notify=False, at=at)).text.plain
     text = str((await grace.lms.get(Material, "M1")).text)

@@ -13,8 +13,7 @@ from docx.shared import RGBColor
 from openpyxl.styles import PatternFill
 
 from bot.client import Material
-from bot.content.course_folder.sent_files import doubts_about_material
-from bot.content.files.doubtful_parts import doubt_inside
+from bot.core.files.doubtful_parts import doubt_inside
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.syncing import synced
 
@@ -96,4 +95,4 @@ async def test_a_longer_version_of_lecture_notes_is_not_asked_about(chat: Chats)
     facts = [f"Train {at} is on its way to town {at} today." for at in range(9)]
     await grace.run("upload", file=(grace.attach("a.md", "\n\n".join(facts).encode()),), notify=False)
     longer = grace.attach("a.md", " It does forty miles an hour.\n\n".join(facts).encode())
-    assert await doubts_about_material(grace, "Trains", longer) == []
+    assert not await grace.findings("upload", title="Trains", file=(longer,))

@@ -189,6 +189,7 @@ def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
     commands = frozenset(f"Command.{name}" for name in COMMANDS)
     # These are left out while a node does not know them.
     left_out = {"Command.made_ms", "Command.keep_scores", "Command.check_held_work", "Command.agreed_dates"}
+    left_out.add("Command.approved_files")
     left_out |= {"Command.preview_effects", "Command.effects_digest", "Command.refused_request_id"}
     left_out |= {"Command.work_arrived_ms", "Command.work_shown_ms", "Command.follows_solution"}
     left_out.add("Command.accepted_ms")  # it never enters the log

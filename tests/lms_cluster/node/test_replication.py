@@ -14,6 +14,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from lms_cluster.api import limits
+from lms_cluster.api.gate.gate import Gate
 from lms_cluster.api.limits import Deadline
 from lms_cluster.api.writes import Writes
 from lms_cluster.errors import LmsError, lms_error
@@ -164,7 +165,7 @@ async def test_a_node_that_is_cut_off_proposes_no_post_that_could_outlast_a_purg
     reader = Reader(raft_node, course.classroom, time.time, ZoneInfo("UTC"))
     proposer = Proposer(cast(RaftNode, log), DiskMonitor(Path(), raft_node, Alarms()))
     unused: Any = None
-    writes = Writes(proposer, reader, unused, AsyncMock(), unused, unused, 1)
+    writes = Writes(proposer, reader, unused, AsyncMock(), unused, Gate(reader), unused, 1)
     request = PostRequest(request_id="12345678", query=NewQuery(text="Why?"))
     try:
         await writes.post(request, token("ann"), Deadline.after(5))

@@ -1568,7 +1568,6 @@ export interface UndoRequest {
 export interface UnsentPost {
   text: string;
   isQuestion?: boolean;
-  uploads?: string[];
 }
 
 export interface UploadedWork {

@@ -80,6 +80,7 @@ export function PostForm({
   const [problem, setProblem] = useState("");
   const [isChecking, setChecking] = useState(false);
   const [advice, setAdvice] = useState(/** @type {import("../protocol.js").Block[]} */ ([]));
+  const [question, setQuestion] = useState(/** @type {Outcome<unknown>["question"]} */ (undefined));
   const [showsPreview, setShowsPreview] = useState(false);
   const sending = useStore(actions).items.find(({ note, failure }) => note?.draft === key && !failure);
   const field = useRef(/** @type {HTMLTextAreaElement | null} */ (null));
@@ -90,7 +91,8 @@ export function PostForm({
   useLayoutEffect(() => {
     advised.current?.focus({ preventScroll: true });
     advised.current?.scrollIntoView();
-  }, [advice]);
+  }, [advice, question]);
+  useLayoutEffect(() => setQuestion(undefined), [files.length]);
   useLayoutEffect(() => void (draft.exists || setAdvice([])), [draft.exists]);
   const length = [...text.trimEnd()].length;
   const tooLong =
@@ -101,8 +103,11 @@ export function PostForm({
         })
       : "";
 
-  /** @param {Event} event */
-  async function onSubmit(event) {
+  /**
+   * @param {Event} event
+   * @param {string} [effects] of the question about the files, if the user sends them anyway
+   */
+  async function onSubmit(event, effects) {
     event.preventDefault();
     if (isBusy || tooLong) return;
     setProblem(draft.exists ? "" : _("Please write something first."));
@@ -114,7 +119,7 @@ export function PostForm({
       uploads: files.map(({ state }) => state.id),
     };
     const isComplete = post.uploads.every(Boolean);
-    const found = isComplete && !draft.choices.isAdvised ? await adviceFor({ ...post, isQuestion }) : [];
+    const found = isComplete && !draft.choices.isAdvised ? await adviceFor({ text: post.text, isQuestion }) : [];
     setChecking(false);
     if (!isComplete) return setProblem(_("A file was not uploaded. Try it again, or remove it."));
     if (found.length > 0) {
@@ -124,7 +129,9 @@ export function PostForm({
     // The user can have left this form, and changed the draft in the next one.
     if (!parked.state.drafts.some((each) => each.to.key === key && each.text === text)) return;
     if (actions.state.items.some(({ note, failure }) => note?.draft === key && !failure)) return;
-    setProblem((await send(post, { note: { draft: key, text } })).refusal ?? "");
+    const outcome = await send(post, { note: { draft: key, text }, effects });
+    setProblem(outcome.refusal ?? "");
+    setQuestion(outcome.question);
   }
 
   /** @type {(added: File[], photo?: boolean) => void} */
@@ -190,6 +197,16 @@ export function PostForm({
         html`<div class="post-advice" ref=${advised} tabindex="-1">
           <h3>${_("Not sent yet. Please read this first:")}</h3>
           <${Blocks} blocks=${advice} controls=${CONTROLS} />
+        </div>`
+      }
+      ${
+        question &&
+        html`<div class="post-advice" ref=${advised} tabindex="-1">
+          <h3>${_("Not sent yet. Please read this first:")}</h3>
+          <p><${Spans} spans=${question.spans} /></p>
+          <div class="buttons">
+            <button type="button" class="button" onClick=${(/** @type {Event} */ event) => onSubmit(event, question.effects)}>${_("Send anyway")}</button>
+          </div>
         </div>`
       }
       ${error && html`<p class="field-error" role="alert">${error}</p>`}

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from lms_cluster.api.account_writes import has_stored_outcome
+from lms_cluster.api.gate.findings import approval_needed
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.course.early_solutions import OpenWork, open_work
 from lms_cluster.classroom.course.schedule import content_of, publication_ms
@@ -45,18 +46,25 @@ class EarlySolution:
     dates: list[int]
     is_at_once: bool
     is_retry: bool
+    files: list[lms.File]
+    """The file of each effect."""
 
     def add_to(self, preview: lms.Preview) -> None:
         preview.effects.extend(self.preview.effects)
         preview.digest = digest_of([preview.digest, self.preview.digest])
 
     def require_yes(self, request: lms.PostRequest, command: Command, others: int, version: int) -> None:
-        """Puts the yes into the command. `others` is the digest of its other effects. A client that cannot
-        ask is not refused, and what it schedules is put on hold later. Raises LmsError EFFECTS_CHANGED."""
+        """Puts the yes into the command. `others` is the digest of its other effects. A client that does not
+        compare effects approves the file instead, and what it schedules is put on hold later. Raises LmsError
+        EFFECTS_CHANGED, FILE_NEEDS_APPROVAL."""
         can_ask = request.HasField("effects_digest") or request.check_solutions
         is_agreed = request.effects_digest == digest_of([others, self.preview.digest])
         if can_ask and not (is_agreed or self.is_retry):
             raise lms_error("EFFECTS_CHANGED")
+        if self.is_at_once and not (can_ask or self.is_retry):
+            for file, effect in zip(self.files, self.preview.effects, strict=False):
+                if file.sha256 not in request.approved_files:
+                    raise approval_needed(file, effect.text.english.rstrip("."))
         for each in (request, command):
             if each.HasField("effects_digest"):
                 each.effects_digest = others
@@ -81,8 +89,9 @@ def early_solution(request: lms.PostRequest, token_sha256: bytes, now_ms: int) -
     return EarlySolution(
         preview_message([_effect(material, work, author) for material, _, work in found]),
         [digest for *_, work in found for digest in work.digests()],
-        is_at_once=all(at_ms <= now_ms for _, at_ms, _ in found),
+        is_at_once=any(at_ms <= now_ms for _, at_ms, _ in found),
         is_retry=has_stored_outcome(author.username, request.request_id),
+        files=[material.file for material, *_ in found],
     )
 
 

@@ -1,13 +1,13 @@
-"""Says why the inside of a file needs a yes before students get it. Every way of publishing asks here."""
+"""Says why a file needs a yes before students get it."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from bot.core.i18n import N_, _
+from bot.core.i18n import N_, _, ngettext
 from bot.core.phrases import and_more, shorten
 from documents.doubts import Cause, Doubt, doubts_between, doubts_in
-from documents.hidden.findings import Unseen
+from documents.hidden.findings import RemovedPart, Unseen
 from documents.neighbours import Files
 
 DOUBTS_SHOWN = 3
@@ -34,11 +34,6 @@ def doubt_inside(name: str, content: bytes) -> str:
     return explained(doubts_in(name, content))
 
 
-def stops_chosen_file(doubt: Doubt) -> bool:
-    """A file that somebody has picked goes out even if it cannot be checked, unlike one in a folder."""
-    return not doubt.is_note and doubt.cause is not Cause.UNCHECKED
-
-
 def explained(doubts: Sequence[Doubt]) -> str:
     """Names solutions first, because only the first doubts are shown."""
     doubts = sorted(doubts, key=lambda doubt: doubt.cause is not Cause.SOLUTIONS)
@@ -52,6 +47,17 @@ def explained(doubts: Sequence[Doubt]) -> str:
 def hidden_by_other_files(files: Files) -> dict[str, str]:
     """A sentence for each file with a part that another of the files hides. Call it in a thread."""
     return {doubt.members[0]: _sentence(doubt) for doubt in doubts_between(files)}
+
+
+def counted_part(part: RemovedPart, count: int) -> str:
+    return {
+        RemovedPart.SOLUTION: ngettext("{count} solution", "{count} solutions", count),
+        RemovedPart.TEST: ngettext("{count} hidden test", "{count} hidden tests", count),
+        RemovedPart.CELL: ngettext("{count} hidden cell", "{count} hidden cells", count),
+        RemovedPart.BLOCK: ngettext("{count} hidden block", "{count} hidden blocks", count),
+        RemovedPart.COMMENT: ngettext("{count} comment", "{count} comments", count),
+        RemovedPart.UNCLEAR: ngettext("{count} unclear part", "{count} unclear parts", count),
+    }[part]
 
 
 def _about_solutions(doubt: Doubt, words: str) -> str:
@@ -69,7 +75,7 @@ def _about_solutions(doubt: Doubt, words: str) -> str:
     return _("Its first section, “{words}”, may have solutions.", words=words)
 
 
-def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911 -- one for each cause
+def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911, PLR0912 -- one for each cause
     words = shorten(doubt.quote, QUOTE_CHARACTERS_MAX)
     match doubt.cause:
         case Cause.UNCHECKED:
@@ -98,3 +104,16 @@ def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911 -- one for each cause
             return _about_solutions(doubt, words)
         case Cause.HISTORY:
             return _("Students would also get its folder .git, with all earlier versions of the files.")
+        case Cause.NAME:
+            return _("Its name suggests a solution.")
+        case Cause.QUIZ:
+            return _("It looks like a quiz with its answers.")
+        case Cause.MEMBER_NAME:
+            return _("It contains “{words}”.", words=words)
+        case Cause.SOLVES:
+            return _("It may be the solution of {task}.", task=doubt.quote)
+        case Cause.PRIVATE:
+            return _("It is a copy of {path}, which you keep private.", path=doubt.quote)
+        case Cause.MARKED:
+            parts = ", ".join(counted_part(part, count) for part, count in doubt.marked)
+            return _("Students would also get: {parts}.", parts=parts)

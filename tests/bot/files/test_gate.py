@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 import json
-from collections import defaultdict
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
+from hashlib import sha256
+from itertools import starmap
 
 import pytest
 
-from bot.client import Assignment
+from bot.client import Assignment, FileDecision, Material
 from bot.content.course_folder.screening import Doubt
 from bot.core.declarations.arg_kinds import FilesArg
+from bot.core.previews.effects import approving
 from documents.file_names import Meant, meant_by
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, synced
 from tests.bot.course_folder.test_contents import zipped
+from tests.lms_cluster.course_files import pdf
 
 pytestmark = pytest.mark.slow
 
@@ -44,7 +47,6 @@ async def test_every_command_that_takes_files_asks_about_solutions(chat: Chats, 
     publishing = {
         "upload": {"title": "Speed"},
         "post": {"text": "Speed"},
-        "week": {"week": "1"},
         "newassignment": {"title": "Speed", "points": 5, "due": due},
         "changeassignment": {"assignment": "A1", "field": "files", "value": "new"},
     }
@@ -54,12 +56,12 @@ async def test_every_command_that_takes_files_asks_about_solutions(chat: Chats, 
         for arg in each.args
         if isinstance(arg, FilesArg)
     }
-    advice = "A command that publishes files screens them with sent_files. Add it to one of the lists."
-    assert args.keys() == {*publishing, "sync", *NOT_FOR_THE_CLASS}, advice
+    advice = "A command that publishes files must show the findings of the nodes. Add it to one of the lists."
+    assert args.keys() == {*publishing, "sync", "week", *NOT_FOR_THE_CLASS}, advice
     for command, values in publishing.items():
         for name, content in WITH_SOLUTIONS.items():
-            card = await grace.card(command, **values, **{args[command]: (grace.attach(name, content),)})
-            assert f"{name}: " in card.text.plain
+            files = {args[command]: (grace.attach(name, content),)}
+            assert f"{name}: " in await grace.findings(command, **values, **files)
     folder = {f"materials/{name}": content for name, content in WITH_SOLUTIONS.items()}
     entry = '[[material]]\nfile = "materials/*.*"\n[[material]]\nfile = "materials/*.gift"'
     screening = (await planned(grace, folder | {"course.toml": entry})).screening
@@ -71,8 +73,7 @@ async def test_a_title_is_a_yes_only_to_what_it_announces(chat: Chats) -> None:
     grace = await chat("grace")
 
     async def asks(title: str | None, name: str, content: bytes) -> bool:
-        values = defaultdict(lambda: None, title=title, file=(grace.attach(name, content),))
-        return await grace.preview("upload")(values) is not None
+        return bool(await grace.findings("upload", title=title, file=(grace.attach(name, content),)))
 
     for name, content in WITH_SOLUTIONS.items():
         assert not await asks("Solutions to week 1", name, content)
@@ -102,10 +103,34 @@ def test_a_title_that_only_mentions_solutions_announces_none() -> None:
 
 async def test_a_copy_of_an_assignment_is_screened(chat: Chats, clock: Clock) -> None:
     grace, due = await chat("grace"), clock() + timedelta(days=2)
-    files = (grace.attach("a.md", SOLVED.encode()),)
-    await grace.run("newassignment", title="Solutions", points=5, due=due, files=files)
-    card = await grace.card("copyassignment", assignment="A1", title="Lab 3: Solutions", due=due)
-    assert "a.md: Its section “Answer key”" in card.text.plain
+    await grace.run("newassignment", title="Speed", points=5, due=due, files=(grace.attach("a.md", b"42"),))
+    private = FileDecision(path="key.md", content=sha256(b"42").hexdigest(), publish=False)
+    await grace.lms.record_sync([], [private])
+    found = await grace.findings("copyassignment", assignment="A1", title="Lab 3", due=due)
+    assert found == "a.md: It is a copy of key.md, which you keep private."
+
+
+async def test_files_that_are_sent_together_are_compared(chat: Chats) -> None:
+    grace = await chat("grace")
+    contents = {
+        "a.html": b'<link rel="stylesheet" href="a.css"><p class="later">42</p>',
+        "a.css": b".later {display: none}",
+        "worksheet_filled.md": b"42",
+        "worksheet.md": b"Why?",
+    }
+    found = await grace.findings("upload", file=tuple(starmap(grace.attach, contents.items())))
+    assert [line.partition(":")[0] for line in found.splitlines()] == ["a.html", "worksheet_filled.md"]
+    assert not await grace.lms.get_all(Material)
+
+
+async def test_a_week_leaves_out_a_file_that_a_sync_has_held(chat: Chats) -> None:
+    grace, filled = await chat("grace"), pdf(["Why?", "Because."])
+    folder = {"lectures/worksheet.pdf": pdf(["Why?"]), "lectures/worksheet_filled.pdf": filled}
+    assert "worksheet_filled.pdf" in await synced(grace, folder)
+    files = (grace.attach("worksheet_filled.pdf", filled), grace.attach("notes.md", b"Time"))
+    assert not await grace.findings("week", week="2", files=files)
+    await grace.run("publishweek", week="2", when="now")
+    assert [each.title for each in await (await chat("ada")).lms.get_all(Material)] == ["worksheet", "notes"]
 
 
 async def test_instructions_in_the_course_file_are_checked(chat: Chats, clock: Clock) -> None:
@@ -131,6 +156,7 @@ async def test_a_copy_of_a_scheduled_solution_is_held_back(chat: Chats, clock: C
 async def test_a_copy_of_a_file_of_an_unopened_assignment_is_held_back(chat: Chats, clock: Clock) -> None:
     grace, opens = await chat("grace"), clock() + timedelta(days=2)
     files, due = (grace.attach("a.md", SOLVED.encode()),), opens + timedelta(days=2)
-    await grace.run("newassignment", title="Check", points=5, due=due, opens=opens, files=files)
+    with approving([sha256(SOLVED.encode()).hexdigest()]):
+        await grace.run("newassignment", title="Check", points=5, due=due, opens=opens, files=files)
     folder = {"course.toml": '[[material]]\nfile = "notes/*"', "notes/b.md": SOLVED}
     assert list((await planned(grace, folder)).screening.held_back) == ["notes/b.md"]

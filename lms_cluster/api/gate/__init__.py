@@ -1,0 +1,1 @@
+"""The one check of files before students get them. Start with `gate.py`."""
