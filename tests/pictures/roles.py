@@ -108,7 +108,7 @@ async def _teaching(tab: Tab) -> Pictures:
     await tab.attach("sheet3.md", SHEET.encode())
     await tab.say('/upload "Sheet 3" notify=no', "Solutions")
     yield "solutions.png", await _settled(tab, tab.replies().last)
-    await tab.press("Cancel", "Cancelled")
+    await tab.press("Keep it private", "Cancelled")
 
     yield "release.png", await _settled(tab, await tab.say('/release "Choosing a timeout"', "Release 3"))
     await tab.press("Release", "Released")

@@ -70,7 +70,7 @@ async def plan_for(
             folder, partial(read_contents, folder, calendar, earlier, answers, asks=asks)
         )
         scheduled, materials, origins = await _read_course(lms)
-        plan = Plan(lms, calendar, origins, answers, contents)
+        plan = Plan(lms, calendar, origins, answers, contents, asks=asks)
         await plan_materials(plan, materials, scheduled)
         await plan_announcements(plan, scheduled)
         plan.likely_groups = await likely_groups(plan)
@@ -150,12 +150,8 @@ def _consent(plan: Plan, step: Step, *, as_shown: bool) -> Consent:
     """A script compares no effects, so the yes to its file is also the one to an early solution."""
     if as_shown:
         return Consent(effects=step.effects)
-    is_agreed = _is_answered_with_publish(plan, step)
+    is_agreed = plan.is_told_to_publish(step)
     return Consent(approved_files=frozenset(plan.screening.approved if is_agreed else ()))
-
-
-def _is_answered_with_publish(plan: Plan, step: Step) -> bool:
-    return any(each.verb == Verb.PUBLISH and each.key == step.key for each in plan.answers)
 
 
 def _why_refused(preview: Preview) -> str:
@@ -167,7 +163,7 @@ def _why_refused(preview: Preview) -> str:
 
 async def _unagreed_solution(plan: Plan, step: Step) -> str:
     """Nobody reads a script's list, so an early solution is an open question until it has an answer."""
-    if not step.runs_last or _is_answered_with_publish(plan, step):
+    if not step.runs_last or plan.is_told_to_publish(step):
         return ""
     effect = Preview.sum_of(await rehearse(lambda: step.run(secrets.token_hex(16)))).effect(SHOWS_SOLUTION)
     if effect is None:

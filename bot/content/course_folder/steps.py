@@ -62,6 +62,8 @@ class Plan:
     """The id of each item by its path in the folder. That of a new one is empty until its step has run."""
     likely_groups: Mapping[str, str] = field(default_factory=dict)
     """By their place, for the graded assignments whose entries name no group. Empty if none fits."""
+    asks: bool = False
+    """Somebody sees the plan before it is carried out."""
     _uploaded: set[str] = field(default_factory=set)
 
     @property
@@ -86,7 +88,8 @@ class Plan:
         return [*self.choices.records(), *self.screening.records(), *self.screening.upgrade.records()]
 
     async def add(self, step: Step, preview: StepPreview | None = None) -> bool:
-        """Adds the step, unless the user skips it or the nodes would refuse it. Returns whether it did."""
+        """Adds the step, unless the user skips it, the nodes would refuse it, or it shows a solution early
+        without a yes. Returns whether it did."""
         step = replace(step, verbs=(Verb.SKIP, *step.verbs))
         if any(answer.verb == Verb.SKIP and answer.key == step.key for answer in self.answers):
             self.remarks.append(replace(step, section=Section.LEFT_OUT, details=[_("Skipped this time.")]))
@@ -100,6 +103,14 @@ class Plan:
         if not any(each.digests for each in previews):
             previews = await rehearse(lambda: step.run(secrets.token_hex(16))) or previews
         found = Preview.sum_of(previews)
+        if (early := found.effect(SHOWS_SOLUTION)) and self.asks and not self.is_told_to_publish(step):
+            why = _(
+                "{why}. To publish it anyway, answer “{answer}”.",
+                why=str(early.text),
+                answer=f"{Verb.PUBLISH} {step.key}",
+            )
+            self.remarks.append(replace(step, section=Section.LEFT_OUT, details=[why], verbs=[Verb.PUBLISH]))
+            return False
         warnings = [str(each.text) for each in found.effects if each.reason in _WARNINGS]
         step = replace(step, details=[*warnings, *step.details, *(details or ())], effects=found.digests)
         if step.section in {Section.WITHDRAW, Section.UNSYNCED}:
@@ -111,6 +122,9 @@ class Plan:
             # Only an answer about a file is a yes to its findings.
             report(replace(found, effects=tuple(effects), doubtful_files=()))
         return True
+
+    def is_told_to_publish(self, step: Step) -> bool:
+        return any(each.verb == Verb.PUBLISH and each.key == step.key for each in self.answers)
 
     def refusal(self, error: LmsError) -> str:
         """Why the nodes refuse one step. Raises the error if it would stop the other steps too."""

@@ -214,7 +214,7 @@ async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) 
         await grace.page.locator("form.form input[type=file]").set_input_files(file)
     await grace.press("Publish", "may be the solution of “Sheet 8”")
     await grace.screenshot("form-early-solution-phone")
-    await grace.press("Confirm", "Published Sheet 8 solutions")
+    await grace.press("Publish anyway", "Published Sheet 8 solutions")
 
 
 async def test_the_upload_form_needs_only_a_file(site) -> None:
