@@ -81,6 +81,8 @@ class Cause(Enum):
     """A sync keeps the same content private, under the quoted path."""
     MARKED = auto()
     """It has marked parts, and students get it unfiltered."""
+    SHOWS_ALL = auto()
+    """Its comment that shows the solutions may have been meant for an earlier class."""
 
 
 @dataclass(frozen=True, slots=True)

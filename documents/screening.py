@@ -11,7 +11,7 @@ from hashlib import sha256
 from pathlib import PurePosixPath
 
 from documents.archives import Archive, ArchiveError
-from documents.doubts import Cause, Doubt, checked_doubts
+from documents.doubts import Cause, Doubt, checked_doubts, doubts_in
 from documents.errors import CannotCheck
 from documents.file_names import Meant, doubt_in_path, is_solution, meant_by
 from documents.formats import Format, format_of
@@ -24,6 +24,7 @@ from protos.limits import TITLE_CHARACTERS_MAX
 
 _ANNOTATIONS = frozenset({RemovedPart.COMMENT, Unseen.COMMENTS, Unseen.CHANGES})
 """Graders write their feedback in these parts."""
+_INSTRUCTIONS = "instructions.md"
 _IN_PLAIN_SIGHT = frozenset({Cause.SOLUTIONS, Cause.MARKER})
 
 
@@ -38,6 +39,8 @@ class Use:
     is_for_class: bool = True
     """Otherwise a visible solution needs no yes, because it is often the answer to a question."""
     is_feedback: bool = False
+    is_from_past_term: bool = False
+    """An earlier class has had a file of this name."""
 
 
 AS_POST = Use(is_task=True, is_filtered=False)
@@ -81,12 +84,27 @@ def screen(name: str, content: Content, use: Use) -> list[Doubt]:
         found = list(_in_unfiltered(name, content, use, found))
     if not use.is_for_class:
         return [each for each in found if each.cause not in _IN_PLAIN_SIGHT]
+    if use.is_from_past_term and use.is_filtered and _shows_all(name, content):
+        return [Doubt(Cause.SHOWS_ALL), *found]
     if use.meant is Meant.SOLUTIONS:
         found = [each for each in found if each.cause is not Cause.SOLUTIONS]
     # The quote of a section says more than a sign of it.
     is_quoted = any(each.cause is Cause.SOLUTIONS and not each.members for each in found)
     sign = None if is_quoted else _sign_in(name, content, use.meant)
     return [sign, *found] if sign else found
+
+
+def screen_instructions(text: bytes, use: Use) -> list[Doubt]:
+    """Call it in a thread."""
+    if use.is_from_past_term and _shows_all(_INSTRUCTIONS, text):
+        return [Doubt(Cause.SHOWS_ALL)]
+    return doubts_in(_INSTRUCTIONS, text)
+
+
+def _shows_all(name: str, content: Content) -> bool:
+    with suppress(CannotCheck):
+        return findings_in(format_of(name), content).shows_all
+    return False
 
 
 def _in_unfiltered(name: str, content: Content, use: Use, found: list[Doubt]) -> Iterator[Doubt]:

@@ -9828,6 +9828,7 @@ class NewTerm(_message.Message):
     DRY_RUN_FIELD_NUMBER: _builtins.int
     MOVE_WEEKS_FIELD_NUMBER: _builtins.int
     LATER_DATES_FIELD_NUMBER: _builtins.int
+    SOLUTIONS_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     ended_name: _builtins.str
     """A name for the term that ends, if it has none."""
@@ -9851,6 +9852,10 @@ class NewTerm(_message.Message):
     def later_dates(self) -> _containers.RepeatedCompositeFieldContainer[Global___LaterDates]:
         """Filled in for `move_weeks`. Without an entry, these dates are as many hours after the due date as in the original."""
 
+    @_builtins.property
+    def solutions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Filled in by the node: the digests of the files and instructions with solutions."""
+
     def __init__(
         self,
         *,
@@ -9862,10 +9867,11 @@ class NewTerm(_message.Message):
         dry_run: _builtins.bool = ...,
         move_weeks: _builtins.int = ...,
         later_dates: _abc.Iterable[Global___LaterDates] | None = ...,
+        solutions: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["starts", b"starts"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "later_dates", b"later_dates", "move_weeks", b"move_weeks", "name", b"name", "starts", b"starts"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignments", b"assignments", "dry_run", b"dry_run", "ended_name", b"ended_name", "ended_term", b"ended_term", "later_dates", b"later_dates", "move_weeks", b"move_weeks", "name", b"name", "solutions", b"solutions", "starts", b"starts"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -16007,6 +16013,9 @@ class TermEffects(_message.Message):
     COPIES_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
     LATER_DATES_FIELD_NUMBER: _builtins.int
+    REVERTED_COPIES_FIELD_NUMBER: _builtins.int
+    UNPUBLISHED_COPIES_FIELD_NUMBER: _builtins.int
+    REMOVED_ENTRIES_FIELD_NUMBER: _builtins.int
     students: _builtins.int
     """Students who leave the class."""
     ungraded: _builtins.int
@@ -16029,6 +16038,18 @@ class TermEffects(_message.Message):
     def later_dates(self) -> _containers.RepeatedCompositeFieldContainer[Global___LaterDates]:
         """With NewTerm.move_weeks: what the cluster has filled in."""
 
+    @_builtins.property
+    def reverted_copies(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Ids of the assignments that got solutions after their deadline. Their copies have the files or instructions from before."""
+
+    @_builtins.property
+    def unpublished_copies(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Ids of the assignments whose copies are unpublished, because they may have solutions."""
+
+    @_builtins.property
+    def removed_entries(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Ids of the questions that leave the FAQ, because their answers may have solutions."""
+
     def __init__(
         self,
         *,
@@ -16040,10 +16061,13 @@ class TermEffects(_message.Message):
         copies: _abc.Iterable[Global___MovedAssignment] | None = ...,
         scheduled: _builtins.int = ...,
         later_dates: _abc.Iterable[Global___LaterDates] | None = ...,
+        reverted_copies: _abc.Iterable[_builtins.str] | None = ...,
+        unpublished_copies: _abc.Iterable[_builtins.str] | None = ...,
+        removed_entries: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["copies", b"copies", "drafts", b"drafts", "later_dates", b"later_dates", "materials", b"materials", "scheduled", b"scheduled", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copies", b"copies", "drafts", b"drafts", "later_dates", b"later_dates", "materials", b"materials", "removed_entries", b"removed_entries", "reverted_copies", b"reverted_copies", "scheduled", b"scheduled", "students", b"students", "unanswered", b"unanswered", "ungraded", b"ungraded", "unpublished_copies", b"unpublished_copies"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -95,6 +95,10 @@ class Writes:
         if staged := getattr(getattr(request, kind), "staged_sha256", ""):
             await Moves(self.reader, self.proposer).fetch_import(staged, token_sha256, deadline)
         verdict = await self._pass_gate(kind, mode, request, command, deadline)
+        if kind == "term":
+            request.term.solutions[:] = await self.gate.solutions_of_term(request, token_sha256, deadline)
+            if request.term.solutions:  # an older node would ignore them
+                await self.proposer.require_nodes_for(POSTS[kind], request)
         if kind in PUBLISHING_POSTS:  # the gate has waited for earlier writes
             solution = await self.reader.read(
                 partial(early_solution, request, token_sha256, self.reader.now_ms())

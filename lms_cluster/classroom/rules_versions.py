@@ -251,3 +251,5 @@ PAUSED_FORUM_VERSION: Final = 16
 SHOWN_FIRST_VERSION: Final = 16
 """A text enters the FAQ only if the command has the digest of a preview with that text. Correcting or
 endorsing the tutor's answer adds no entry."""
+TERM_SOLUTIONS_VERSION: Final = 16
+"""A new term hides the solutions in materials, assignments and the FAQ from the new class."""

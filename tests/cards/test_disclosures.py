@@ -67,9 +67,9 @@ CASES = {
             'final.txt /upload "Buffer solutions" notify=no',
         ],
     ),
-    "The new students get": (
+    "Only the past term keeps": (
         [f"{SOLVED} tutor=yes | [Confirm] | /newterm Spring 2027-02-15 2026-11-02"],
-        [f"{SOLVED} tutor=no replaces=M2 | /newterm Spring 2027-02-15 2026-11-02"],
+        [],
     ),
     "Students would also get: 1": (
         [

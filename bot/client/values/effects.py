@@ -49,3 +49,6 @@ class TermEffects:
     copies: tuple[MovedAssignment, ...] = ()
     scheduled: int = 0
     later_dates: tuple[LaterDates, ...] = ()
+    reverted_copies: tuple[str, ...] = ()
+    unpublished_copies: tuple[str, ...] = ()
+    removed_entries: tuple[str, ...] = ()

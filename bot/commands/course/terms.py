@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta
 from typing import TypedDict
@@ -11,7 +11,6 @@ from bot import arguments
 from bot.chat import Chat
 from bot.client import (
     Assignment,
-    Material,
     MovedAssignment,
     Term,
     TermEffects,
@@ -33,9 +32,8 @@ from bot.core.declarations.roles import ADMINISTRATORS, MAY_END_TERM, SIGNED_IN
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_languages
 from bot.core.messages import Reply, Role
-from bot.core.richtext import Content, bold
+from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
-from documents.file_names import is_named_as_solution
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.name_search import called
 
@@ -96,7 +94,7 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         *await _section_dates(chat),
         *_staying(receipt.item.effects),
         *await _faq_hint(chat),
-        *map(bold, await _staying_solutions(chat)),
+        *_hidden_solutions(receipt.item.effects),
         *_unfinished(receipt.item.effects),
     )
     return Card(reply, receipt.item.request)
@@ -132,6 +130,7 @@ async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
     return saved_card(
         receipt,
         _("The term {name} has started", name=receipt.item.term.name),
+        *_hidden_solutions(receipt.item.effects),
         _("Next, check the dates of the assignments, and invite the new students."),
         buttons=[menu_button("assignments"), *roster, menu_button("invite"), button(_("Past terms"), "term")],
     )
@@ -177,34 +176,27 @@ def _staying(effects: TermEffects) -> list[str]:
         "{count} scheduled items are cancelled.",
         effects.scheduled,
     )
-    if effects.materials:
-        lines.append(
-            _(
-                "Only the past term keeps {materials}, which the tutor may not quote. Publish solutions "
-                "again when the new students may see them.",
-                materials=phrases.item_labels(effects.materials),
-            )
-        )
     return lines
+
+
+def _hidden_solutions(effects: TermEffects) -> Iterator[str]:
+    if effects.materials:
+        yield _(
+            "Only the past term keeps {items}, which may have solutions. When the new students may see "
+            "these, upload a new copy.",
+            items=phrases.item_labels(effects.materials),
+        )
+    if items := phrases.item_labels(effects.reverted_copies):
+        yield _("{items}: copied as before the due date, without the solutions.", items=items)
+    if items := phrases.item_labels(effects.unpublished_copies):
+        yield _("{items}: the copy is unpublished, because it may have solutions.", items=items)
+    if items := phrases.item_labels(effects.removed_entries):
+        yield _("{items}: removed from the FAQ, because the answer may have solutions.", items=items)
 
 
 async def _faq_hint(chat: Chat) -> list[str]:
     hint = _("/faq shows the answers that go along. Staff can change or remove each, also later.")
     return [hint] if await chat.lms.faq(limit=1) else []
-
-
-async def _staying_solutions(chat: Chat) -> list[str]:
-    found = [
-        each.id
-        for each in await chat.lms.get_all(Material)
-        if not (each.unquotable or each.withdrawn)
-        and is_named_as_solution(each.title, each.file.name if each.file else "")
-    ]
-    warning = _(
-        "The new students get {materials} at once. If these are solutions, withdraw them first.",
-        materials=phrases.item_labels(found),
-    )
-    return [warning] if found else []
 
 
 def _unfinished(effects: TermEffects) -> list[str]:

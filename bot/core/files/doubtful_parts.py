@@ -112,6 +112,8 @@ def _sentence(doubt: Doubt) -> str:  # noqa: PLR0911, PLR0912 -- one for each ca
             return _("It contains “{words}”.", words=words)
         case Cause.SOLVES:
             return _("It may be the solution of {task}.", task=doubt.quote)
+        case Cause.SHOWS_ALL:
+            return _("It has the comment “homeroom: show all”, so this class would get its solutions.")
         case Cause.PRIVATE:
             return _("It is a copy of {path}, which you keep private.", path=doubt.quote)
         case Cause.MARKED:

@@ -138,17 +138,17 @@ def _as_publication(kind: str, request: lms.PostRequest, author: str) -> lms.New
 def _of_item(item: Item) -> Iterator[Exposure]:
     if isinstance(item, Week):
         for row in unpublished_materials(item.number):
-            exposure = _of_material(content_of(row).material)
+            exposure = of_material(content_of(row).material)
             yield replace(exposure, item_id=ids.SCHEDULED.id(row.number), can_be_held=True)
         for assignment in unpublished_assignments(item.number):
             yield from _of_item(assignment)
     elif isinstance(item, Assignment):
-        yield from (replace(each, item_id=id_of(item)) for each in _of_assignment(current_version(item)))
-    elif (material := _stored_material(item)) is not None:
-        yield replace(_of_material(material), item_id=id_of(item))
+        yield from (replace(each, item_id=id_of(item)) for each in of_assignment(current_version(item)))
+    elif (material := stored_material(item)) is not None:
+        yield replace(of_material(material), item_id=id_of(item))
 
 
-def _stored_material(item: Item) -> lms.NewMaterial | None:
+def stored_material(item: Item) -> lms.NewMaterial | None:
     if row := waiting_row_of(item):
         material = content_of(row).material
     elif isinstance(item, Material):
@@ -162,7 +162,7 @@ def _stored_material(item: Item) -> lms.NewMaterial | None:
 def _of_sent(kind: str, request: lms.PostRequest) -> Iterable[Exposure]:
     data = getattr(request, kind)
     if kind in {"assignment", "quiz"}:
-        return _of_assignment(data)
+        return of_assignment(data)
     if kind == "assignment_change":
         return _of_change(data)
     if kind in ITEMS:
@@ -173,25 +173,25 @@ def _of_sent(kind: str, request: lms.PostRequest) -> Iterable[Exposure]:
     return [Exposure(file, use) for file in files_in(data)]
 
 
-def _of_material(material: lms.NewMaterial) -> Exposure:
+def of_material(material: lms.NewMaterial) -> Exposure:
     return Exposure(material.file, as_material(material.title, material.file.name))
 
 
 def _of_new_material(kind: str, request: lms.PostRequest) -> list[Exposure]:
     """A file that its material has already is checked only if the write gives it a time."""
     if kind == "material":
-        return [_of_material(request.material)]
+        return [of_material(request.material)]
     data, scheduled = getattr(request, kind), request.scheduled_material
-    exposure = _of_material(data.material)
+    exposure = of_material(data.material)
     for item in current_items([scheduled.scheduled_id or data.material_id]).values():
-        old = _stored_material(item)
+        old = stored_material(item)
         if old is not None and old.file.sha256 == exposure.file.sha256:
             gets_time = scheduled.HasField("at") and not (scheduled.awaited_week_id or scheduled.unpublished)
             return [replace(exposure, item_id=id_of(item))] if gets_time else []
     return [exposure]
 
 
-def _of_assignment(assignment: lms.NewAssignment) -> list[Exposure]:
+def of_assignment(assignment: lms.NewAssignment) -> list[Exposure]:
     found = [Exposure(file, as_task(assignment.title), beside=assignment.files) for file in assignment.files]
     # The first lines of instructions are no title, unlike those of a file.
     if (text := assignment.instructions.strip().encode()) and not assignment.HasField("quiz"):
@@ -201,7 +201,7 @@ def _of_assignment(assignment: lms.NewAssignment) -> list[Exposure]:
 
 def _of_change(change: lms.NewAssignmentChange) -> list[Exposure]:
     kept = {each.file.sha256 for each in of_item(change.assignment_id)}
-    return [each for each in _of_assignment(change.assignment) if each.file.sha256 not in kept]
+    return [each for each in of_assignment(change.assignment) if each.file.sha256 not in kept]
 
 
 def _is_for_class(kind: str, request: lms.PostRequest) -> bool:

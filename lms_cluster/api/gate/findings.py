@@ -23,6 +23,7 @@ _PHRASES = {
     Cause.QUIZ: "a quiz with its answers",
     Cause.MEMBER_NAME: "a doubtful name in the archive",
     Cause.SOLVES: "it is named like the solution of another file",
+    Cause.SHOWS_ALL: "the comment “homeroom: show all”, as in a past term",
     Cause.PRIVATE: "a sync keeps it private",
     Cause.MARKED: "marked parts, which are not removed from an attachment",
 }

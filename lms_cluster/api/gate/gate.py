@@ -12,7 +12,7 @@ from functools import partial
 from documents.doubts import Cause, Doubt
 from documents.file_names import Meant, task_solved_by
 from lms_cluster.api.account_writes import has_stored_outcome
-from lms_cluster.api.gate import exposures
+from lms_cluster.api.gate import exposures, past_terms
 from lms_cluster.api.gate.exposures import Exposure
 from lms_cluster.api.gate.findings import findings_of, refusal_for
 from lms_cluster.api.gate.inspector import Inspector
@@ -78,15 +78,22 @@ class Gate:
         verdict = Verdict()
         for each in files:
             exposure = each.exposure
-            try:
-                async with deadline.limit():
-                    doubts = [*await self._doubts_inside(each), *each.doubts]
-            except TimeoutError as error:
-                raise lms_error("EXTRACTION_RUNNING", file=exposure.file.name, retry_seconds=2.0) from error
+            doubts = await self._doubts(each, deadline)
             verdict.findings += findings_of(exposure, doubts)
             if exposure.item_id and not all(doubt.is_note for doubt in doubts):
                 verdict.held_ids.append(exposure.item_id)
         return verdict
+
+    async def solutions_of_term(
+        self, request: lms.PostRequest, token_sha256: bytes, deadline: Deadline
+    ) -> list[str]:
+        """The digests that a new term keeps from its class. Raises LmsError, like `check`."""
+        await self._reader.barrier(deadline)
+        files, solutions = await self._reader.read(partial(_for_next_class, request, token_sha256))
+        for each in files:
+            if any(map(past_terms.may_be_solution, await self._doubts(each, deadline))):
+                solutions.add(each.exposure.file.sha256)
+        return sorted(solutions)
 
     async def complete_scheduled(self, command: Command, deadline: Deadline) -> bool:
         """Adds the holds to a command that is due. Returns False if it must wait, because a file is still
@@ -112,10 +119,19 @@ class Gate:
     async def close(self) -> None:
         await self._inspector.close()
 
+    async def _doubts(self, unapproved: Unapproved, deadline: Deadline) -> list[Doubt]:
+        try:
+            async with deadline.limit():
+                return [*await self._doubts_inside(unapproved), *unapproved.doubts]
+        except TimeoutError as error:
+            raise lms_error(
+                "EXTRACTION_RUNNING", file=unapproved.exposure.file.name, retry_seconds=2.0
+            ) from error
+
     async def _doubts_inside(self, unapproved: Unapproved) -> list[Doubt]:
         file, text = unapproved.exposure.file, unapproved.exposure.text
         if text is not None:
-            return await self._inspector.doubts_about_text(file.sha256, text)
+            return await self._inspector.doubts_about_text(file.sha256, text, unapproved.exposure.use)
         between = await self._inspector.doubts_between(unapproved.neighbours)
         return [
             *await self._inspector.doubts_about(file, unapproved.exposure.use),
@@ -151,9 +167,22 @@ def _files_of(kind: str, request: lms.PostRequest, token_sha256: bytes) -> tuple
     return _unapproved(found, agreed), sorted(lasting)
 
 
+def _for_next_class(request: lms.PostRequest, token_sha256: bytes) -> tuple[list[Unapproved], set[str]]:
+    author = principal_of(token_sha256)
+    POSTS["term"].require_role(author)
+    if has_stored_outcome(author.username, request.request_id):
+        return [], set()
+    found, named = past_terms.for_next_class()
+    return _in_course(found), named
+
+
 def _unapproved(found: Sequence[Exposure], agreed: Collection[str]) -> list[Unapproved]:
     stored = approved_among(each.file.sha256 for each in found if each.use.is_filtered)
     left = [each for each in found if each.file.sha256 not in {*agreed, *stored}]
+    return _in_course(list(past_terms.with_past_terms(left)))
+
+
+def _in_course(left: Sequence[Exposure]) -> list[Unapproved]:
     for_class = [each.file.sha256 for each in left if _is_compared(each)]
     names = _names_in_course() if for_class else []
     kept_private = FileDecision.select(FileDecision.content, FileDecision.path).where(

@@ -12,10 +12,10 @@ from functools import partial
 from cachetools import LRUCache, TTLCache
 
 from documents import worker
-from documents.doubts import LIMITS, Cause, Doubt, doubts_between, doubts_in
+from documents.doubts import LIMITS, Cause, Doubt, doubts_between
 from documents.errors import ExtractionError
 from documents.neighbours import may_hide_parts_of_others
-from documents.screening import Use, screen
+from documents.screening import Use, screen, screen_instructions
 from documents.student_copy import IN_PROCESS_BYTES_MAX
 from lms_cluster.api.extractor import PROCESSES_MAX, WAITING_MAX
 from lms_cluster.errors import lms_error
@@ -48,9 +48,9 @@ class Inspector:
             (file.sha256, file.name, use), partial(self._screen, file.sha256, file.name, use)
         )
 
-    async def doubts_about_text(self, sha256: str, text: bytes) -> list[Doubt]:
+    async def doubts_about_text(self, sha256: str, text: bytes, use: Use) -> list[Doubt]:
         """Raises LmsError."""
-        return await self._cached(sha256, partial(asyncio.to_thread, doubts_in, "instructions.md", text))
+        return await self._cached((sha256, use), partial(asyncio.to_thread, screen_instructions, text, use))
 
     async def doubts_between(self, files: Sequence[lms.File]) -> list[Doubt]:
         """Finds the parts that only another of the files hides. They need their sizes. Raises LmsError."""

@@ -6,7 +6,7 @@ number 0.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import current_version
@@ -17,6 +17,7 @@ from lms_cluster.classroom.autograding.autograders import copy_autograder, curre
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.course.sync_records import carry_into_new_term
 from lms_cluster.classroom.course.term_dates import assignments_in_term, move_dates
+from lms_cluster.classroom.course.term_solutions import faq_with_solutions, hide_solutions, stays_with_term
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.file_approvals import end_all_approvals
@@ -30,7 +31,7 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF, 
 from lms_cluster.classroom.questions.questions import awaits_instructors
 from lms_cluster.classroom.questions.tutoring import logistics_faq
 from lms_cluster.classroom.reversal import forget_reversals
-from lms_cluster.classroom.rules_versions import MARKS_VERSION
+from lms_cluster.classroom.rules_versions import MARKS_VERSION, TERM_SOLUTIONS_VERSION
 from lms_cluster.classroom.standing.grade_versions import is_newest, is_superseded
 from lms_cluster.classroom.standing.stored_rules import course_rules, grade_groups, store_rules
 from lms_cluster.classroom.submissions.submissions import awaits_grade
@@ -81,8 +82,12 @@ declare_event(
     final="FINAL_TERM",
     prepare=move_dates,
     since=8,
-    new_fields={"NewTerm.move_weeks": 9, "NewTerm.later_dates": 15},
-    optional="later_dates",
+    new_fields={
+        "NewTerm.move_weeks": 9,
+        "NewTerm.later_dates": 15,
+        "NewTerm.solutions": TERM_SOLUTIONS_VERSION,
+    },
+    optional=("later_dates", "solutions"),
 )
 def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     current: CourseTerm | None = CourseTerm.get_or_none(CourseTerm.ended_ms.is_null())
@@ -102,7 +107,14 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
     ]
     fields.done()
     students = values(class_list().order_by(User.username))
-    effects = left_behind()
+    solutions = frozenset(data.solutions)
+    effects = left_behind(solutions)
+    if context.version >= TERM_SOLUTIONS_VERSION:
+        for assignment, content in zip(assignments, copies, strict=True):
+            hide_solutions(assignment, content, solutions, effects)
+        Material.update(unquotable=True).where(stays_with_term(solutions)).execute()
+        delete_known_answers(entries := faq_with_solutions(effects))
+        effects.removed_entries.extend(map(ids.QUERY.id, entries))
     forget_reversals()
     ended = _end(current, data.ended_name, context)
     started = CourseTerm.create(name=data.name, starts_ms=starts_ms)
@@ -129,7 +141,7 @@ def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:
 
 @effects_of("start_term")
 def _start_term_effects(data: lms.NewTerm, context: ApplyContext) -> Iterator[Effect]:
-    left = left_behind()
+    left = left_behind(frozenset(data.solutions))
     yield Effect(
         "ENDS_TERM",
         left.materials,
@@ -177,7 +189,7 @@ def _with_dates(
     return copy
 
 
-def left_behind() -> lms.TermEffects:
+def left_behind(solutions: Collection[str]) -> lms.TermEffects:
     """What is still open in the current term."""
     of_class = Submission.student.in_(class_list()) & (Assignment.past_term == 0)
     submissions = Submission.select().join(Assignment).where(of_class)
@@ -185,7 +197,7 @@ def left_behind() -> lms.TermEffects:
     drafts = GradeVersion.released_ms.is_null() & is_newest() & ~is_superseded()
     regrades = Regrade.select().join(Submission).join(Assignment).where(of_class & (Regrade.resolved == 0))
     questions = Thread.select().where((Thread.past_term == 0) & awaits_instructors())
-    materials = Material.select(Material.number).where(_stays_with_term()).order_by(Material.number)
+    materials = Material.select(Material.number).where(stays_with_term(solutions)).order_by(Material.number)
     return lms.TermEffects(
         students=class_list().count(),
         scheduled=Scheduled.select().where(is_waiting(), Scheduled.at_ms != WITH_WEEK_MS).count(),
@@ -196,11 +208,6 @@ def left_behind() -> lms.TermEffects:
     )
 
 
-def _stays_with_term() -> object:
-    """A condition on Material: the tutor may not quote it, because it is a solution, for example."""
-    return Material.unquotable & ~Material.withdrawn & (Material.only_term == 0)
-
-
 def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> CourseTerm:
     ended = CourseTerm.create(name=name, starts_ms=0) if current is None else current
     ended.ended_ms = context.now_ms
@@ -208,7 +215,7 @@ def _end(current: CourseTerm | None, name: str, context: ApplyContext) -> Course
     for column in all_columns():
         if column.name == "past_term":
             column.model.update({column: ended.number}).where(column == 0).execute()
-    Material.update(only_term=ended.number).where(_stays_with_term()).execute()
+    Material.update(only_term=ended.number).where(stays_with_term(())).execute()
     TermStudent.insert_from(
         class_list().select(ended.number, User.username), [TermStudent.term, TermStudent.student]
     ).execute()

@@ -273,6 +273,23 @@ async def test_the_next_class_gets_no_solution_because_the_last_one_did(chat: Ch
     ]
 
 
+async def test_a_sync_in_a_new_term_does_not_show_all_again(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    files = {
+        "README.md": "Rules.",
+        "notes.md": "<!-- homeroom: show all -->\n\nWhy?\n\n::: solution\n42\n:::",
+    }
+    await synced(grace, files)
+    values = {"term": "Spring", "starts": clock() + timedelta(weeks=9), "began": clock()}
+    shown = await grace.preview("newterm")(values)
+    await grace.run("newterm", **values, basis=shown.prepared)
+    with pytest.raises(AssertionError, match="homeroom: show all"):  # the nodes refuse that step
+        await synced(grace, files)
+    assert await titles(grace) == []
+    await synced(grace, files, "publish notes.md")
+    assert await titles(grace) == ["M2 notes"]
+
+
 async def test_the_list_names_what_the_nodes_will_refuse_and_what_students_do_not_get(chat: Chats) -> None:
     settings = (
         '[[assignment]]\ntitle = "Oral"\npoints = 1\ndue = "week 2"\npaper = true\nattempts = 2\n'

@@ -281,6 +281,30 @@ def test_the_faq_stays_without_answers_from_announcements(course: Course) -> Non
     assert course.one("ann", KIND_QUERY, dated).query.answers[0].text == answer.text
 
 
+def test_the_faq_and_the_tutor_lose_what_comes_from_solutions(course: Course) -> None:
+    notes, solved = (
+        course.material("Notes", "A quorum is a majority."),
+        course.material("Sheet", "A quorum is 42."),
+    )
+    for source, quote in (
+        (notes, "A quorum is a majority."),
+        (solved, "A quorum is 42."),
+        ("Q2", "A quorum is 42."),
+    ):
+        question = course.question("ann", TUTOR, f"What does {source} say?")
+        answer = Answer(
+            text=quote, citations=[Citation(material_id=source, quote=quote)], by_tutor=True, model="quotes"
+        )
+        course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
+        course.accepted("grace", endorse=NewEndorsement(query_id=question))
+    digest = course.one("grace", KIND_MATERIAL, solved).material.file.sha256
+    effects = start(course, solutions=[digest]).term_effects
+    assert (effects.materials, effects.removed_entries) == ([solved], ["Q2", "Q3"])
+    assert course.ids("grace", KIND_FAQ) == ["Q1"]
+    with course.classroom.reading():
+        assert "42" not in str([each.text for each in passages_for("What is a quorum?", course.now_ms)])
+
+
 def test_a_student_who_has_left_reads_no_later_announcement_in_the_faq(course: Course) -> None:
     course.accepted("grace", announce={"text": "The exam is in room Aula."})
     question = course.question("ann", TUTOR, "Where is the exam?")
