@@ -33,11 +33,11 @@ def send(
     restic, erasure = Restic(config), last_erasure_in(backup)
     earlier = restic.open()
     own_tags = {f"{_CLUSTER}:{number}" for number in source.cluster_numbers}
+    if not own_tags:
+        raise CommandFailed(f"{source.node_id} has no data yet. Try again when a node leads")
     # The backups of a new, empty course must not push out those of a course whose server is lost.
     if earlier and not source.restored and own_tags.isdisjoint(earlier[-1].tags):
         raise CommandFailed(ANOTHER_COURSE.format(address=config.repository.address))
-    if not own_tags:
-        raise CommandFailed(f"{source.node_id} has no data yet. Try again when a node leads")
     restic.run("unlock")  # only the locks of processes that have ended
     tags = ",".join([_OURS, *sorted(own_tags), f"{_ERASURE}:{erasure.log_index}:{erasure.time_ms}"])
     restic.run("backup", f"--tag={tags}", backup.name, str(cluster_file.absolute()), cwd=backup.parent)
