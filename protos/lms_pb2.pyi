@@ -1258,11 +1258,11 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_TEAM_SIZE_CHANGED: _EventKind.ValueType  # 28
     """An instructor has changed the size up to which students can form teams for the assignment."""
     EVENT_KIND_TAKEN_BACK: _EventKind.ValueType  # 5300
-    """To a student who has no team any more, because staff have undone it. The item is the assignment.
-    It has no item and needs no notification. Something was unpublished, published again or undone, and earlier events may be gone.
-    A client reads again what it keeps of the course, and the events whose notifications still wait.
+    """It has no item and needs no notification. Something was hidden, edited, published again or undone, and earlier events may be gone.
+    A client reads again what it keeps of the course, or passes that to Recheck.
     """
     EVENT_KIND_TEAM_UNDONE: _EventKind.ValueType  # 5000
+    """To a student who has no team any more, because staff have undone it. The item is the assignment."""
     EVENT_KIND_TEAM_SUBMITTED: _EventKind.ValueType  # 29
     """A member of the receiver's team has handed in. The item is the receiver's own submission."""
     EVENT_KIND_RATINGS_REQUESTED: _EventKind.ValueType  # 3300
@@ -1401,11 +1401,11 @@ EVENT_KIND_TEAM_CHANGED: EventKind.ValueType  # 27
 EVENT_KIND_TEAM_SIZE_CHANGED: EventKind.ValueType  # 28
 """An instructor has changed the size up to which students can form teams for the assignment."""
 EVENT_KIND_TAKEN_BACK: EventKind.ValueType  # 5300
-"""To a student who has no team any more, because staff have undone it. The item is the assignment.
-It has no item and needs no notification. Something was unpublished, published again or undone, and earlier events may be gone.
-A client reads again what it keeps of the course, and the events whose notifications still wait.
+"""It has no item and needs no notification. Something was hidden, edited, published again or undone, and earlier events may be gone.
+A client reads again what it keeps of the course, or passes that to Recheck.
 """
 EVENT_KIND_TEAM_UNDONE: EventKind.ValueType  # 5000
+"""To a student who has no team any more, because staff have undone it. The item is the assignment."""
 EVENT_KIND_TEAM_SUBMITTED: EventKind.ValueType  # 29
 """A member of the receiver's team has handed in. The item is the receiver's own submission."""
 EVENT_KIND_RATINGS_REQUESTED: EventKind.ValueType  # 3300
@@ -17944,6 +17944,97 @@ class WatchResponse(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___WatchResponse: _TypeAlias = WatchResponse  # noqa: Y015
+
+@_typing.final
+class RecheckSource(_message.Message):
+    """An item or an event of which a client keeps a copy."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ITEM_ID_FIELD_NUMBER: _builtins.int
+    CURSOR_FIELD_NUMBER: _builtins.int
+    READ_INDEX_FIELD_NUMBER: _builtins.int
+    item_id: _builtins.str
+    """An announcement, assignment, material, thread, regrade request, peer review or week. The id of a submission means its grade."""
+    cursor: _builtins.str
+    """Instead of item_id: the WatchResponse.cursor of an event."""
+    read_index: _builtins.int
+    """The copy includes the log up to this index, such as GetResponse.applied_index."""
+    def __init__(
+        self,
+        *,
+        item_id: _builtins.str = ...,
+        cursor: _builtins.str = ...,
+        read_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["cursor", b"cursor", "item_id", b"item_id", "read_index", b"read_index"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecheckSource: _TypeAlias = RecheckSource  # noqa: Y015
+
+@_typing.final
+class RecheckRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SOURCES_FIELD_NUMBER: _builtins.int
+    WITH_EVENTS_FIELD_NUMBER: _builtins.int
+    with_events: _builtins.bool
+    @_builtins.property
+    def sources(self) -> _containers.RepeatedCompositeFieldContainer[Global___RecheckSource]: ...
+    def __init__(
+        self,
+        *,
+        sources: _abc.Iterable[Global___RecheckSource] | None = ...,
+        with_events: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["sources", b"sources", "with_events", b"with_events"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecheckRequest: _TypeAlias = RecheckRequest  # noqa: Y015
+
+@_typing.final
+class RecheckResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    GONE_FIELD_NUMBER: _builtins.int
+    CHANGED_FIELD_NUMBER: _builtins.int
+    EVENTS_FIELD_NUMBER: _builtins.int
+    APPLIED_INDEX_FIELD_NUMBER: _builtins.int
+    applied_index: _builtins.int
+    """The read_index of the other sources from now on."""
+    @_builtins.property
+    def gone(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The positions of the sources that the caller may no longer read."""
+
+    @_builtins.property
+    def changed(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """The positions of those that the caller may read, but whose content was replaced or removed after read_index."""
+
+    @_builtins.property
+    def events(self) -> _containers.RepeatedCompositeFieldContainer[Global___WatchResponse]:
+        """With with_events: the events that are not gone, each with its current item."""
+
+    def __init__(
+        self,
+        *,
+        gone: _abc.Iterable[_builtins.int] | None = ...,
+        changed: _abc.Iterable[_builtins.int] | None = ...,
+        events: _abc.Iterable[Global___WatchResponse] | None = ...,
+        applied_index: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["applied_index", b"applied_index", "changed", b"changed", "events", b"events", "gone", b"gone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RecheckResponse: _TypeAlias = RecheckResponse  # noqa: Y015
 
 @_typing.final
 class BootstrapRequest(_message.Message):

@@ -84,6 +84,11 @@ class LmsServiceStub:
                 request_serializer=protos_dot_lms__pb2.WatchRequest.SerializeToString,
                 response_deserializer=protos_dot_lms__pb2.WatchResponse.FromString,
                 _registered_method=True)
+        self.Recheck = channel.unary_unary(
+                '/lms.v1.LmsService/Recheck',
+                request_serializer=protos_dot_lms__pb2.RecheckRequest.SerializeToString,
+                response_deserializer=protos_dot_lms__pb2.RecheckResponse.FromString,
+                _registered_method=True)
         self.CorrectSpelling = channel.unary_unary(
                 '/lms.v1.LmsService/CorrectSpelling',
                 request_serializer=protos_dot_lms__pb2.CorrectSpellingRequest.SerializeToString,
@@ -226,6 +231,13 @@ class LmsServiceServicer:
 
     def Watch(self, request, context):
         """Streams the caller's events, from a cursor on. Any node can continue the stream.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Recheck(self, request, context):
+        """Tells a client which of the items and events that it has read earlier were taken back or edited since.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -388,6 +400,11 @@ def add_LmsServiceServicer_to_server(servicer, server):
                     servicer.Watch,
                     request_deserializer=protos_dot_lms__pb2.WatchRequest.FromString,
                     response_serializer=protos_dot_lms__pb2.WatchResponse.SerializeToString,
+            ),
+            'Recheck': grpc.unary_unary_rpc_method_handler(
+                    servicer.Recheck,
+                    request_deserializer=protos_dot_lms__pb2.RecheckRequest.FromString,
+                    response_serializer=protos_dot_lms__pb2.RecheckResponse.SerializeToString,
             ),
             'CorrectSpelling': grpc.unary_unary_rpc_method_handler(
                     servicer.CorrectSpelling,
@@ -735,6 +752,33 @@ class LmsService:
             '/lms.v1.LmsService/Watch',
             protos_dot_lms__pb2.WatchRequest.SerializeToString,
             protos_dot_lms__pb2.WatchResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Recheck(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/lms.v1.LmsService/Recheck',
+            protos_dot_lms__pb2.RecheckRequest.SerializeToString,
+            protos_dot_lms__pb2.RecheckResponse.FromString,
             options,
             channel_credentials,
             insecure,

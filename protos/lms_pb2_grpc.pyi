@@ -52,6 +52,8 @@ class LmsServiceStub:
     Download: _grpc.UnaryStreamMultiCallable[_lms_pb2.DownloadRequest, _lms_pb2.DownloadResponse]
     Watch: _grpc.UnaryStreamMultiCallable[_lms_pb2.WatchRequest, _lms_pb2.WatchResponse]
     """Streams the caller's events, from a cursor on. Any node can continue the stream."""
+    Recheck: _grpc.UnaryUnaryMultiCallable[_lms_pb2.RecheckRequest, _lms_pb2.RecheckResponse]
+    """Tells a client which of the items and events that it has read earlier were taken back or edited since."""
     CorrectSpelling: _grpc.UnaryUnaryMultiCallable[_lms_pb2.CorrectSpellingRequest, _lms_pb2.CorrectSpellingResponse]
     """Corrects typing errors in a question or search with the vocabulary of the course. Stores nothing."""
     AskToJoin: _grpc.UnaryUnaryMultiCallable[_lms_pb2.AskToJoinRequest, _lms_pb2.JoinStatus]
@@ -104,6 +106,8 @@ class LmsServiceAsyncStub(LmsServiceStub):
     Download: _aio.UnaryStreamMultiCallable[_lms_pb2.DownloadRequest, _lms_pb2.DownloadResponse]  # type: ignore[assignment]
     Watch: _aio.UnaryStreamMultiCallable[_lms_pb2.WatchRequest, _lms_pb2.WatchResponse]  # type: ignore[assignment]
     """Streams the caller's events, from a cursor on. Any node can continue the stream."""
+    Recheck: _aio.UnaryUnaryMultiCallable[_lms_pb2.RecheckRequest, _lms_pb2.RecheckResponse]  # type: ignore[assignment]
+    """Tells a client which of the items and events that it has read earlier were taken back or edited since."""
     CorrectSpelling: _aio.UnaryUnaryMultiCallable[_lms_pb2.CorrectSpellingRequest, _lms_pb2.CorrectSpellingResponse]  # type: ignore[assignment]
     """Corrects typing errors in a question or search with the vocabulary of the course. Stores nothing."""
     AskToJoin: _aio.UnaryUnaryMultiCallable[_lms_pb2.AskToJoinRequest, _lms_pb2.JoinStatus]  # type: ignore[assignment]
@@ -213,6 +217,14 @@ class LmsServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_abc.Iterator[_lms_pb2.WatchResponse], _abc.AsyncIterator[_lms_pb2.WatchResponse]]:
         """Streams the caller's events, from a cursor on. Any node can continue the stream."""
+
+    @_abc_1.abstractmethod
+    def Recheck(
+        self,
+        request: _lms_pb2.RecheckRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lms_pb2.RecheckResponse, _abc.Awaitable[_lms_pb2.RecheckResponse]]:
+        """Tells a client which of the items and events that it has read earlier were taken back or edited since."""
 
     @_abc_1.abstractmethod
     def CorrectSpelling(

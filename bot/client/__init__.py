@@ -11,7 +11,7 @@ from bot.client.connection import PAGE_SIZE
 from bot.client.course_total import CourseTotalCalls, weights_change
 from bot.client.coursework import ChangedAssignment, CourseworkCalls, assignment_change
 from bot.client.derived import *
-from bot.client.events import Event, EventCalls
+from bot.client.events import Event, EventCalls, RecheckSource
 from bot.client.grading import CommentChange, GradeImportOutcome, GradingCalls, ImportedGrade, staged_import
 from bot.client.grading_queue import GivenGrade, GradedPiece, GradingQueueCalls, PieceKey, RegradeAnswer
 from bot.client.invitations import Decisions, InvitationCalls

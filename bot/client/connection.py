@@ -39,6 +39,7 @@ from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
 from bot.client.read_ahead import READ_AHEAD, ReadAhead
+from bot.client.reads import note_reads
 from bot.client.types import (
     VALUES,
     ListSlice,
@@ -545,7 +546,10 @@ class Calls:
     def already_read[V: Readable](self, kind: type[V], id_: str) -> V | None:
         """Returns the item if it has come with the last post of `reading_ahead`."""
         response = self._read_ahead(lms_pb2.GetRequest(kind=KINDS[kind.__name__], id=id_))
-        return item_of(kind, response.items[0]) if response and response.items else None
+        if response is None or not response.items:
+            return None
+        note_reads(response.items, response.applied_index, is_list=False)
+        return item_of(kind, response.items[0])
 
     def _read_ahead(self, request: lms_pb2.GetRequest) -> lms_pb2.GetResponse | None:
         ahead = READ_AHEAD.get()
@@ -606,6 +610,7 @@ class Calls:
                 )
             if shared is not None:
                 shared[key] = response
+        note_reads(response.items, response.applied_index, is_list=not request.id)
         return response
 
     async def _one[T](self, value: type[T], kind: lms_pb2.Kind.ValueType, id_: str) -> T:
@@ -760,6 +765,8 @@ class Calls:
                 writes=not (request.preview or request.preview_effects),
             )
         ahead.responses = response.read
+        if not (request.preview or request.preview_effects):
+            note_reads([response.item, *response.items], response.index, is_list=False)
         if response.HasField("course_details"):
             self.course_details.note(response.course_details)
         return response

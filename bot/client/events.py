@@ -3,14 +3,26 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncGenerator, AsyncIterator
+from collections.abc import AsyncGenerator, AsyncIterator, Iterable
 from contextlib import aclosing
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from itertools import batched
+from typing import NamedTuple
 
 import grpc
 
-from bot.client.connection import Backoff, Calls, Unreachable, is_transient, item_class, item_of, lms_error
+from bot.client.connection import (
+    PAGE_SIZE,
+    READ_SECONDS,
+    Backoff,
+    Calls,
+    Unreachable,
+    is_transient,
+    item_class,
+    item_of,
+    lms_error,
+)
 from protos import lms_pb2
 
 CURSOR_SECONDS = 10.0
@@ -33,7 +45,38 @@ class Event:
     happened_at: datetime | None = None
 
 
+class RecheckSource(NamedTuple):
+    """An item or an event, as it was at the log index `read_index`."""
+
+    read_index: int
+    item_id: str = ""
+    cursor: str = ""
+
+
+@dataclass(slots=True)
+class Rechecked:
+    gone: set[RecheckSource] = field(default_factory=set)
+    changed: set[RecheckSource] = field(default_factory=set)
+    events: list[Event] = field(default_factory=list)
+    index: int = 0
+    """The other sources are current up to this log index."""
+
+
 class EventCalls(Calls):
+    async def recheck(self, sources: Iterable[RecheckSource], *, with_events: bool = False) -> Rechecked:
+        """Asks which of the items and events were taken back or edited after they were read."""
+        result = Rechecked()
+        for part in batched(sources, PAGE_SIZE, strict=False):
+            messages = [lms_pb2.RecheckSource(**each._asdict()) for each in part]
+            request = lms_pb2.RecheckRequest(sources=messages, with_events=with_events)
+            response = await self._call(lambda stub: stub.Recheck, request, READ_SECONDS, self._bearer)
+            result.gone.update(part[place] for place in response.gone)
+            result.changed.update(part[place] for place in response.changed)
+            result.events += map(_event, response.events)
+            result.index = result.index or response.applied_index
+        result.events.sort(key=lambda each: [*map(int, each.cursor.split("."))])
+        return result
+
     async def watch(self, cursor: str) -> AsyncIterator[Event]:
         """Yields each event after `cursor` once (only new ones if it is empty), across failovers.
 
@@ -91,6 +134,11 @@ class EventCalls(Calls):
             await asyncio.sleep(
                 backoff.next_seconds() + random.uniform(0, REOPEN_SECONDS * self._nodes.streams)
             )
+
+
+def log_index_of(cursor: str) -> int:
+    """Returns the index of the log entry that has caused the event with this cursor."""
+    return int(cursor.partition(".")[0])
 
 
 def _event(message: lms_pb2.WatchResponse) -> Event:

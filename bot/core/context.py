@@ -1,6 +1,6 @@
 """The context variables of a message, and how to set one for a block."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
@@ -27,6 +27,9 @@ SECTIONS: ContextVar[tuple[str, ...]] = ContextVar("sections", default=())
 
 PROGRESS_LINE: ContextVar[Callable[[str], None] | None] = ContextVar("progress_line", default=None)
 """Shows a line about a slow upload or slow nodes. Each replaces the last, and an empty one removes it."""
+
+AFTER_WAITING: ContextVar[Callable[[], Awaitable[None]] | None] = ContextVar("after_waiting", default=None)
+"""While a notification is sent: an adapter awaits this if the message had to wait. It raises TakenBack."""
 
 
 @contextmanager

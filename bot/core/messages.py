@@ -557,6 +557,8 @@ class Delivery:
     """The user for whom it was written; empty for a visitor. None: whoever is signed in."""
     classmates: frozenset[str] = frozenset()
     """Of a notification: whose names or words it may have. See bot.client.classmates."""
+    events: tuple[str, ...] = ()
+    """Of a notification: the cursors of its events."""
     finishes: bool = False
     """It replaces an unfinished reply. Nobody waits for it, and nothing is sent if that message is gone."""
 
@@ -778,6 +780,10 @@ class ChatGone(Exception):
 
 class Refused(Exception):
     """The chat service rejects this message; a retry does not help."""
+
+
+class TakenBack(Exception):
+    """What a notification shows was hidden or edited while it waited for its turn."""
 
 
 class FileUnavailable(Exception):

@@ -6,12 +6,18 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from bot.client import Assignment, Event, Extension, TestRun, Trial
+from bot.arguments.titles import with_titles
+from bot.client import Assignment, Event, Extension, LmsClient, Material, Submission, TestRun, Trial
 from bot.client.classmates import classmates_in
+from bot.commands.assignments import sent_earlier
+from bot.commands.materials.notifications import many_published
+from bot.commands.quizzes.writers import with_losses
 from bot.commands.routing import Notice, notifications
+from bot.commands.submissions.notifications import many_received
+from bot.core.chat_state import Session
 from bot.core.dates import Calendar
 from bot.core.i18n import ngettext
-from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Delivery, LineBelow, Reply, Weight
+from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Delivery, LineBelow, Reply, Role, Weight
 from bot.core.richtext import Span, Text, bold, join, lines, plain
 from protos import lms_pb2
 from protos.shared.topics import TOPIC_OF_EVENT
@@ -19,6 +25,10 @@ from protos.shared.topics import TOPIC_OF_EVENT
 DIGEST_BUTTONS_MAX = 10
 DIGEST_INTERVAL = timedelta(days=1)
 AWAITED_SECONDS = 15 * 60
+SUBMISSIONS_MAX = 3
+"""More submissions at a time have one notification."""
+MATERIALS_MAX = 3
+"""More new materials at a time have one notification."""
 
 
 def notification(event: Event, calendar: Calendar) -> Reply | None:
@@ -30,6 +40,56 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
     if notice is None:
         return None
     return replace(as_message(notice), delivery=Delivery(classmates=classmates_in(event.item)))
+
+
+async def completed(
+    reply: Reply, event: Event, lms: LmsClient, roles: frozenset[Role], now: datetime
+) -> Reply:
+    """Adds the facts that need further reads, and removes the buttons that the reader may not use."""
+    if isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
+        return await with_losses(reply, lms, event.item, now)
+    return sent_earlier.offered_to(roles, reply) if isinstance(event.item, Submission) else reply
+
+
+def new_material(event: Event) -> Material | None:
+    is_new = event.kind == lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED
+    return event.item if is_new and isinstance(event.item, Material) else None
+
+
+def new_submission(event: Event) -> Submission | None:
+    is_new = event.kind == lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED
+    return event.item if is_new and isinstance(event.item, Submission) else None
+
+
+def together(notices: Sequence[tuple[Event, Reply]], *, lists_materials: bool) -> Reply:
+    """Returns one message for the notifications of these events."""
+    materials = [material for event, _ in notices if (material := new_material(event))]
+    submissions = [submission for event, _ in notices if (submission := new_submission(event))]
+    if lists_materials and len(notices) == len(materials) > MATERIALS_MAX:
+        replies = [as_message(many_published(materials))]
+    elif len(submissions) > SUBMISSIONS_MAX:
+        others = [reply for event, reply in notices if not new_submission(event)]
+        replies = [*others, as_message(many_received(submissions))]
+    else:
+        replies = [reply for _, reply in notices]
+    # Each shows the current state of its item, so two events of one item can have equal notifications.
+    replies = list(dict.fromkeys(replies))
+    message = replies[0] if len(replies) == 1 else digest(replies)
+    cursors = tuple(event.cursor for event, _ in notices)
+    return replace(message, delivery=replace(message.delivery, events=cursors))
+
+
+async def rewritten(
+    events: Sequence[Event], lms: LmsClient, session: Session, calendar: Calendar
+) -> Reply | None:
+    """Writes a message of a history again, from the current items of its events. Raises LmsError."""
+    notices = []
+    for event in events:
+        if reply := notification(event, calendar):
+            notices.append((event, await completed(reply, event, lms, session.roles, calendar.now())))
+    if not notices:
+        return None
+    return await with_titles(together(notices, lists_materials=True), lms, session.role)
 
 
 def as_message(notice: Notice) -> Reply:

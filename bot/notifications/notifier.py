@@ -12,11 +12,12 @@ import asyncio
 import math
 import time
 from collections import deque
-from collections.abc import AsyncIterator, Coroutine, Sequence
+from collections.abc import AsyncIterator, Coroutine
 from contextlib import suppress
 from contextvars import Context
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
+from functools import partial
 from random import uniform
 from typing import Any
 
@@ -28,30 +29,34 @@ from bot.client import (
     LmsClient,
     LmsError,
     Material,
+    RecheckSource,
     Submission,
     Thread,
     User,
 )
-from bot.commands.assignments import sent_earlier
-from bot.commands.materials.notifications import many_published
+from bot.client.events import log_index_of
 from bot.commands.questions.notifications import new_threads
-from bot.commands.quizzes.writers import with_losses
-from bot.commands.submissions.notifications import many_received
 from bot.core.chat_state import Session, Settings, using_locale
+from bot.core.context import AFTER_WAITING, using
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.memory.shown_answers import ShownAnswers, explanation_key
-from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role
+from bot.core.messages import Adapter, ChatGone, Refused, Reply, Role, TakenBack
 from bot.core.richtext import plain
 from bot.notifications.event_messages import (
+    MATERIALS_MAX,
+    SUBMISSIONS_MAX,
     as_message,
-    digest,
+    completed,
     is_awaited,
     is_urgent,
     may_be_outdated,
+    new_material,
+    new_submission,
     notification,
+    together,
     topic,
 )
 from bot.notifications.group_notices import group_notice
@@ -69,11 +74,8 @@ CLOCK_CHECK_SECONDS = 60.0
 FINISH_SECONDS = 3.0
 COLLECT = timedelta(seconds=5)
 """How long a new stream collects the events of the past before it sends them together."""
-SUBMISSIONS_MAX = 3
-"""More submissions at a time, or within SUBMISSIONS_INTERVAL, have one notification."""
 SUBMISSIONS_INTERVAL = timedelta(minutes=1)
-MATERIALS_MAX = 3
-"""More new materials at a time have one notification."""
+"""More than SUBMISSIONS_MAX submissions within this time have one notification."""
 MATERIALS_SECONDS = 3.0
 """A new material that follows another within this time waits as long for more, as from a course folder."""
 NEXT_SECONDS = 0.02
@@ -152,12 +154,12 @@ class Notifier:
 class _Pending:
     """An event that the cursor has not passed yet."""
 
-    cursor: str
+    event: Event
     reply: Reply | None
     """The notification, until it is sent."""
     due: datetime
-    outdated: Event | None
-    """The event, if its notification must be checked before it is sent."""
+    may_be_outdated: bool
+    """Its item is read again before the notification is sent."""
     is_sent: bool
     """The user has seen it before the cursor could pass it. That is stored, so that it is not repeated."""
     in_digest: bool
@@ -201,6 +203,8 @@ class ChatStream:
         """The lecture and the message of the last notification, if that is a poll."""
         self._read_again_at: set[str] = set()
         """The cursors of the events after which the waiting notifications were read again."""
+        self._read_index = 0
+        """The stream was opened after the log entry with this index, so its items include that."""
 
     async def run(self) -> None:
         pause = BACKOFF_SECONDS_MIN
@@ -210,6 +214,8 @@ class ChatStream:
             self._collected_at = self._calendar.now() + COLLECT
             try:
                 await self._follow(self._lms.watch(before.cursor))
+                continue
+            except TakenBack:
                 continue
             except ChatGone:
                 log.info("a chat no longer receives messages", chat=self._chat)
@@ -294,36 +300,32 @@ class ChatStream:
             # Relative dates count from the time when the notification is read.
             calendar = replace(self._calendar, now=lambda: due)
             reply = None if topic(event) in state.settings.muted else self._notice(event, calendar)
-            if reply and isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
-                reply = await with_losses(reply, self._lms, event.item, now)
+            if reply:
+                reply = await completed(reply, event, self._lms, (state.session or self._session).roles, now)
             if reply and event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED:
                 reply = reply if state.settings.digest_at and not self._count_thread() else None
         if isinstance(event.item, LivePoll) and (
             due > now or self._notifier.adapter.capabilities.draws_forms
         ):
             reply = None  # it would come too late, or the page shows it outside the chat
-        if reply and state.session and isinstance(event.item, Submission):
-            reply = sent_earlier.offered_to(state.session.roles, reply)
         if isinstance(event.item, User) and event.kind == lms_pb2.EVENT_KIND_ACCOUNT_CHANGED:
             await self._engine.change_roles(self._chat, event.item)
             reply = reply and replace(reply, menu=self._session.with_roles_of(event.item).roles)
         self._engine.on_event(self._chat, event)
-        outdated = event if due > now and may_be_outdated(event) else None
-        is_received = event.kind == lms_pb2.EVENT_KIND_SUBMISSION_RECEIVED
         # A group has no list of materials to which one notification could lead.
-        is_new = event.kind == lms_pb2.EVENT_KIND_MATERIAL_PUBLISHED and self._session.role is not Role.GROUP
-        if is_new:
+        material = None if self._session.role is Role.GROUP else new_material(event)
+        if material:
             self._materials_came.append(time.monotonic())
         pending = _Pending(
-            event.cursor,
+            event,
             None if is_sent else reply,
             due,
-            outdated,
+            due > now and may_be_outdated(event),
             is_sent,
             in_digest=due > now,
             is_question=topic(event) == "questions",
-            submission=event.item if is_received and isinstance(event.item, Submission) else None,
-            new_material=event.item if is_new and isinstance(event.item, Material) else None,
+            submission=new_submission(event),
+            new_material=material,
             lecture=event.item.lecture_id if isinstance(event.item, LivePoll) else "",
             threads=int(event.kind == lms_pb2.EVENT_KIND_THREAD_STARTED),
         )
@@ -419,15 +421,16 @@ class ChatStream:
         """Sends one message, so that a question that arrives meanwhile is the next one."""
         due = self._next_due()
         for pending in due:
-            if pending.outdated is not None:
-                pending.reply = await self._current(pending.outdated)
-        replies = self._replies(due)
-        if replies:
+            if pending.may_be_outdated:
+                pending.reply = await self._current(pending.event)
+        if notices := [(pending.event, pending.reply) for pending in due if pending.reply is not None]:
+            lists_materials = all(pending.new_material and not pending.in_digest for pending in due)
             with using_locale(self._store.load(self._chat)):
-                message = replies[0] if len(replies) == 1 else digest(replies)
+                message = together(notices, lists_materials=lists_materials)
                 message = await with_titles(message, self._lms, self._session.role)
             lecture = due[0].lecture if len(due) == 1 else ""
-            ids = await self._replace_poll(lecture, message) or await self._send(message)
+            with using(AFTER_WAITING, partial(self._require_current, message)):
+                ids = await self._replace_poll(lecture, message) or await self._send(message)
             self._poll_message = (lecture, ids[0]) if lecture and len(ids) == 1 else None
             for message_id in ids if message.on_reply else ():
                 self._store.keep_on_reply(self._chat, message_id, message.on_reply)
@@ -447,20 +450,15 @@ class ChatStream:
                 return await adapter.edit(self._chat, self._poll_message[1], message)
         return ()
 
-    def _replies(self, due: Sequence[_Pending]) -> list[Reply]:
-        materials = [pending.new_material for pending in due if pending.new_material is not None]
-        if len(due) == len(materials) > MATERIALS_MAX and not any(pending.in_digest for pending in due):
-            with using_locale(self._store.load(self._chat)):
-                return [as_message(many_published(materials))]
-        submissions = [pending.submission for pending in due if pending.submission is not None]
-        gathered = len(submissions) > SUBMISSIONS_MAX
-        shown = [pending for pending in due if not (gathered and pending.submission)]
-        # Each shows the current state of its item, so two events of one item can have equal notifications.
-        replies = list(dict.fromkeys(pending.reply for pending in shown if pending.reply is not None))
-        if gathered:
-            with using_locale(self._store.load(self._chat)):
-                replies.append(as_message(many_received(submissions)))
-        return replies
+    async def _require_current(self, message: Reply) -> None:
+        """Raises TakenBack, or LmsError."""
+        result = await self._lms.recheck(
+            RecheckSource(cursor=each, read_index=max(log_index_of(each), self._read_index))
+            for each in message.delivery.events
+        )
+        if result.gone or result.changed:
+            self._read_index = result.index
+            raise TakenBack
 
     async def _send(self, message: Reply) -> tuple[str, ...]:
         """A message that the chat service rejects is sent without buttons, or skipped: others wait behind
@@ -494,10 +492,10 @@ class ChatStream:
         """Move the cursor to the first pending notification, and store what was sent after it."""
         cursor, ahead = self._notified.cursor, set(self._notified.ahead)
         while self._pending and self._pending[0].reply is None:
-            cursor = self._pending.pop(0).cursor
+            cursor = self._pending.pop(0).event.cursor
             ahead.discard(cursor)
             self._read_again_at.discard(cursor)
-        ahead.update(pending.cursor for pending in self._pending if pending.is_sent)
+        ahead.update(pending.event.cursor for pending in self._pending if pending.is_sent)
         notified = Notified(cursor, frozenset(ahead))
         if notified != self._notified:
             # If a power cut loses a message of the history, it also loses this cursor. So an announcement

@@ -9,10 +9,12 @@ from typing import NoReturn
 from zoneinfo import ZoneInfo
 
 from bot.client import Assignment, LmsClient, LmsError
+from bot.client.reads import READS, Reads
 from bot.commands.assignments.assignment_lines import open_button
 from bot.commands.routing import menu_button
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.chat_state import Session, Settings, using_locale
+from bot.core.context import using
 from bot.core.dates import Calendar, elapsed
 from bot.core.i18n import _, ngettext
 from bot.core.messages import NOTIFICATION_MARK, ChatGone, Notifications, Reply, Role
@@ -65,11 +67,14 @@ class WeeklyOverview:
         week = monday.date().isoformat()
         if not monday <= now < monday + LATE_MAX or self._store.overview_sent(chat) == week:
             return
-        assignments = await self._client.as_user(session.token).get_all(Assignment)
+        reads: Reads = {}
+        with using(READS, reads):
+            assignments = await self._client.as_user(session.token).get_all(Assignment)
         with using_locale(state):
             reply = overview(assignments, session.role, self._calendar)
         try:
-            await self._notifications.send(chat, reply.for_reader(session.username))
+            with using(READS, reads):
+                await self._notifications.send(chat, reply.for_reader(session.username))
         except ChatGone:
             log.info("a chat no longer receives messages", chat=chat)
         self._store.keep_overview_sent(chat, week)

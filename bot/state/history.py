@@ -60,6 +60,11 @@ class Message:
     """Set if its request began in a place of the page, and not in the conversation."""
     classmates: list[str] = field(default_factory=lambda: [ANYBODY])
     """Those whose names or words a reply may have. Earlier releases have not noted them."""
+    sources: list[Json] = field(default_factory=list)
+    """What it shows of the course. Each has the `cursor` of an event or the id of an `item`, the log `index`
+    at which that was read, and whether `edits` outdate the message. Earlier releases have noted none."""
+    is_revised: bool = False
+    """It was rewritten after something had been taken back."""
 
     @property
     def text(self) -> str:
@@ -98,18 +103,28 @@ class History:
         found = self._select(f"{_VISIBLE} AND id = ?", self._adapter, chat, username, message_id)
         return found[0] if found else None
 
+    def get_all(self, chat: str, username: str, message_ids: Sequence[int]) -> list[Message]:
+        among = f"+adapter = ? AND chat = ? AND username IN ('', ?) AND id IN {_AMONG}"
+        return self._select(among, self._adapter, chat, username, json.dumps(message_ids))
+
+    def quoting(self, chat: str, quoted: Message) -> list[Message]:
+        """Returns the user's messages that answer this one."""
+        answers = f"{_VISIBLE} AND id > ? AND json_extract(document, '$.reply_to.id') = ?"
+        return self._select(answers, self._adapter, chat, quoted.username, quoted.id, quoted.id)
+
     def before(self, chat: str, username: str, message_id: int, count: int) -> list[Message]:
         """The latest messages before this one, the oldest first."""
         latest = f"{_VISIBLE} AND id < ? ORDER BY id DESC LIMIT ?"
         return self._select(latest, self._adapter, chat, username, message_id, count)[::-1]
 
     def exported(self, usernames: Sequence[str]) -> list[dict[str, object]]:
+        """A message with sources has no text, because they may have been taken back since its last check."""
         return [
             {
                 "time": datetime.fromtimestamp(each.id // IDS_PER_SECOND, UTC).isoformat(),
                 "from": "you" if each.own else "bot",
-                "text": each.text,
-                "files": [file["name"] for file in each.files],
+                "text": "" if each.sources else each.text,
+                "files": [] if each.sources else [file["name"] for file in each.files],
             }
             for each in self._select(f"username IN {_AMONG} ORDER BY id", json.dumps(usernames))
         ]

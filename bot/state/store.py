@@ -205,7 +205,7 @@ INSERT INTO identity VALUES (lower(hex(randomblob(8))));
     "SELECT 1",
     # Only the documents change: a message has `classmates`.
     "SELECT 1",
-    # The documents change too: a chat has `ended_token`.
+    # The documents change too: a chat has `ended_token`, and a message `sources` and `is_revised`.
     "ALTER TABLE browser ADD COLUMN ends_at REAL",
 )
 """The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""

@@ -1,4 +1,4 @@
-"""Watch: streams events to clients. One task reads the applied state for all of them."""
+"""Watch and Recheck. One task reads the applied state for all streams of events."""
 
 from __future__ import annotations
 
@@ -13,6 +13,7 @@ from lms_cluster.api.limits import Deadline
 from lms_cluster.api.student_files import StudentFiles
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import AUDIENCES, SharedItems, events_after, latest_cursor
+from lms_cluster.classroom.retractions import recheck
 from lms_cluster.errors import LmsError, lms_error
 from lms_cluster.node.replication import Reader
 from protos import lms_pb2 as lms
@@ -166,6 +167,16 @@ class EventStreams:
                 if len(events) < EVENTS_AT_ONCE:
                     await watcher.wake.wait()
                 events, cursor = await self._read(watcher, cursor)
+
+    async def recheck(
+        self, request: lms.RecheckRequest, token_sha256: bytes, deadline: Deadline
+    ) -> lms.RecheckResponse:
+        """Raises LmsError SESSION_ENDED, INVALID_FIELD, NO_QUORUM."""
+        principal = await self._reader.principal(token_sha256, deadline)
+        response = await self._reader.read(partial(recheck, request, principal, self._reader.now_ms()))
+        if not principal.is_staff:
+            await self._student_files.describe([event.item for event in response.events], FILES_SECONDS)
+        return response
 
     async def _read(self, watcher: Watcher, cursor: str) -> tuple[list[lms.WatchResponse], str]:
         """The stream that has the lock also reads for the next ones that wait for it."""

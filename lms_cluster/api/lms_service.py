@@ -296,6 +296,12 @@ class LmsService(LmsServiceServicer):
     ) -> AsyncIterator[lms.WatchResponse]:
         return self.events.watch(request, session_token_sha256(context))
 
+    @unary
+    async def Recheck(self, request: lms.RecheckRequest, context: Context) -> lms.RecheckResponse:  # noqa: N802
+        deadline = _deadline(context, READ_SECONDS)
+        with self._admission.admitted():
+            return await self.events.recheck(request, session_token_sha256(context), deadline)
+
 
 def _deadline(context: Context, default: float) -> Deadline:
     return Deadline.of(context, default=default, at_most=SECONDS_MAX)

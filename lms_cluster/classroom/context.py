@@ -14,9 +14,11 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION, SHOWN_FIRST_VERSION
+from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION, RETRACTIONS_VERSION
 from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
+from protos.shared.topics import REPLACING_EVENTS
 from storage.state.connection import CompiledSelect
 from storage.state.events import Audience, Cursor, add_event, add_events_at, add_personal_events
 from storage.state.models.assignments import Assignment
@@ -79,6 +81,10 @@ class ApplyContext:
     """Even if no row changes: the response shows a secret, or a dry run has skipped its writing."""
     takes_back: bool = False
     """Whether clients have to read again what they keep, although nobody is notified."""
+    takes_back_from: tuple[str, ...] = ()
+    """The users whose clients have to do so, if it does not concern the course."""
+    retracted: tuple[str, ...] = ()
+    """The ids of the items whose earlier copies must no longer be shown."""
     _events: int = field(default=0, init=False)
 
     @property
@@ -109,15 +115,30 @@ class ApplyContext:
         if self.version >= SHOWN_FIRST_VERSION:
             self.texts_for_class += ((reason, text),)
 
+    def take_back(self, *item_ids: str, readers: Sequence[str] | None = None) -> None:
+        """Notes that the items are hidden, or that some of their content is replaced or removed. `readers`
+        are the only students who could read them."""
+        if self.version < RETRACTIONS_VERSION:
+            return
+        self.retracted += item_ids
+        if readers is None:
+            self.takes_back = True
+        else:
+            self.takes_back_from += tuple(readers)
+
     def notify(self, kind: lms.EventKind.ValueType, item_id: str, audience: Audience, username: str) -> None:
         """Adds an event. `username` is the recipient, or for an audience the one user who is not notified."""
         add_event(Cursor(self.index, self._events), kind, item_id, audience, username, self.now_ms)
         self._events += 1
+        if kind in REPLACING_EVENTS:
+            self.take_back(item_id, readers=())
 
     def notify_each(self, kind: lms.EventKind.ValueType, events: Sequence[tuple[str, str]]) -> None:
         """Adds an event for each (item id, recipient)."""
         add_personal_events(Cursor(self.index, self._events), kind, events, self.now_ms)
         self._events += len(events)
+        if kind in REPLACING_EVENTS:
+            self.take_back(*(item_id for item_id, _ in events), readers=())
 
     def notify_privately(self, kind: lms.EventKind.ValueType, item_id: str, usernames: Sequence[str]) -> None:
         """Adds an event for each recipient, at a place that depends only on that user. With consecutive

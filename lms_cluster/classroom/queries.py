@@ -217,6 +217,18 @@ def events_after(
         items = shared[key] = shared.get(key) or event_items_of(events, principal, now_ms)
     else:
         items = event_items_of(events, principal, now_ms)
+    return _responses(events, items)
+
+
+def events_at(principal: Principal, cursors: Sequence[str], now_ms: int) -> list[lms.WatchResponse]:
+    """Returns those of the events with these cursors that `events_after` would still return. Raises LmsError
+    INVALID_FIELD."""
+    query, parameters = _query_for(principal)
+    events = [event for each in cursors for event in query.before(_parsed_cursor(each), *parameters)]
+    return _responses(events, event_items_of(events, principal, now_ms))
+
+
+def _responses(events: Sequence[Event], items: Mapping[tuple[int, str], lms.Item]) -> list[lms.WatchResponse]:
     return [
         lms.WatchResponse(
             cursor=str(Cursor(event.log_index, event.place + 1)),
@@ -256,12 +268,18 @@ def _is_for_class(event: Event) -> bool:
 
 
 def events_for_reader(principal: Principal, cursor: Cursor, limit: int) -> list[Event]:
+    query, parameters = _query_for(principal)
+    return query.since(cursor, limit, *parameters)
+
+
+def _query_for(principal: Principal) -> tuple[EventQuery, Sequence[object]]:
+    """Returns the query for the events that are addressed to the principal, and its parameters."""
     username, role = principal.username, principal.role
     if principal.left_term:
-        return _PERSONAL_EVENTS.since(cursor, limit, username)
+        return _PERSONAL_EVENTS, [username]
     sections = sections_of(username) if role in ASSISTANT else []
     query = _event_query(role, principal.may(lms.PERMISSION_EXTENSIONS), bool(sections))
-    return query.since(cursor, limit, username, username, principal.teaching_since, *filter(None, [sections]))
+    return query, [username, username, principal.teaching_since, *filter(None, [sections])]
 
 
 @cache

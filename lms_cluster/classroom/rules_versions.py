@@ -253,3 +253,6 @@ SHOWN_FIRST_VERSION: Final = 16
 endorsing the tutor's answer adds no entry."""
 TERM_SOLUTIONS_VERSION: Final = 16
 """A new term hides the solutions in materials, assignments and the FAQ from the new class."""
+RETRACTIONS_VERSION: Final = 16
+"""Each edit and each hiding is recorded for clients that keep copies. A published material that is moved into
+a scheduled week waits for that week."""

@@ -30,12 +30,14 @@ from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.notifications import keep_preparation_silent
 from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
+from lms_cluster.classroom.retractions import record_retractions
 from lms_cluster.classroom.rules_versions import (
     CALCULATIONS_VERSION,
     EXERCISES_VERSION,
     FIXED_UNICODE_VERSION,
     LARGE_FILES_VERSION,
     PUBLICATION_VERSION,
+    RETRACTIONS_VERSION,
     SHORT_REFUSALS_VERSION,
     STANDING_VERSION,
     WHOLE_MINUTES_VERSION,
@@ -168,6 +170,8 @@ def _run(command: Command, declared: CommandType, context: ApplyContext) -> Outc
             needs_look = command.check_held_work and context.has_doubtful_release
             if command.keep_scores and (accepted.HasField("score_changes") or needs_look):
                 raise lms_error("SCORES_WOULD_CHANGE")
+            if context.version >= RETRACTIONS_VERSION:
+                record_retractions(context)
     except LmsError:
         undo_entry_changes()
         raise

@@ -19,6 +19,7 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import drop_events_of_entry, entry_has_events
 from storage.state.models.undo import Reversal
+from storage.state.retractions import items_of_entry
 from storage.state.sets import records
 
 
@@ -42,6 +43,8 @@ def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
         for kind, earlier, _ in changes:
             kind.restore(earlier, context)
         context.takes_back |= entry_has_events(reversal.log_index)
+        if item_ids := items_of_entry(reversal.log_index):
+            context.take_back(*item_ids)
         drop_events_of_entry(reversal.log_index)
         Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()
     note_undone(sorted(each.log_index for each in reversals), context)

@@ -76,6 +76,12 @@ def week_of(item_id: str) -> int | None:
     return None if origin is None else origin.week
 
 
+def with_its_week(item_id: str) -> list[str]:
+    """Returns the id, and that of the item's week, whose notification lists the item's title."""
+    week = week_of(item_id)
+    return [item_id] if week is None else [item_id, ids.WEEK.id(week)]
+
+
 def members_of(week: int) -> list[str]:
     """The ids of the items that staff or the folder have put into the week, in all terms."""
     placed = WeekItem.select(WeekItem.item_id)

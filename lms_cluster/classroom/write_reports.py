@@ -22,7 +22,7 @@ from lms_cluster.classroom.reversal import (
     stored_changes,
     values_before,
 )
-from lms_cluster.classroom.rules_versions import UNDO_VERSION
+from lms_cluster.classroom.rules_versions import RETRACTIONS_VERSION, UNDO_VERSION
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
@@ -48,6 +48,7 @@ def run_with_report[T](
     name = str(command.WhichOneof("data"))
     # The first entry after an upgrade can have notices about that, which must not be dropped.
     before = [] if context.has_notified else values_before(name, getattr(command, name), context)
+    taken_back_before = context.takes_back, context.takes_back_from, context.retracted
     with RowChanges() as rows:
         response, result = run()
     report = lms.WriteReport()
@@ -60,7 +61,9 @@ def run_with_report[T](
         report.unchanged = True
         drop_events_of_entry(context.index)
     report.notifies = context.has_notified and entry_has_events(context.index)
-    if context.takes_back and not report.unchanged:
+    if report.unchanged:
+        context.takes_back, context.takes_back_from, context.retracted = taken_back_before
+    elif context.takes_back and context.version < RETRACTIONS_VERSION:
         context.notify(lms.EVENT_KIND_TAKEN_BACK, "", Audience.COURSE, "")
     response.report.CopyFrom(report)
     return response, result

@@ -15,3 +15,8 @@ TOPIC_OF_EVENT: Final[Mapping[int, str]] = {
 """Has every kind of event with a notification. The topic is empty if it cannot be muted."""
 
 TOPICS: Final = frozenset(TOPIC_OF_EVENT.values()) - {""}
+
+REPLACING_EVENTS: Final = frozenset(
+    {lms.EVENT_KIND_GRADE_RELEASED, lms.EVENT_KIND_GRADE_RECALCULATED, lms.EVENT_KIND_FINAL_GRADE_SET}
+)
+"""The item of such an event replaces what its receiver has read of it before."""

@@ -98,6 +98,12 @@ class EventQuery:
         beyond = (Event.log_index >= PARAMETER) & ((Event.log_index > PARAMETER) | (Event.place >= PARAMETER))
         query = Event.select().where(beyond & concerns).order_by(Event.log_index, Event.place)
         self._select = CompiledSelect(query.limit(PARAMETER))
+        is_at = (Event.log_index == PARAMETER) & (Event.place == PARAMETER)
+        self._select_one = CompiledSelect(Event.select().where(is_at & concerns))
+
+    def before(self, cursor: Cursor, *values: object) -> list[Event]:
+        """Returns the event that ends at the cursor, unless it was dropped or the filter excludes it."""
+        return list(self._select_one.rows(cursor.log_index, cursor.place - 1, *values))
 
     def since(self, cursor: Cursor, limit: int, *values: object) -> list[Event]:
         """The next events at or after the cursor. `values` are for the filter's parameters."""

@@ -29,7 +29,7 @@ from tests.lms_cluster.course import START_MS, at, token
 from tests.secrecy.model import Person, is_staff
 from tests.secrecy.story import Story, markers_in
 
-CALLS = {"Post", "Get", "Download", "Watch", "CorrectSpelling", "GetSupportContact", "GetCalendar"}
+CALLS = {"Post", "Get", "Download", "Watch", "Recheck", "CorrectSpelling", "GetSupportContact", "GetCalendar"}
 """Those of LmsService whose results are checked."""
 CALLS_ABOUT_CALLER = {"Login", "Logout", "Upload", "CheckUpload", "AskToJoin", "CheckJoinRequests"}
 CALLS_ABOUT_CALLER |= {"BeginProviderSignIn", "FinishProviderSignIn"}

@@ -14,6 +14,7 @@ from telegram.ext import BaseRateLimiter
 
 from bot.adapters.telegram.api_calls import retry_seconds
 from bot.adapters.telegram.send_queue import SendQueue
+from bot.core.context import AFTER_WAITING
 
 # Telegram allows about thirty messages per second.
 IN_A_SECOND = 30
@@ -37,6 +38,8 @@ CHATS_REMEMBERED_MAX = 1024
 CALLS_FOR_ROUND_TRIP = 100
 ROUND_TRIP_SECONDS_MAX = 0.25
 FLOOD_RETRIES = 5
+# A notification that has waited for longer may have been taken back meanwhile.
+UNCHECKED_SECONDS = 0.5
 _Answer = bool | dict[str, Any] | list[dict[str, Any]]
 _Call = Callable[[], Coroutine[Any, Any, _Answer]]
 _UPLOADS = frozenset({"sendDocument", "sendPhoto", "sendMediaGroup"})
@@ -114,11 +117,15 @@ class RateLimiter(BaseRateLimiter[int]):
         # Each file of an album counts as a message.
         messages = len(data["media"]) if endpoint == "sendMediaGroup" else 1
 
+        queued_at = time.monotonic()
+
         async def send() -> _Answer:
             async with AsyncExitStack() as slots:
                 if endpoint in _UPLOADS:
                     await slots.enter_async_context(self._uploads.occupied(messages, chat_id))
                 await slots.enter_async_context(self._messages.occupied(messages, chat_id))
+                if (check := AFTER_WAITING.get()) and time.monotonic() - queued_at > UNCHECKED_SECONDS:
+                    await check()
                 return await _finish_request(call)
 
         async with chat.slots(messages):

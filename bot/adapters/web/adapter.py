@@ -14,7 +14,7 @@ from itertools import takewhile
 from typing import Any
 
 from bot.adapters.local import is_notification
-from bot.adapters.web import drawing, forms, tasks
+from bot.adapters.web import drawing, forms, sources, tasks
 from bot.adapters.web.arrivals import Arrivals
 from bot.adapters.web.browsers import ADAPTER, Browsers
 from bot.adapters.web.field_times import WAIT_SECONDS
@@ -24,10 +24,12 @@ from bot.adapters.web.live_polls import LivePolls
 from bot.adapters.web.overviews import Overviews
 from bot.adapters.web.recipients import Recipients
 from bot.adapters.web.records import Records
+from bot.adapters.web.retractions import Retractions
 from bot.adapters.web.settings import WebSettings
 from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LivePoll, LmsClient
 from bot.client.classmates import ON_CLASSMATES
+from bot.client.reads import READS
 from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
 from bot.core.context import PROGRESS_LINE
 from bot.core.declarations.arg_kinds import SecretArg
@@ -50,6 +52,7 @@ from bot.core.messages import (
     OutgoingFile,
     Refused,
     Reply,
+    Role,
     SentForm,
     StreamedReply,
     web_link,
@@ -137,6 +140,7 @@ class WebAdapter:
         self.browsers = Browsers(self.store, self.timelines, self.clock)
         self.overviews = Overviews(self.registry, self.timelines, self.clock)
         self.polls = LivePolls(self.timelines, self.clock)
+        self.retractions = Retractions(self.client, self.store, self.timelines, self.registry)
         self.recipients = Recipients(self.registry, self.store, self.clock)
         self.records = Records(self.client, self.store, self.browsers, self.timelines, self.clock)
         self.attempts = self.records.attempts = NodeAttempts(
@@ -162,6 +166,7 @@ class WebAdapter:
 
     def _note_event(self, chat: str, event: Event) -> None:
         self.idle_time.note_event()
+        self.retractions.note_event(chat, event)
         if isinstance(event.item, LivePoll):
             self.polls.show(chat, event.item)
         else:
@@ -176,6 +181,7 @@ class WebAdapter:
         turn = _turn.get()
         self.overviews.forget(chat)
         self.polls.forget(chat)
+        self.retractions.forget(chat)
         self.browsers.follow(chat, session, turn.first_id if turn else NEWEST)
         if session is not None:
             self.records.note_approval(chat, session.since)
@@ -308,6 +314,7 @@ class WebAdapter:
         """Has the core run an action, under the same conditions as a message in `receive`."""
 
         async def run() -> ActionOutcome:
+            READS.set({})
             try:
                 with self.idle_time.busy():
                     outcome = await self.engine.act(incoming, call)
@@ -332,6 +339,7 @@ class WebAdapter:
     async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
         chat = incoming.chat
         _turn.set(turn)
+        READS.set({})
         ON_CLASSMATES.set(turn.classmates.update)
         PROGRESS_LINE.set(partial(self._show_progress, chat))
         try:
@@ -429,6 +437,7 @@ class WebAdapter:
                 return ()
         message = replace(message, id=self.timelines.new_id(), opened_by=turn.opens if turn else "")
         self.timelines.add(chat, message, transient=reply.transient)
+        self.retractions.note_sent(chat, message)
         if turn is not None:
             turn.has_saved |= reply.saved
             # A remark, such as that another dialog has expired, can be followed by a refusal.
@@ -452,8 +461,9 @@ class WebAdapter:
         if turn := _turn.get():
             turn.edited.add(message)
         else:
-            new = replace(new, task=old.task)
+            new = replace(new, task=old.task, sources=new.sources or old.sources)
         self.timelines.replace(chat, new)
+        self.retractions.note_sent(chat, new)
         return (message,)
 
     def _is_buried_card(self, chat: str, message: Message) -> bool:
@@ -536,7 +546,7 @@ class WebAdapter:
             "saved": reply.saved and reply.is_receipt,
         }
         answers_request = not (is_notification(reply) or reply.is_about_earlier)
-        return Message(
+        message = Message(
             0,
             reader,
             spans=drawing.spans(reply.text),
@@ -550,6 +560,15 @@ class WebAdapter:
             classmates=sorted(reply.delivery.classmates.union(turn.classmates if turn else ())),
             task=turn.step.stamp(reply) if turn and turn.step and answers_request else None,
         )
+        return replace(message, sources=self._sources_of(chat, reply, message))
+
+    def _sources_of(self, chat: str, reply: Reply, message: Message) -> list[Json]:
+        """Staff may read what is hidden, so their replies need none."""
+        if reply.delivery.events:
+            return sources.of_notification(reply)
+        reads, session = READS.get(), self.store.load(chat).session
+        is_for_student = message.username and session and session.role is Role.STUDENT
+        return sources.of_reply(reply, message, reads) if reads and is_for_student else []
 
     async def _kept(self, chat: str, username: str, file: OutgoingFile) -> Json:
         described = file.name, file.media_type, file.size, file.picture

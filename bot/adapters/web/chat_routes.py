@@ -106,10 +106,11 @@ class ChatRoutes:
         if BROWSER in request:
             chat, cookie = request[BROWSER].chat, ""
             token = self._store.load(chat).token
-            file_bytes, key, _checked = await asyncio.gather(
+            file_bytes, key, *_checked = await asyncio.gather(
                 file_bytes_max(adapter, self._store.load(chat)),
                 storage_key(adapter, token),
                 check_session_briefly(adapter, chat, with_record=True),
+                adapter.retractions.check_page(chat),
             )
             adapter.browsers.note_use(request[BROWSER])
             await adapter.until_durable(chat)
@@ -162,11 +163,13 @@ class ChatRoutes:
         chat, cursor = browser_of(request).chat, request.query.get("after", "")
         if "hidden" not in request.query and self._timelines.is_current(chat, cursor):
             self._adapter.records.note_seen(chat)
+        await self._adapter.retractions.check_outdated(chat)
         if not await self._timelines.wait(chat, cursor, POLL_SECONDS):
             return json_response({"pause": PAUSE_SECONDS})
         await self._adapter.until_quick_reply(chat)
         # A page ignores the buttons of a card until the press that has led to it is acknowledged.
         await self._adapter.until_durable(chat)
+        await self._adapter.retractions.check_outdated(chat)
         changes = self._timelines.changes(chat, cursor)
         if changes is None:
             return json_response({"reset": True})
@@ -180,7 +183,8 @@ class ChatRoutes:
         return await self._adapter.recipients.shown(conversation_of(request))
 
     def _all_shown(self, chat: str, messages: list[Message]) -> list[Json]:
-        return [_shown(each, self._timelines.is_transient(chat, each.id)) for each in messages]
+        current = (self._adapter.retractions.shown(chat, each) for each in messages)
+        return [_shown(each, self._timelines.is_transient(chat, each.id)) for each in current]
 
     def _position(self, chat: str, state: ChatState) -> Json:
         services = self._adapter.registry.services
@@ -196,6 +200,7 @@ class ChatRoutes:
             "asks": bool(state.open_question) or self._has_open_dialog(state),
             "prompt": tasks.open_prompt(self._adapter.registry, state, self._adapter.clock()),
             "overview": self._adapter.overviews.version(chat),
+            "takenBack": self._adapter.retractions.last_index(chat),
             "poll": self._adapter.polls.shown_in(chat),
         }
 
@@ -226,7 +231,10 @@ class ChatRoutes:
         chat, before = browser_of(request).chat, request.query.get("before", "")
         if not _MESSAGE_ID.fullmatch(before):
             raise bad_request()
-        await check_session_briefly(self._adapter, chat)
+        await asyncio.gather(
+            check_session_briefly(self._adapter, chat),
+            self._adapter.retractions.check_page(chat, int(before)),
+        )
         messages, more = self._timelines.before(chat, int(before))
         return json_response({"messages": self._all_shown(chat, messages), "more": more})
 
@@ -551,4 +559,5 @@ def _shown(message: Message, is_transient: bool) -> Json:
         "place": message.place,
         "task": message.task,
         "transient": is_transient,
+        "isRevised": message.is_revised,
     }

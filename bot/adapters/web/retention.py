@@ -50,6 +50,7 @@ async def sweep(adapter: WebAdapter) -> None:
     store, now = adapter.store, adapter.clock()
     adapter.timelines.sweep()
     adapter.overviews.sweep()
+    adapter.retractions.sweep()
     store.history.forget_before(now - adapter.settings.history_days * limits.DAY_SECONDS)
     store.history.forget_surplus_of_visitors()
     file_seconds = min(limits.FILE_SECONDS_MAX, adapter.settings.history_days * limits.DAY_SECONDS)

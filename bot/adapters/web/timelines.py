@@ -9,7 +9,7 @@ import asyncio
 import re
 import secrets
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
 from cachetools import FIFOCache
@@ -77,11 +77,11 @@ class Timelines:
             kept = self._transient[chat] = self._transient.pop(chat, {})
             kept[message.id] = message
             if len(kept) > TRANSIENT_MAX:
-                self._changed(chat, kept.pop(next(iter(kept))).id)
+                self.note_change(chat, kept.pop(next(iter(kept))).id)
         else:
             self._history.put(chat, message)
             self._transient.get(chat, {}).pop(message.id, None)
-        self._changed(chat, message.id)
+        self.note_change(chat, message.id)
 
     def replace(self, chat: str, message: Message) -> None:
         self.add(chat, message, transient=self.is_transient(chat, message.id))
@@ -92,10 +92,15 @@ class Timelines:
     def delete(self, chat: str, message_id: int) -> None:
         if self._transient.get(chat, {}).pop(message_id, None) is None and self.get(chat, message_id):
             self._history.delete(message_id)
-        self._changed(chat, message_id)
+        self.note_change(chat, message_id)
 
     def get(self, chat: str, message_id: int) -> Message | None:
         return self._get(chat, self._store.username(chat), message_id)
+
+    def get_all(self, chat: str, message_ids: Sequence[int]) -> list[Message]:
+        username, transient = self._store.username(chat), self._transient.get(chat, {})
+        in_memory = [self._get(chat, username, each) for each in message_ids if each in transient]
+        return [*self._history.get_all(chat, username, message_ids), *filter(None, in_memory)]
 
     def before(self, chat: str, message_id: int = NEWEST) -> tuple[list[Message], bool]:
         """The latest messages before this one, and whether there are older ones."""
@@ -193,7 +198,7 @@ class Timelines:
         for chat in [chat for chat, queue in self._queues.items() if queue.read_at < now - QUEUE_SECONDS]:
             self.reset(chat)
 
-    def _changed(self, chat: str, message_id: int) -> None:
+    def note_change(self, chat: str, message_id: int) -> None:
         if queue := self._queues.get(chat):
             queue.wake()
             queue.changed.pop(message_id, None)

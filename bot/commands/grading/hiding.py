@@ -56,10 +56,10 @@ def _nothing_released(assignment: Assignment, request: NewGradeHiding) -> str:
 def _seen(hidden: HiddenGrades) -> str:
     """The nodes learn only later what a chat has shown, so their count can be too low."""
     if not hidden.seen:
-        return _("Students may already have seen their grade. A message that they got stays in their chat.")
+        return _("Students may already have seen their grade.")
     return ngettext(
-        "At least {count} student has already seen their grade. That message stays in their chat.",
-        "At least {count} students have already seen their grade. That message stays in their chat.",
+        "At least {count} student has already seen their grade.",
+        "At least {count} students have already seen their grade.",
         hidden.seen,
     )
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from datetime import datetime
 from pathlib import PurePosixPath
 
 from bot.arguments.weeks import week_in, week_meant, week_of
@@ -19,7 +20,7 @@ from bot.core.blocks import Badge, Column, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
-from bot.replies.publication import publication_buttons, unpublish_buttons
+from bot.replies.publication import hidden_until, publication_buttons, unpublish_buttons
 from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 
 
@@ -241,10 +242,7 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     now = button(_("Publish now"), "publishweek", id_, "now")
     unpublishing = unpublish_buttons(chat, id_) if any(each.is_published for each in items) else []
     if week.publish_at:
-        note = _(
-            "It will be published {when}. Until then, only staff see it.",
-            when=chat.calendar.due(week.publish_at),
-        )
+        note = scheduled_note(chat, week.publish_at, items)
         buttons = [
             now,
             button(_("Reschedule"), "publishweek", id_),
@@ -270,6 +268,18 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
         note=why_stopped() if week.stopped else note,
         publishing=[now.primary, button(_("Publish later"), "publishweek", id_), *unpublishing],
     )
+
+
+def scheduled_note(chat: Chat, at: datetime, items: Sequence[OutlineItem]) -> str:
+    """Says when the week is published, and what students see of it before."""
+    if count := sum(each.is_visible for each in items):
+        return ngettext(
+            "Students already see this week with {count} item. The rest will be published {when}.",
+            "Students already see this week with {count} items. The rest will be published {when}.",
+            count,
+            when=chat.calendar.due(at),
+        )
+    return hidden_until(chat, at)
 
 
 def why_stopped() -> str:

@@ -17,6 +17,7 @@ from bot.commands.materials.outline import (
     Outline,
     OutlineGroup,
     read_outline,
+    scheduled_note,
     set_week_title,
     store_guessed_weeks,
     why_stopped,
@@ -179,7 +180,6 @@ def _when_arg(calendar: Calendar) -> Arg:
         parse,
         calendar=calendar,
         label=N_("Publish on"),
-        hint=N_("Until then, only staff see it."),
         parts=question,
         input=Input(Kind.DATE, time=f"{MORNING:%H:%M}"),
         required=False,
@@ -247,7 +247,7 @@ async def publish_week(chat: Chat, values: PublishArgs) -> Reply:
         return card(group.name, group.note)
     if isinstance(when, datetime):
         receipt = await chat.lms.post(chat.request_id, NewWeekPublication(week_id=week_id(number), at=when))
-        note = _("It will be published {when}. Until then, only staff see it.", when=chat.calendar.due(when))
+        note = scheduled_note(chat, when, group.items)
         return saved_card(receipt, _("Scheduled {item}", item=phrases.quoted(group.name)), note)
     if when == NOT_YET:
         return await _remove_time(chat, number, group)

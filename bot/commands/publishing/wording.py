@@ -34,10 +34,8 @@ def opened_line(target: Target, result: PublicationResult) -> list[str]:
     """Says how far it has spread. The nodes know only of readings in the chat, and of saved work."""
     if not _was_visible(result):
         return []
-    if not result.opened_known:
-        return [_("Students may have read it already. Notifications that were sent stay in their chats.")]
     if not result.opened:
-        return [_("As far as we know, no student had opened it.")]
+        return [_("Students may have read it already.")]
     return [
         ngettext(
             "At least {count} student had already opened it.",

@@ -66,17 +66,21 @@ from lms_cluster.classroom.standing.partly_graded import saved_part_names
 from lms_cluster.classroom.standing.stored_rules import stored_weights
 from lms_cluster.classroom.times import instant_ms, timestamp
 from lms_cluster.classroom.validation import Fields
+from lms_cluster.classroom.week_members import with_its_week
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FILES_MAX
 from protos.shared.dates import moved_cutoff
 from protos.shared.deadlines import has_passed_ms, last_ms
-from storage.state.models.assignments import Assignment
+from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.schedule import clear_publication_time
 from storage.state.models.submissions import Submission
 from storage.state.sets import tuples
+
+_CONTENT_FIELDS = frozenset({"title", "instructions", "files", "rubric", "opens"})
+"""A change of these can remove something that students have read."""
 
 declare_event(
     lms.EVENT_KIND_ASSIGNMENT_CHANGED,
@@ -205,6 +209,8 @@ def _replace(
         regrade_quiz(assignment, old_quiz, context, rescored) + len(rescored) if "quiz" in fields else 0
     )
     follow_assignment(assignment, context)
+    if is_published(assignment) and not _CONTENT_FIELDS.isdisjoint(fields):
+        context.take_back(*with_its_week(ids.ASSIGNMENT.id(assignment.number)))
     context.detail = ", ".join(fields)
     changes = changes_of([assignment.number], context.author)[assignment.number]
     response = context.accepted(_item(assignment, after, version + 1, changes[-1:]))
@@ -253,6 +259,8 @@ def _rescoring(
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Its submissions and grades stay readable."""
     assignment = editable_assignment(data.assignment_id)
+    if is_published(assignment):
+        context.take_back(*with_its_week(ids.ASSIGNMENT.id(assignment.number)))
     assignment.withdrawn_ms = context.now_ms
     assignment.save()
     clear_publication_time(ids.ASSIGNMENT.id(assignment.number))

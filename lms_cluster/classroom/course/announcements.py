@@ -175,6 +175,7 @@ def require_may_change(row: Announcement, user: Principal) -> None:
 
 
 def hide_announcement(row: Announcement, context: ApplyContext) -> None:
+    context.take_back(ids.ANNOUNCEMENT.id(row.number))
     row.unpublished = True
     row.save()
     mark_withdrawn(ids.ANNOUNCEMENT.id(row.number), context)
@@ -211,6 +212,8 @@ def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> l
     row.text = data.text
     row.save()
     mark_replaced(id_, row.text)
+    if not row.unpublished:
+        context.take_back(id_)
     if not (data.silent or row.unpublished):
         author = context.author.username
         notify_readers(lms.EVENT_KIND_ANNOUNCEMENT_EDITED, row, readers_of(row), author, context)

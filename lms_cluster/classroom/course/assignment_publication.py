@@ -24,7 +24,7 @@ from lms_cluster.classroom.rules_versions import RELEASED_ZEROS_VERSION
 from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.times import DAY_MS, utc
-from lms_cluster.classroom.week_members import week_of
+from lms_cluster.classroom.week_members import week_of, with_its_week
 from protos import lms_pb2 as lms
 from protos.shared.deadlines import first_ms, has_passed_ms, last_ms
 from storage.state.events import Audience
@@ -42,6 +42,8 @@ CLOSE_MS = DAY_MS
 
 def hide_assignment(assignment: Assignment, context: ApplyContext) -> None:
     """Makes it unpublished, also if it is withdrawn."""
+    if is_published(assignment):
+        context.take_back(*with_its_week(ids.ASSIGNMENT.id(assignment.number)))
     week = week_of(ids.ASSIGNMENT.id(assignment.number))
     assignment.awaited_week_id = "" if week is None else ids.WEEK.id(week)
     assignment.unpublished_ms = _hidden_since_ms(assignment) or context.now_ms

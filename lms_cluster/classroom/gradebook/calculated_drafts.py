@@ -196,8 +196,9 @@ class CalculatedDrafts:
         versions = (version for each in lost for version in self._versions[each.submission])
         if released := [each for each in versions if each.released_ms is not None]:
             take_back(released, HiddenFor.NOBODY, notified_students(released), context)
-            drop_events({ids.SUBMISSION.id(each.submission) for each in released}, GRADE_EVENTS)
-            context.takes_back = True
+            grade_ids = sorted({ids.SUBMISSION.id(each.submission) for each in released})
+            drop_events(grade_ids, GRADE_EVENTS)
+            context.take_back(*grade_ids)
         keep_as_unsaved(lost)
         delete_grades(lost)
         return {each.submission for each in lost}

@@ -48,6 +48,7 @@ def hide_grades(data: lms.NewGradeHiding, context: ApplyContext) -> lms.PostResp
     take_back(released, hidden_for, seen_by, context)
     drop_events(_ids_of(released), GRADE_EVENTS)
     context.takes_back = True
+    context.take_back(*_ids_of(released))
     context.object, context.detail = ids.ASSIGNMENT.id(assignment.number), f"{len(students)} hidden"
     return context.accepted(hidden_grades=lms.HiddenGrades(students=len(students), seen=len(seen_by)))
 

@@ -14,6 +14,7 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.questions.outdated_answers import current_text, mark_replaced, mark_withdrawn
 from lms_cluster.classroom.rules_versions import PUBLICATION_VERSION, SCRIPTS_VERSION
+from lms_cluster.classroom.week_members import with_its_week
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, ScheduleMaterial
@@ -66,9 +67,15 @@ def current_material_effects(
 
 
 def hide(material: Material, context: ApplyContext) -> None:
+    _take_back(material, context)
     material.withdrawn = True
     material.save()
     mark_withdrawn(ids.MATERIAL.id(material.number), context)
+
+
+def _take_back(material: Material, context: ApplyContext) -> None:
+    if not material.withdrawn:
+        context.take_back(*with_its_week(ids.MATERIAL.id(material.number)))
 
 
 def waiting_row(material: Material) -> Scheduled | None:
@@ -133,6 +140,8 @@ def _replace_material_effects(data: ReplaceMaterial, context: ApplyContext) -> I
 
 def put_version(material: Material, version: PublishMaterial, author: str, context: ApplyContext) -> None:
     """Makes `version` the current one, and keeps the old one. The caller has validated it."""
+    if (version.material.title, version.material.file.sha256) != (material.title, material.file_id):
+        _take_back(material, context)
     names = "version", "title", "topic", "file", "file_name", "media_type", "author", "published_ms"
     kept = {name: material.__data__[name] for name in (*names, "unquotable", *captions_columns(lms.File()))}
     MaterialVersion.create(material=material.number, text=current_text(material.number), **kept)

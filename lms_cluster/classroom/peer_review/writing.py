@@ -54,8 +54,10 @@ def write_review(data: lms.NewPeerReview, context: ApplyContext) -> lms.PostResp
     if not rubric and data.earned > maximum:
         fields.wrong("points", "OUT_OF_RANGE", min=0, max=points_text(maximum), sent=points_text(data.earned))
     fields.done()
-    if not review.is_sent:
-        authors = pool.authors[review.piece_id]
+    authors = pool.authors[review.piece_id]
+    if review.is_sent:
+        context.take_back(id_, readers=authors)
+    else:
         context.notify_each(lms.EVENT_KIND_REVIEW_RECEIVED, [(id_, author) for author in authors])
     review.is_sent, review.earned, review.maximum, review.feedback = True, data.earned, maximum, data.feedback
     review.save()
@@ -90,6 +92,8 @@ def hide_review(data: lms.NewReviewHiding, context: ApplyContext) -> lms.PostRes
     review = ids.REVIEW.existing(PeerReview, data.id)
     if not review.is_sent:
         raise lms_error("REVIEW_NOT_SENT")
+    if data.hidden and not review.is_hidden:
+        context.take_back(ids.REVIEW.id(review.number))
     review.is_hidden = data.hidden
     review.save()
     context.detail = "" if data.hidden else "shown again"

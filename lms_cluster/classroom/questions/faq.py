@@ -109,10 +109,11 @@ def publish_newest(thread: Thread, context: ApplyContext) -> None:
     add_to_faq(thread, newest, context, published=True)
 
 
-def unpublish(thread: Thread) -> None:
+def unpublish(thread: Thread, context: ApplyContext) -> None:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
     if not delete_known_answer(thread.number):
         raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(thread.number))
+    context.take_back(ids.QUERY.id(thread.number))
 
 
 def set_wording(thread: Thread, wording: str, context: ApplyContext) -> None:
@@ -158,6 +159,8 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     """The thread keeps the original question."""
     thread = faq_question(data.query_id, context.author)
     id_ = ids.QUERY.id(thread.number)
+    if KnownAnswer.select().where(KnownAnswer.thread == thread, KnownAnswer.published).exists():
+        context.take_back(id_)
     if data.of_answer:
         return _reword_answer(thread, data.text, context)
     # A private question has a wording only if an instructor wrote one for the FAQ.

@@ -67,6 +67,7 @@ def delete_posts(data: lms.NewPostDeletion, context: ApplyContext) -> lms.PostRe
         raise lms_error("NO_SUCH_POST", question=thread.id)
     if any(post.state in (HIDDEN, PRIVATE) for post in seen) or is_reported(thread, own):
         raise lms_error("POSTS_WITH_STAFF")
+    context.take_back(thread.id, readers=None if thread.is_public else [author])
     remove_posts([author], [number], context)
     ThreadMark.update(follows=False, me_too=False).where(
         ThreadMark.user == author, ThreadMark.thread == number

@@ -111,6 +111,13 @@ def announce_text(thread: LoadedThread, post: Post, context: ApplyContext) -> No
         change_forum(disclosed_ms=context.now_ms)
 
 
+def take_back_post(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
+    """Call it before the post is hidden or edited."""
+    is_for_class = (thread.is_public and post.state == SHOWN) or thread.entry is not None
+    writers = sorted({thread.row.asker_id, post.author_id} - {None})
+    context.take_back(thread.id, readers=None if is_for_class else writers)
+
+
 def announce_change(thread: LoadedThread, context: ApplyContext, *, to_class: bool) -> None:
     if thread.row.for_class:
         audience = Audience.COURSE if to_class else Audience.INSTRUCTORS

@@ -42,6 +42,7 @@ from lms_cluster.classroom.threads.marks import (
     announce_post,
     announce_text,
     followers,
+    take_back_post,
 )
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import require_text
@@ -186,6 +187,7 @@ def _hide(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     _close_reports(thread, post)
     if post.state not in (SHOWN, HELD):
         return
+    take_back_post(thread, post, context)
     change_post(post, state=HIDDEN)
     remove_lost_quotes(update_answer(thread.row.number), context)
     _tell_author(thread, post, context)
@@ -225,7 +227,7 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
         reply_as_staff(readable_question(thread_id, context.author), lms.NewReply(endorse=True), context)
     else:
         context.action = "withdraw"
-        unpublish(faq_question(thread_id, context.author))
+        unpublish(faq_question(thread_id, context.author), context)
     return context.accepted(lms.Item(id=thread_id))
 
 

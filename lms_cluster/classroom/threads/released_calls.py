@@ -164,5 +164,5 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     thread = faq_question(data.query_id, context.author)
-    unpublish(thread)
+    unpublish(thread, context)
     return context.accepted(question_item(thread))

@@ -41,7 +41,7 @@ from lms_cluster.classroom.threads.answers import (
     update_answer,
 )
 from lms_cluster.classroom.threads.forum import forum_mode, is_reported, may_edit, may_reply
-from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark
+from lms_cluster.classroom.threads.marks import announce_post, announce_text, own_mark, take_back_post
 from lms_cluster.classroom.times import HOUR_MS
 from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import invalid_field, lms_error
@@ -259,6 +259,8 @@ def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
         raise lms_error("TOO_MANY_EDITS", item=thread.id, max=EDITS_MAX)
     mark.edits += 1
     mark.save()
+    if data.remove_files or data.text != post.text:
+        take_back_post(thread, post, context)
     if data.remove_files:
         PostFile.delete().where(PostFile.thread == number, PostFile.post == post.number).execute()
     if post.is_staff_reply:

@@ -15,14 +15,18 @@ from lms_cluster.classroom.context import ApplyContext, Key, Search
 from lms_cluster.classroom.course.schedule import changeable_item, content_of
 from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.permissions import INSTRUCTOR, READERS, require_allowed
+from lms_cluster.classroom.reversal import run_request
+from lms_cluster.classroom.rules_versions import RETRACTIONS_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import (
     append_items,
     member_id,
+    members_of,
     stored_week,
     unpublished_assignments,
     week_number,
+    week_of,
 )
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -51,12 +55,27 @@ def change_week(data: lms.NewWeekChange, context: ApplyContext) -> lms.PostRespo
     fields.done()
     week = stored_week(data.week_id)
     if data.HasField("title"):
+        if week.title not in {"", data.title} and _current_titles(members_of(week.number)):
+            context.take_back(ids.WEEK.id(week.number))
         week.title = data.title
         week.save()
-    append_items(week, [_checked_id(item_id, week, context) for item_id in data.item_ids])
+    item_ids = [_checked_id(item_id, week, context) for item_id in data.item_ids]
+    if week.publish_ms is not None and context.version >= RETRACTIONS_VERSION:
+        _hide_until_week([each for each in item_ids if week_of(each) != week.number], context)
+    append_items(week, item_ids)
     if data.delete:
         _delete(week)
     return context.accepted(week_item(week))
+
+
+def _hide_until_week(item_ids: list[str], context: ApplyContext) -> None:
+    """Unpublishes the published materials. An assignment stays, because students may be working on it."""
+    materials = [each for each in _current_titles(item_ids) if ids.MATERIAL.number(each) is not None]
+    items = [
+        lms.Publication(item_id=each, state=lms.PUBLICATION_STATE_UNPUBLISHED) for each in sorted(materials)
+    ]
+    if items:
+        run_request("set_publication", lms.NewPublication(items=items), context)
 
 
 def _checked_id(item_id: str, week: Week, context: ApplyContext) -> str:

@@ -71,3 +71,13 @@ class Event(BaseModel):
     class Meta:
         primary_key = CompositeKey("log_index", "place")
         personal = Owned("username", Fate.DELETED, exported=False)
+
+
+class Retraction(BaseModel):
+    """The last entry that has hidden the item, or has replaced or removed some of its content."""
+
+    item_id = impersonal(TextField(primary_key=True))
+    log_index = BigIntegerField()
+
+    class Meta:
+        since = 15

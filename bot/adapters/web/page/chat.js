@@ -50,6 +50,7 @@ export const chat = new Store(
     prompt: null,
     recipient: null,
     overview: 0,
+    takenBack: 0,
     poll: null,
     limits: { textCharacters: 0, files: 0, fileBytes: 0, syncs: false },
     accounts: [],
@@ -238,7 +239,7 @@ function applyChanges({ messages: changed, deleted, ...position }) {
 }
 
 /**
- * A message that has only lost its buttons is no news.
+ * A message that has only lost its buttons, or what was taken back, is no news.
  * @param {Message[]} messages
  * @param {Message[]} known
  */
@@ -247,7 +248,7 @@ function newsIn(messages, known) {
   const byId = new Map(known.map((message) => [message.id, message]));
   return messages.filter((message) => {
     const before = byId.get(message.id);
-    return !message.own && (!before || content(before) !== content(message));
+    return !message.own && (!before || (!message.isRevised && content(before) !== content(message)));
   });
 }
 

@@ -184,6 +184,7 @@ export interface Message {
   place?: PlaceLink | null;
   task?: { id: string; step: number; title: string; isCancelled: boolean } | null;
   transient?: boolean;
+  isRevised?: boolean;
 }
 
 export interface Prompt {
@@ -234,6 +235,7 @@ export interface Snapshot {
   prompt: Prompt | null;
   recipient: Recipient | null;
   overview: number;
+  takenBack: number;
   poll: import("./action_types.js").PollView | null;
   limits: { textCharacters: number; files: number; fileBytes: number; syncs: boolean };
   accounts: Account[];

@@ -10,7 +10,7 @@ import { canKeep } from "../device/own.js";
 import { SentFile, storedFile } from "../files.js";
 import { focusChat, isWriting } from "../focus.js";
 import { icon } from "../icons.js";
-import { choose, go, navigation } from "../navigation.js";
+import { choose, go, navigation, redirect } from "../navigation.js";
 import { CONTROLS } from "../overview.js";
 import { openPanel, side } from "../side.js";
 import { useStore } from "../store.js";
@@ -38,7 +38,7 @@ await loadStyles(new URL("places.css", import.meta.url));
  */
 export function Place({ address, isShown }) {
   const visit = useMemo(() => visitOf(withoutSpot(address)), []);
-  const { parts, failure, words, section, tab, chip } = useStore(visit);
+  const { parts, failure, isGone, words, section, tab, chip } = useStore(visit);
   useStore(zones);
   const { link, address: front } = useStore(navigation);
   const isInFront = front === address;
@@ -53,6 +53,11 @@ export function Place({ address, isShown }) {
     if (hasSpot) visit.search({ tab: DOCUMENT_TAB });
   }, [hasSpot]);
   useLayoutEffect(() => (isShown ? visit.follow() : undefined), [isShown, link]);
+  useLayoutEffect(() => {
+    if (!isGone || !isInFront) return;
+    visit.set({ isGone: false });
+    redirect(visit.wayOut);
+  }, [isGone, isInFront]);
   useLayoutEffect(() => frame.current?.scrollTo(0, visit.scrollTop), [words, section, tab, chip]);
   useLayoutEffect(
     () => () => {
@@ -72,11 +77,11 @@ export function Place({ address, isShown }) {
   useLook(isShown && view?.notesLook ? visit.place : null);
   const problem = view ? _("This may be out of date. {reason}", { reason: failure }) : failure;
   return html`
-    <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure}
+    <section id="place" class="pane" ref=${frame} tabindex="0" inert=${!isShown} aria-busy=${!view && !failure && !isGone}
       aria-label=${view?.title ?? (failure || _("Loading…"))}>
       <div class="place-content" data-place=${visit.place.name} ref=${content} tabindex="-1">
         ${failure && !view?.checklist && html`<p class="problem" role="alert">${problem}</p>`}
-        ${!view && !failure && html`<p class="quiet-text">${_("Loading…")}</p>`}
+        ${!view && !failure && html`<p class="quiet-text">${isGone ? _("This is no longer available.") : _("Loading…")}</p>`}
         ${view && html`<${Summary} visit=${visit} view=${view} />`}
         ${view?.checklist && html`<${Attendance} lecture=${view.checklist} title=${view.title} />`}
         ${

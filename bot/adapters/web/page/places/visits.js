@@ -1,7 +1,7 @@
 // What a place has read, and when it reads that again. Only the parts near the screen are kept current.
 
 import { query } from "../actions.js";
-import { placeAt } from "../addresses.js";
+import { linkOf, placeAt } from "../addresses.js";
 import { RequestError } from "../api.js";
 import { chat } from "../chat.js";
 import { overview } from "../overview.js";
@@ -19,7 +19,10 @@ const PAUSE = { factor: 10, msMax: 10_000 };
  * @type {Map<string, Visit>}
  */
 const visits = new Map();
-chat.subscribe((before) => chat.state.generation === before.generation || visits.clear());
+chat.subscribe((before) => {
+  if (chat.state.generation !== before.generation) visits.clear();
+  else if (chat.state.takenBack > before.takenBack) for (const visit of visits.values()) visit.noteTakenBack();
+});
 
 /** @param {string} address */
 export function visitOf(address) {
@@ -32,11 +35,14 @@ export function visitOf(address) {
 
 const UNFILTERED = { words: "", section: "", tab: "", chip: "" };
 /** @typedef {typeof UNFILTERED} Filter */
-/** @typedef {Filter & {parts: PlaceView[], failure: string, isSearching: boolean}} State */
+/** @typedef {Filter & {parts: PlaceView[], failure: string, isSearching: boolean, isGone: boolean}} State */
 
 /** @extends {Store<State>} */
 export class Visit extends Store {
   scrollTop = 0;
+  /** The address that takes the place of this one when its item is gone. */
+  wayOut = "";
+  #hasShownItem = false;
   /** @type {Set<number>} */
   #near = new Set();
   /** @type {Set<number>} the parts that were read since the last change */
@@ -48,7 +54,7 @@ export class Visit extends Store {
 
   /** @param {string} address */
   constructor(address) {
-    super({ ...UNFILTERED, parts: [], failure: "", isSearching: false });
+    super({ ...UNFILTERED, parts: [], failure: "", isSearching: false, isGone: false });
     this.place = /** @type {NonNullable<ReturnType<typeof placeAt>>} */ (placeAt(address));
   }
 
@@ -71,6 +77,12 @@ export class Visit extends Store {
       unsubscribe();
       document.removeEventListener("visibilitychange", renew);
     };
+  }
+
+  /** An open item is read at once, and an open list with the overview. What is not in view is forgotten. */
+  noteTakenBack() {
+    if (!this.#isFollowing) this.set({ parts: [] });
+    else if (this.place.item) this.#renew();
   }
 
   /** @param {Partial<Filter>} filter */
@@ -144,16 +156,22 @@ export class Visit extends Store {
   #show(part, view) {
     const { parts, isSearching } = this.state;
     const later = view.hasMore && !isSearching ? parts.slice(part + 1) : [];
-    this.set({ parts: [...parts.slice(0, part), view, ...later], failure: "", isSearching: false });
+    this.set({ parts: [...parts.slice(0, part), view, ...later], failure: "", isSearching: false, isGone: false });
+    if (part === 0) this.wayOut = linkOf(view.parent?.data ?? "")?.address ?? "";
+    this.#hasShownItem = Boolean(this.place.item);
     if (part === 0 && view.freshSeconds) this.#renewIn(view.freshSeconds * 1000);
   }
 
   /**
-   * After a refusal, as for a withdrawn material, nothing of the place stays.
+   * After a refusal nothing of the place stays. If it has shown its item before, that was taken back.
    * @param {RequestError} error
    */
   #fail({ isOutage, retryAfter, message }) {
-    if (!isOutage && !retryAfter) return this.set({ ...UNFILTERED, failure: message, parts: [] });
+    if (!isOutage && !retryAfter) {
+      const isGone = this.#hasShownItem;
+      this.#hasShownItem = false;
+      return this.set({ ...UNFILTERED, failure: isGone ? "" : message, parts: [], isGone });
+    }
     this.set({ failure: message });
     this.#renewIn(RETRY_SECONDS * 1000 * (1 + Math.random()));
   }

@@ -11,6 +11,8 @@ import { html, useLayoutEffect, useState } from "../ui.js";
 
 const RETRY_MS = 5000;
 const TYPING_MS = 250;
+/** The failure of a query whose earlier result was taken back. */
+const GONE = "gone";
 
 /**
  * The result of a query. After an outage the earlier one stays; after a refusal it does not.
@@ -29,7 +31,7 @@ export function useQuery(name, data, { isLive } = {}) {
     const asked = data;
     const ended = new AbortController();
     const { signal } = ended;
-    let [timer, isReading, isOutdated] = [0, false, false];
+    let [timer, isReading, isOutdated, hasShown] = [0, false, false, false];
     async function read() {
       isOutdated = true;
       if (isReading || document.hidden || signal.aborted) return;
@@ -39,11 +41,15 @@ export function useQuery(name, data, { isLive } = {}) {
       try {
         const result = await query(name, asked, { signal });
         if (!signal.aborted) setState({ result, failure: "" });
+        hasShown = true;
       } catch (error) {
         if (signal.aborted) return;
         if (!(error instanceof RequestError)) throw error;
         mayPass = Boolean(error.isOutage || error.retryAfter);
-        setState((old) => ({ result: mayPass ? old.result : undefined, failure: error.message }));
+        const { message } = error;
+        setState((old) =>
+          mayPass ? { result: old.result, failure: message } : { result: undefined, failure: hasShown ? GONE : message },
+        );
       }
       isReading = false;
       if (isOutdated) void read();
@@ -84,6 +90,7 @@ export function useSettled(typed) {
 /** @param {{result: unknown, failure: string}} props */
 export function Progress({ result, failure }) {
   if (!failure) return !result && html`<p class="quiet-text">${_("Loading…")}</p>`;
+  if (failure === GONE) return html`<p class="quiet-text">${_("This is no longer available.")}</p>`;
   const text = result ? _("This may be out of date. {reason}", { reason: failure }) : failure;
   return html`<p class="problem" role="alert">${text}</p>`;
 }

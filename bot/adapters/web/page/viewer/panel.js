@@ -9,6 +9,7 @@ import { Choices } from "./controls.js";
 import { keepPosition, lastFile, lastPosition } from "./last_position.js";
 import { Status, useResponse } from "./loading.js";
 import { directionOf } from "./parts.js";
+import { useRetractions } from "./retractions.js";
 import { SelectionBar } from "./selection.js";
 import { loadStyles } from "./styles.js";
 
@@ -66,6 +67,7 @@ function Opened({ subject, spot, screen, frame, onClose, onPress, onQuote }) {
   const isWork = /^(S|draft-)/.test(shown?.item ?? "");
   const response = useResponse("api/view/item", shown && { item: shown.item, comments: isWork });
   const work = useWorkModule(isWork);
+  useRetractions("file" in subject ? subject.file : null, response, onClose ?? (() => {})); // a place closes itself
   const [choice, choose] = useState(/** @type {number | null} */ (null));
   const parts =
     "file" in subject
