@@ -72,6 +72,10 @@ async def material(stage: Stage) -> None:
     await Course(stage.client).publish("notes.md", "# Herons\nThey nest in colonies.", f"{SECRET} notes")
 
 
+async def quoted_material(stage: Stage) -> None:
+    await Course(stage.client).publish("night.md", f"# Birds\nThe {SECRET} booms at night.", "Birds")
+
+
 async def rename_material(stage: Stage) -> None:
     grace = await Course(stage.client).of("grace")
     old = await grace.get(Material, "M1")
@@ -128,6 +132,13 @@ async def grade(stage: Stage) -> None:
     await by_staff(f"/grade S1 8 You forgot the {SECRET}.", "/release A1")(stage)
 
 
+async def corrected_grade(stage: Stage) -> None:
+    await written_by("grace", grade={"submission_id": "S1", "points": 9, "feedback": "Good.", "version": 1})(
+        stage
+    )
+    await carry_out(stage.grace, "/release A1")
+
+
 async def classmates_post(stage: Stage) -> None:
     await written_by("grace", forum_mode={"mode": "FORUM_MODE_OPEN"})(stage)
     await written_by("ada", thread={"text": "Which bird booms?", "audience": "THREAD_AUDIENCE_CLASS"})(stage)
@@ -150,8 +161,8 @@ def _request(**data) -> lms.PostRequest:
     return lms.PostRequest(request_id=uuid4().hex, **data)
 
 
-_OF_ANNOUNCEMENT = ("/announcements", "/announcements N1", f"/search {SECRET}")
-_OF_MATERIAL = ("/materials", "/materials M1", "/search colonies")
+_OF_ANNOUNCEMENT = ("/announcements", "/announcements N1", f"/materials {SECRET}")
+_OF_MATERIAL = ("/materials", "/materials M1", "/materials colonies")
 _OF_ASSIGNMENT = ("/assignments", "/assignments A1")
 _OF_GRADE = ("/grades A1",)
 _OF_THREAD = ("/questions Q1",)
@@ -175,16 +186,16 @@ SCENES = {
     "unpublish an assignment with an extension": Scene(
         [lms.KIND_EXTENSION], extension, by_staff("/unpublish A1"), _OF_ASSIGNMENT
     ),
-    "rename an assignment with an extension": Scene(
-        [], extension, by_staff("/changeassignment A1 title=Essay"), _OF_ASSIGNMENT
-    ),
     "edit instructions": Scene(
         [], instructions, by_staff("/changeassignment A1 instructions=Write."), ["/assignments A1"], False
+    ),
+    "withdraw a material": Scene(
+        [], quoted_material, by_staff("/withdrawmaterial M1"), ["/ask tutor What booms at night?"], False
     ),
     "unpublish a quiz": Scene([], quiz, by_staff("/unpublish A1"), ["/quiz A1"]),
     "hide a grade": Scene([lms.KIND_GRADE], grade, by_staff("/hidegrades A1"), _OF_GRADE),
     "undo a release": Scene([], grade, undo, _OF_GRADE),
-    "correct a grade": Scene([], grade, by_staff("/grade S1 9 Good.", "/release A1"), _OF_GRADE),
+    "correct a grade": Scene([], grade, corrected_grade, _OF_GRADE),
     "hide a review": Scene(
         [lms.KIND_PEER_REVIEW],
         review,
@@ -196,7 +207,7 @@ SCENES = {
         [lms.KIND_THREAD],
         classmates_post,
         written_by("grace", moderation={"thread_id": "Q1", "post": 1, "action": "MODERATION_HIDE"}),
-        [*_OF_THREAD, f"/search {SECRET}"],
+        [*_OF_THREAD, f"/materials {SECRET}"],
     ),
     "edit a post": Scene([], classmates_post, written_by("linus", post_edit=_EDIT), _OF_THREAD),
     "delete a post": Scene(
