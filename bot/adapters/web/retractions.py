@@ -59,7 +59,7 @@ class Retractions:
         is_first_grade = (
             event.kind == lms_pb2.EVENT_KIND_GRADE_RELEASED
             and isinstance(event.item, Grade)
-            and event.item.previous_score is None
+            and event.item.version == 1
         )
         if event.kind in {lms_pb2.EVENT_KIND_TAKEN_BACK, *REPLACING_EVENTS} and not is_first_grade:
             known = self._of(chat)

@@ -167,7 +167,7 @@ async def store_guessed_weeks(chat: Chat, groups: Iterable[OutlineGroup]) -> Non
             item_ids = [item.id for item in group.items[-WEEK_ITEMS_MAX:]]
             await chat.lms.post(
                 f"{chat.request_id}-{week_id(group.week)}",
-                NewWeekChange(week_id=week_id(group.week), item_ids=item_ids),
+                NewWeekChange(week_id=week_id(group.week), item_ids=item_ids, kept_ids=item_ids),
             )
 
 

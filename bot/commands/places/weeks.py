@@ -85,7 +85,10 @@ async def order_weeks(chat: Chat, request: WeekOrder) -> Nothing:
 
 @router.action("put_in_week", MAY_PUBLISH)
 async def put_in_week(chat: Chat, request: WeekItems) -> Nothing:
-    await chat.lms.post(chat.request_id, NewWeekChange(week_id=week_id(request.week), item_ids=request.items))
+    shown = {each.id for each in (await read_outline(chat)).week(request.week).items}
+    kept = [each for each in request.items if each in shown]
+    change = NewWeekChange(week_id=week_id(request.week), item_ids=request.items, kept_ids=kept)
+    await chat.lms.post(chat.request_id, change)
     return Nothing()
 
 

@@ -86,6 +86,7 @@ async def _plan_week(
                 week_id=week_id(new.number),
                 title=new.title if "title" in changed else None,
                 item_ids=item_ids,
+                kept_ids=item_ids,  # the folder says when each is published
             ),
         )
         if "publish" in changed:

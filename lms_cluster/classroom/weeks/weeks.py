@@ -48,6 +48,8 @@ from storage.state.sets import among, grouped, tuples
     correctable=True,
     has_effects=False,
     since=14,
+    new_fields={"NewWeekChange.kept_ids": RETRACTIONS_VERSION},
+    optional="kept_ids",
 )
 def change_week(data: lms.NewWeekChange, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -61,7 +63,8 @@ def change_week(data: lms.NewWeekChange, context: ApplyContext) -> lms.PostRespo
         week.save()
     item_ids = [_checked_id(item_id, week, context) for item_id in data.item_ids]
     if week.publish_ms is not None and context.version >= RETRACTIONS_VERSION:
-        _hide_until_week([each for each in item_ids if week_of(each) != week.number], context)
+        moved = [each for each in item_ids if each not in data.kept_ids and week_of(each) != week.number]
+        _hide_until_week(moved, context)
     append_items(week, item_ids)
     if data.delete:
         _delete(week)

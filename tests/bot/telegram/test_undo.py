@@ -43,7 +43,7 @@ async def test_an_announcement_that_is_undone_while_it_waits_for_telegram_is_not
     monkeypatch.setattr(rate_limits, "UNCHECKED_SECONDS", 0.0)
     grace.say("/announce The answer is 42.")
     grace.tap(await grace.hears("42"), "Confirm")
-    result = await grace.hears("Announced")
+    result = await grace.hears("Sent announcement")
     await is_queued.wait()
     grace.tap(result, "Undo")
     await grace.hears("only staff see it")

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from bot.client import LmsClient
+from bot.client import LmsClient, Material
 from bot.client.connection import exhausted
 from lms_cluster.classroom.events import EVENTS
 from protos import lms_pb2 as lms
@@ -204,3 +204,12 @@ async def test_staff_never_read_that_nobody_had_opened_an_assignment(room: Room)
     await stage.ada.say("/assignments A1")
     await carry_out(stage.grace, "/unpublish A1")
     assert text_of(stage.grace.last).endswith("Students may have read it already.")
+
+
+async def test_reordering_a_scheduled_week_hides_only_what_comes_from_elsewhere(room: Room) -> None:
+    stage, course = await staged(room), Course(room.classroom.client)
+    await course.publish("notes.md", "They nest.", "Week 2 notes")
+    await material(stage)
+    await stage.grace.say('/publishweek 2 "2037-01-05 9:00"')
+    assert "result" in await stage.grace.act("put_in_week", {"week": 2, "items": ["M2", "M1"]})
+    assert [each.title for each in await (await course.of("ada")).get_all(Material)] == ["Week 2 notes"]

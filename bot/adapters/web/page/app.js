@@ -143,14 +143,14 @@ function Connection() {
 function Announcements() {
   const [lines, setLines] = useState(/** @type {{text: string}[]} */ ([]));
   useChanges(chat, (before) => {
-    const { news, generation } = chat.state;
+    const { news, generation, takenBack } = chat.state;
     if (news === before.news) return;
     const added = news
       .filter(({ task }) => !task?.isCancelled)
       .map(({ spans, files, place }) => ({
         text: place ? spans[0].text : [spokenText(spans), ...files.map(({ name }) => name)].join(" "),
       }));
-    const keepsOld = generation === before.generation;
+    const keepsOld = generation === before.generation && takenBack === before.takenBack;
     setLines((old) => [...(keepsOld ? old : []), ...added].slice(-ANNOUNCED_MAX));
   });
   return html`<div class="visually-hidden" role="log">${lines.map((line) => html`<p key=${line}>${line.text}</p>`)}</div>`;

@@ -101,8 +101,7 @@ async def test_a_card_of_the_chat_becomes_a_note_and_its_document_closes(site: S
     ada.failures_allowed = "404"
     await scene.show(stage)
     await ada.open_chat()
-    reply = await ada.say("/ask tutor Where do herons nest?", "colonies")
-    await reply.get_by_role("button", name=SECRET).first.click()
+    await ada.send("/materials M1")
     await expect(ada.page.locator(".panel")).to_contain_text("colonies")
     await scene.take_back(stage)
     await expect(ada.page.locator("body")).not_to_contain_text("colonies")
