@@ -19661,6 +19661,7 @@ class NewWeekChange(_message.Message):
     WEEK_ID_FIELD_NUMBER: _builtins.int
     TITLE_FIELD_NUMBER: _builtins.int
     ITEM_IDS_FIELD_NUMBER: _builtins.int
+    KEPT_IDS_FIELD_NUMBER: _builtins.int
     DELETE_FIELD_NUMBER: _builtins.int
     week_id: _builtins.str
     title: _builtins.str
@@ -19668,7 +19669,13 @@ class NewWeekChange(_message.Message):
     """Deletes the week, which must be empty."""
     @_builtins.property
     def item_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """These materials, scheduled materials and assignments become the last items of the week, in this order."""
+        """These materials, scheduled materials and assignments become the last items of the week, in this order.
+        If the week is scheduled, a published material that was not in it is unpublished until then.
+        """
+
+    @_builtins.property
+    def kept_ids(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Those of item_ids that keep their state, such as materials that the client has shown in this week because of their title."""
 
     def __init__(
         self,
@@ -19676,11 +19683,12 @@ class NewWeekChange(_message.Message):
         week_id: _builtins.str = ...,
         title: _builtins.str | None = ...,
         item_ids: _abc.Iterable[_builtins.str] | None = ...,
+        kept_ids: _abc.Iterable[_builtins.str] | None = ...,
         delete: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_title", b"_title", "title", b"title"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_title", b"_title", "delete", b"delete", "item_ids", b"item_ids", "title", b"title", "week_id", b"week_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_title", b"_title", "delete", b"delete", "item_ids", b"item_ids", "kept_ids", b"kept_ids", "title", b"title", "week_id", b"week_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__title: _TypeAlias = _typing.Literal["title"]  # noqa: Y015
     _WhichOneofArgType__title: _TypeAlias = _typing.Literal["_title", b"_title"]  # noqa: Y015

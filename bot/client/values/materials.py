@@ -122,6 +122,7 @@ class NewWeekChange(Post["None"]):
     week_id: str
     title: str | None = None
     item_ids: Sequence[str] = ()
+    kept_ids: Sequence[str] = ()
     delete: bool = False
 
 
