@@ -356,6 +356,8 @@ def _hint(citations: Sequence[Citation]) -> str:
 
 def answer_text(answer: Answer, calendar: Calendar) -> Text:
     """The answer below its author, as a thread or a notification shows it."""
+    if answer.by_tutor and answer.outdated and not (answer.text or answer.citations):
+        return lines(italic(_("The tutor's answer was removed, because its source was changed or hidden.")))
     if answer.by_tutor:
         author = [] if _is_written(answer) else [italic(_("From the tutor, a program:"))]
         shown = lines(*author, tutor_text(answer, calendar))

@@ -444,7 +444,19 @@ def _find(search: Search, readable: Expression) -> list[lms.Item]:
             item.query.waiting_since.CopyFrom(timestamp(row.waiting_ms))  # type: ignore[attr-defined]
         if search.keys is not None:
             _add_details(item, row, search)
+        if search.own:
+            _remove_lost_quotes(item.query)
     return items
+
+
+def _remove_lost_quotes(query: lms.Query) -> None:
+    """The asker no longer gets an answer of the tutor whose source was hidden, or has lost the quote."""
+    if any(answer.by_tutor and answer.outdated for answer in query.answers):
+        query.ClearField("explanation")
+        query.explainable = False
+    earlier = [turn.answer for turn in query.earlier]
+    for answer in (each for each in (*query.answers, *earlier) if each.by_tutor and each.outdated):
+        answer.CopyFrom(lms.Answer(by_tutor=True, answered_at=answer.answered_at, outdated=answer.outdated))
 
 
 def _add_details(item: lms.Item, row: Thread, search: Search) -> None:

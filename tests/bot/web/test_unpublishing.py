@@ -72,6 +72,8 @@ async def test_no_way_to_its_file_stays_open(room: Room, kind: str) -> None:
     await ada.poll()
     assert (ada.last["kind"], ada.last["files"]) == ("refusal", [])
     await carry_out(grace, f"/publish {item}")
+    old = await ada.say(f"/{command} {item}")
+    (file,) = old["files"]
     for way in ways:
         assert await way()
 
@@ -104,7 +106,7 @@ async def test_an_open_page_loses_it_from_its_overview_calendar_and_offline_stor
         await carry_out(grace, f"/publish {item} notify=no")
     await eventually(lambda: has(True))
     await ada.load()
-    assert len(ada.messages) == count
+    assert len(ada.messages) == count - len(words)
 
 
 async def test_a_draft_and_a_receipt_outlast_it(room: Room) -> None:

@@ -103,7 +103,10 @@ export function History({ covered, shownTask, onOpen, children }) {
   const [isAtEnd, setAtEnd] = useState(true);
   const [older, setOlder] = useState(/** @type {"idle" | "loading" | "failed"} */ ("idle"));
   const isSettling = useSettling();
-  const unread = messages.filter(({ id, own, place, task }) => id > lastRead && !own && !place && !task);
+  const unread = messages.filter(
+    ({ id, own, place, task, kind, isRevised }) =>
+      id > lastRead && !own && !place && !task && (!isRevised || kind === "notification"),
+  );
 
   function showOlder() {
     if (older === "loading") return;

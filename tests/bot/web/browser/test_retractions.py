@@ -107,6 +107,8 @@ async def test_a_card_of_the_chat_becomes_a_note_and_its_document_closes(site: S
     await expect(ada.page.locator("body")).not_to_contain_text("colonies")
     await expect_it_gone(ada)
     await expect(ada.replies("This reply was removed")).to_have_count(1)
+    await expect(ada.page).to_have_title("Distributed systems")  # nothing is unread
+    await ada.open_chat()
     await ada.screenshot("taken-back-card")
 
 

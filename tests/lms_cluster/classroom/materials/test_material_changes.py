@@ -14,6 +14,7 @@ from protos.lms_pb2 import (
     EVENT_KIND_MATERIAL_PUBLISHED,
     EVENT_KIND_MATERIAL_UPDATED,
     EVENT_KIND_MATERIAL_WITHDRAWN,
+    EVENT_KIND_TAKEN_BACK,
     KIND_AUDIT,
     KIND_FAQ,
     KIND_MATERIAL,
@@ -77,7 +78,11 @@ def given_to_tutor(course: Course) -> list[str]:
 
 
 def notices(course: Course, username: str = "ann") -> list[tuple[int, str]]:
-    return [(event.kind, event.item.id) for event in course.events(username)]
+    return [
+        (event.kind, event.item.id)
+        for event in course.events(username)
+        if event.kind != EVENT_KIND_TAKEN_BACK
+    ]
 
 
 # --- withdrawn ---
