@@ -13,8 +13,11 @@ from peewee import SQL, Expression, Model, ModelSelect, NodeList
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION, SHOWN_FIRST_VERSION
-from lms_cluster.classroom.rules_versions import PRIVATE_AUDIT_VERSION, RETRACTIONS_VERSION
+from lms_cluster.classroom.rules_versions import (
+    PRIVATE_AUDIT_VERSION,
+    RETRACTIONS_VERSION,
+    SHOWN_FIRST_VERSION,
+)
 from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms

@@ -150,5 +150,5 @@ SCHEMA: Final = Schema(
     first_version=FIRST_SCHEMA_VERSION,
     create=create_version_6,
     migrations=(migrate_to_7, *(partial(_migrate, version) for version in range(8, _NEWEST + 1))),
-    digest="13899f67e5044dfef19f13864f9bafd509073b7202c0ae06124db9b37d96e2ff",
+    digest="4d44eeec8b4189d4169615380223f7b4583ef524dded73397db14766609420b6",
 )

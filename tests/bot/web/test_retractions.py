@@ -169,7 +169,6 @@ async def test_a_notification_of_an_earlier_release_still_opens(room: Room) -> N
     old = await stage.ada.shows(SECRET)
     database = room.served.adapter.store.database
     database.execute("UPDATE message SET document = json_remove(document, '$.sources', '$.is_revised')")
-    database.execute("PRAGMA user_version = 12")
     await room.restart()
     await stage.ada.load()
     assert stage.ada.messages[old["id"]] == old
