@@ -27,7 +27,7 @@ SOLVED = 'newer.md /upload "Proofs solutions" notify=no'
 CASES = {
     "Students may already have its solution: “Proofs solutions”.": (
         [
-            f"{SOLVED} | [Confirm] | /extend A2 ada +9d",
+            f"{SOLVED} | [Publish anyway] | /extend A2 ada +9d",
             "/extend A2 Lab +9d",
             "/decide Q4 grant",
             "/changeassignment A2 due +9d",
@@ -51,16 +51,19 @@ CASES = {
         ["exam.zip /sync | assign exam.md 10 2026-12-01 10:00 | publish exam.md | new exam.md"],
         [],
     ),
-    "Publish this file?": (
-        ["exam-solutions.md /upload notify=no", "keys.csv /upload notify=no"],
-        ['exam-solutions.md /upload "Exam solutions" notify=no', "names.csv /upload notify=no"],
-    ),
-    "Publish these files?": (
-        [f"{files} /upload notify=no" for files in ("final.txt+keys.csv", "sheet.tex+course.sty")],
-        ["final.txt+sheet.tex /upload notify=no"],
+    "Should students get this?": (
+        [
+            f"{files} /upload notify=no"
+            for files in ("exam-solutions.md", "keys.csv", "final.txt+keys.csv", "sheet.tex+course.sty")
+        ],
+        [
+            'exam-solutions.md /upload "Exam solutions" notify=no',
+            "names.csv /upload notify=no",
+            "final.txt+sheet.tex /upload notify=no",
+        ],
     ),
     "The tutor does not use it.": (
-        [f"{SOLVED} | [Confirm]"],
+        [f"{SOLVED} | [Publish anyway]"],
         [
             f"{SOLVED} tutor=yes replaces=M2",
             f"{SOLVED} replaces=M2",
@@ -68,20 +71,23 @@ CASES = {
         ],
     ),
     "Only the past term keeps": (
-        [f"{SOLVED} tutor=yes | [Confirm] | /newterm Spring 2027-02-15 2026-11-02"],
+        [f"{SOLVED} tutor=yes | [Publish anyway] | /newterm Spring 2027-02-15 2026-11-02"],
         [],
     ),
     "Students would also get: 1": (
         [
-            "remarks.tex /answer Q3 See.",
-            "marked.tex /correct Q1 See.",
+            "remarks.tex /answer Q3 See. | [Confirm]",
+            "marked.tex /correct Q1 See. | [Confirm]",
             "marked.tex /feedback S2 See. | [Done]",
             "marked.tex /grade S4 clarity:5,proof:5 See. | [Done]",
-            "marked.zip /importfeedback",
+            "marked.zip /importfeedback | [Confirm]",
         ],
-        ["remarks.tex /feedback S2 replaces=v1 See. | [Done]", "exam-solutions.md /answer Q3 See."],
+        [
+            "remarks.tex /feedback S2 replaces=v1 See. | [Done]",
+            "exam-solutions.md /answer Q3 See. | [Confirm]",
+        ],
     ),
-    "model.pdf: Students would also get: hidden text": (["model.zip /importfeedback"], []),
+    "model.pdf: Students would also get: hidden text": (["model.zip /importfeedback | [Confirm]"], []),
     "The answer names Barbara (barbara).": (
         [
             "/answer Q3 faq=yes Ask Barbara.",
@@ -108,7 +114,8 @@ async def test_the_chat_names_a_disclosure_only_if_there_is_one(sentence, monkey
 
 async def test_a_grade_in_a_sentence_is_shown_together_with_the_hidden_parts_of_its_file():
     async with mid_term() as course:
-        card = (await course.play("grace: give ada 5 points for Diary | marked.tex | [Done]"))[-1].text.plain
+        script = "grace: give ada 5 points for Diary | marked.tex | [Done] | [Confirm]"
+        card = (await course.play(script))[-1].text.plain
         assert all(each in card for each in ("Ada", "5", "1 solution")), card
 
 

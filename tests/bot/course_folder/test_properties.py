@@ -32,6 +32,7 @@ from bot.client import (
     weights_change,
 )
 from bot.content.course_folder.lines import Section
+from bot.core.previews.effects import approving
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.sync.test_sync import Chats
@@ -254,7 +255,8 @@ async def test_the_export_of_any_course_syncs_back_with_no_change(
         material = pick(TITLES), pick(["", *TITLES]), files[0], pick([False, True]), pick([False, True])
         new = dict(zip(("title", "topic", "file", "silent", "unquotable"), material, strict=True))
         if random.random() < 0.5:
-            await lms.post(request_id(), NewMaterial(**new))
+            with approving([files[0].sha256]):  # its title can be that of a solution
+                await lms.post(request_id(), NewMaterial(**new))
             await lms.post(request_id(), NewAnnouncement(text=pick(TEXTS[1:])))
         else:
             await lms.post(request_id(), NewScheduledMaterial(at=later, material=NewMaterial(**new)))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 from datetime import timedelta
+from hashlib import sha256
 
 import pytest
 from reportlab.pdfgen.canvas import Canvas
@@ -88,9 +89,8 @@ async def test_the_export_builds_the_same_weeks_again(chat: Chats, clock: Clock)
 async def test_publishing_now_holds_a_solution_and_names_it(chat: Chats, clock: Clock) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await build(grace, clock)
-    await grace.run(
-        "week", basis=Addition(2, [0]).prepared, files=(grace.attach("Count solutions.txt", b"42"),)
-    )
+    approved = Addition(2, [0], [sha256(b"42").hexdigest()])
+    await grace.run("week", basis=approved.prepared, files=(grace.attach("Count solutions.txt", b"42"),))
     assert "“Count solutions” is on hold" in (await grace.run("publishweek", week="2", when="now")).text.plain
     assert await titles(ada) == ["M1 herons", "M2 owls [new]", "M3 bats"]
 

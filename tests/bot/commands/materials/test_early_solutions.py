@@ -21,7 +21,14 @@ from bot.client import (
 )
 from bot.content.course_folder.plan import carry_out
 from bot.core.context import using
-from bot.core.previews.effects import CONSENT, Consent, EffectsChanged, Preview, collecting_previews
+from bot.core.previews.effects import (
+    CONSENT,
+    Consent,
+    EffectsChanged,
+    Preview,
+    approving,
+    collecting_previews,
+)
 from lms_cluster.node.replication import Proposer
 from protos.problems import SOLUTION_WAITS
 from tests.bot.commands.chatting import Chat
@@ -141,15 +148,20 @@ async def test_during_an_upgrade_a_hold_is_shown_and_reported_and_can_be_ended(
     assert await titles(grace) == [TITLE]
 
 
-async def test_a_client_that_cannot_ask_publishes_at_once_but_agrees_to_nothing_later(
+async def test_a_client_that_cannot_ask_approves_the_file_but_agrees_to_nothing_later(
     grace: Chat, clock: Clock, classroom: SoloClassroom
 ) -> None:
-    await grace.lms.post(request_id(), (new := await material(grace)))
+    new = await material(grace)
+    with pytest.raises(EffectsChanged):
+        await grace.lms.post(request_id(), new)
+    with approving([new.file.sha256]):
+        await grace.lms.post(request_id(), new)
     await grace.lms.post(request_id(), NewScheduledMaterial(at=clock() + timedelta(1), material=new))
     clock.time += timedelta(hours=25)
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE]
-    await grace.lms.post(request_id(), NewScheduleChange(scheduled_id="P1", at=clock()))
+    with approving([new.file.sha256]):
+        await grace.lms.post(request_id(), NewScheduleChange(scheduled_id="P1", at=clock()))
     classroom.run_scheduled()
     assert await titles(grace) == [TITLE, TITLE]
 

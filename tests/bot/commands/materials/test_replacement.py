@@ -40,7 +40,7 @@ async def test_a_corrected_solution_stays_hidden_from_the_tutor(chat: Chats, cli
 
 async def test_a_withdrawn_material_is_not_offered(chat: Chats) -> None:
     grace = await chat("grace")
-    first, second = await published(grace, "Solutions"), await published(grace, "More solutions")
+    first, second = await published(grace, "Solutions"), await published(grace, "Model solutions")
     await grace.run("withdrawmaterial", material=first)
     (arg,) = (arg for arg in grace.command("upload").args if arg.name == "replaces")
     assert arg.choices is not None

@@ -228,3 +228,22 @@ async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
     await grace.press("Move to a section", "Show all 500")
     await grace.page.get_by_role("textbox", name="Section").fill("Lab C")
     await grace.press("Move", "Moved 500 students")
+
+
+async def test_only_a_second_button_sends_a_file_with_a_solution(site) -> None:
+    linus = await site.other("linus")
+    await result(linus, "start_thread", text="Why?", audience="class")
+    for name, screen in (("grace", PHONE), ("alan", {"viewport": {"width": 1366, "height": 768}})):
+        tab, before = await site.open(name, fragment="#questions/Q1", **screen), await posts(linus)
+        await tab.view.get_by_label("Your reply").fill("Look.")
+        await tab.view.locator("[type=file]").set_input_files(
+            {"name": "a.md", "mimeType": "text/plain", "buffer": b"Why?\n\n::: solution\n42\n:::"}
+        )
+        for _press in range(2):
+            async with tab.page.expect_response("**/api/actions/reply_in_thread"):
+                await tab.view.locator(".post-form .primary").click()
+            await expect(tab.view).to_contain_text("a.md: Students would also get: 1 solution.")
+        await tab.check_screen(f"thread-finding-{name}")
+        assert await posts(linus) == before
+        await tab.view_button("Send anyway").click()
+        await expect(tab.view.locator(".post")).to_have_count(len(before) + 1)
