@@ -6,13 +6,13 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from documents.hidden.conditions import SOLUTION
 from documents.hidden.findings import Unseen
 from documents.hidden.phrases import is_citation
 
-DIVIDER_WORDS_MAX = 3
-"""A slide with so few words, such as "Backup slides", only divides the deck."""
-
+_DIVIDER = re.compile(
+    r"(?i)\W*+(?:(?:back-?up|extra|additional|bonus|old|unused)(?: slides?| material)?|appendix|anhang"
+    r"|thank you|thanks|(?:any )?questions|the end|break)?\W*+"
+)
 _WEB_ADDRESS = re.compile(r"https?://\S+")
 _BOILERPLATE = re.compile(
     r"(?i)\W*+$|(?:click to (?:add|edit) (?:notes|text|master text styles)|(?:speaker )?notes"
@@ -32,16 +32,11 @@ class Slide(NamedTuple):
 def unshown_parts(slides: Sequence[Slide]) -> Iterator[Unseen]:
     shown = {line for slide in slides if not slide.is_hidden for line in slide.lines}
     for slide in slides:
-        if slide.is_hidden and (slide.has_picture or _has_content([*set(slide.lines) - shown])):
+        has_own_text = not all(line in shown or _DIVIDER.fullmatch(line) for line in slide.lines)
+        if slide.is_hidden and (slide.has_picture or has_own_text):
             yield Unseen.SLIDES
         if not all(_is_boilerplate(note, slide) for note in slide.notes):
             yield Unseen.NOTES
-
-
-def _has_content(lines: Sequence[str]) -> bool:
-    text = " ".join(lines)
-    is_divider = len(lines) <= 1 and len(text.split()) <= DIVIDER_WORDS_MAX
-    return not is_divider or bool(re.search(rf"(?i)[\d=]|{SOLUTION}", text))
 
 
 def _is_boilerplate(note: str, slide: Slide) -> bool:

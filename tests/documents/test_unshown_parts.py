@@ -53,7 +53,7 @@ DECKS = pytest.mark.parametrize(("ending", "deck"), [("pptx", powerpoint), ("odp
 @DECKS
 @pytest.mark.parametrize(
     ("text", "asks"),
-    [("Herons wade in shallow water.", True), ("42", True), ("", False), ("Backup slides", False)],
+    [("Herons wade in shallow water.", True), ("Egret", True), ("", False), ("Backup slides", False)],
 )
 def test_a_hidden_slide_needs_a_yes_unless_it_is_empty_or_a_divider(ending, deck, text, asks):
     question = doubt_inside(f"lecture.{ending}", deck(text, is_hidden=True))
@@ -126,6 +126,14 @@ def test_a_sentence_that_a_pdf_does_not_show_needs_a_yes(way, text):
 def test_text_that_the_layout_loses_needs_a_yes_only_as_an_answer(way, size):
     assert doubts_and_notes("a.pdf", drawn(SENTENCE, way, size)) == []
     assert ANSWER in doubt_inside("a.pdf", drawn(ANSWER, way, size))
+
+
+def test_a_slide_that_inherits_its_size_can_overflow():
+    content = drawn_pdf.document(drawn_pdf.text(72, 900, SENTENCE), box="0 0 400 300")
+    inherited = content.replace(b"/MediaBox", b"/TrimBox ").replace(
+        b"/Count 1 /K", b"/MediaBox [0 0 400 300] /Count 1 /K"
+    )
+    assert doubts_and_notes("a.pdf", inherited) == []
 
 
 def test_text_under_a_transparent_picture_is_shown():

@@ -124,7 +124,7 @@ def _cut_away(
     page: PdfPage, kept: Sequence[_Object], cut: Sequence[_Object]
 ) -> Iterator[tuple[_Object, _Reason]]:
     """Somebody has cropped the page or moved the text away, unless a frame cuts it or the page overflows."""
-    paper = page.get_mediabox()
+    paper = page.get_mediabox(fallback_ok=False) or page.get_bbox()  # PDFium gives no inherited box
     left, bottom, right, top = paper
     near = left - OVERFLOW_POINTS, bottom - OVERFLOW_POINTS, right + OVERFLOW_POINTS, top + OVERFLOW_POINTS
     reaches_edge = any(each.box[2] >= right or each.box[1] <= bottom for each in kept)
@@ -136,8 +136,7 @@ def _cut_away(
 
 
 def _is_slide(page: PdfPage) -> bool:
-    left, bottom, right, top = page.get_mediabox()
-    return bool(right - left > top - bottom)
+    return bool(page.get_width() > page.get_height())
 
 
 def _under_pictures(
