@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import datetime
-
 from bot.client import Assignment, AssignmentContent, Autograder, LmsClient, Material
 from bot.core import phrases
 from bot.core.errors import unless_failed
@@ -32,13 +30,13 @@ async def solutions_before_new_end(
     return await published_solutions(lms, old) if closes_later or new.due > old.due else []
 
 
-def readable_exam(content: AssignmentContent, now: datetime, *, has_files: bool = False) -> list[str]:
+def readable_exam(content: AssignmentContent, *, has_files: bool = False) -> list[str]:
     """Says when students get the instructions and the files of an exam on paper."""
     rules = content.rules
     if not rules.on_paper or rules.opens:
         return []
     lines = []
-    if content.instructions and now < content.due:
+    if content.instructions:
         lines.append(_("Students get the instructions now."))
     if rules.files or has_files:
         lines.append(_("Students get the files with their grade. For an earlier time, set when it opens."))

@@ -36,7 +36,7 @@ CASES = {
     ),
     "Students get the instructions now.": (
         ["/newassignment Final 10 +9d paper=yes Why?"],
-        ["/newassignment Final 10 2026-11-01 paper=yes Why?", "/newassignment Final 10 +9d Why?"],
+        ["/newassignment Final 10 +9d paper=yes opens=+8d Why?", "/newassignment Final 10 +9d Why?"],
     ),
     "It opens at the end of that day.": (
         [

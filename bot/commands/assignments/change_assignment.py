@@ -134,7 +134,6 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
     prepared = assignment_change(assignment.id, assignment.version, content, move_cutoff=moves, group=group)
     prepared, changed = await try_change(chat, prepared, chosen_rescoring(values), "value" if field else "")
     instructions = content.instructions if "instructions" in changes else ""
-    now = chat.calendar.now()
     reply = card(
         _("Change {assignment}?", assignment=assignment.label),
         *_described(chat, changed, assignment),
@@ -147,7 +146,7 @@ async def preview_change(chat: Chat, values: ChangeAssignmentArgs) -> Card:
         *map(bold, await reopening_warnings(chat, assignment, changed.assignment.rules.cutoff)),
         *map(bold, unwarned_authors(assignment, changed.assignment)),
         *map(bold, await solutions_before_new_end(chat.lms, assignment, changed.assignment)),
-        *map(bold, readable_exam(content, now) if instructions or files or "opens" in changes else []),
+        *map(bold, readable_exam(content) if instructions or files or "opens" in changes else []),
         buttons=rescoring_buttons(changed.effects),
     )
     return Card(reply, prepared)

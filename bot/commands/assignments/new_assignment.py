@@ -291,7 +291,7 @@ def _publication_card(
     """Also returns whether the card has a remark or a warning."""
     has_task = content.instructions or files or questions or content.rules.on_paper
     remarks: list[Text | AnyText] = [*opens_at_night(content.rules.opens, chat.calendar)]
-    warnings = readable_exam(content, chat.calendar.now(), has_files=bool(files))
+    warnings = readable_exam(content, has_files=bool(files))
     shown = card(
         saving_question(content.title, content.rules)
         or _("Publish the assignment “{title}”?", title=content.title),

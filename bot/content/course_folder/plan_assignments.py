@@ -326,7 +326,7 @@ async def _create(
     details += describe_settings(_of_folder(new).quiz, calendar)
     details += describe_groups(new.question_groups, new.questions)
     details += early_marks(content.rules.attempts_max) if new.questions and not new.practice else []
-    details += readable_exam(content, calendar.now())
+    details += readable_exam(content)
     section = (
         Section.UNPUBLISHED if content.rules.unpublished else Section.SCHEDULE if when else Section.PUBLISH
     )
@@ -391,7 +391,7 @@ async def _change(plan: Plan, entry: Entry[FolderAssignment], item: Item[Existin
     )
     now = plan.calendar.now()
     details += await solutions_before_new_end(lms, old, after.content)
-    details += readable_exam(after.content, now) if {"instructions", "files", "opens"} & {*changed} else []
+    details += readable_exam(after.content) if {"instructions", "files", "opens"} & {*changed} else []
     hides = (old.rules.opens or now) <= now < (after.content.rules.opens or now)
     section = Section.HIDE if hides else Section.CHANGE
     step = Step(section, item.name, details, entry.key, [Verb.NEW], item.id, run=run, decides_points=True)
