@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from enum import Enum, IntEnum, auto
+from itertools import pairwise
 from pathlib import PurePosixPath
 
 from documents.formats import Format, format_of
@@ -70,30 +71,42 @@ SOLUTION_WORD = any_of(_SOLUTION_WORDS, "sols?|keys?|solved|filled(?: in| out)?|
 _SOLUTION = any_of(
     _FILLED_IN,
     _SOLUTION_WORDS,
-    r"solution\w+|\w*solns?|sols?|slns?|\w*answers|ans|solved",
+    r"solution\w+|\w*solns?|sol[su]?|slns?|\w*answers|ans|solved",
     rf"{TASKS}(?:sols?|ans|answer|keys?|solved)|(?:sols?|key){TASKS}",
     rf"(?:{TASKS}|grading|^[aq])(?: \w+)? keys?(?: \d+)?$|^(?:\d+ )?keys?(?: {TASKS})?(?: \d+)?$",
+    rf"key(?: v)?(?: \d+)*$|{TASKS}(?: \d+)+ key(?! (?:[a-z]+s|value)\b)|^key (?:to |for )?{TASKS}",
 )
+_SOLUTION_ANYWHERE = re.compile(SOLUTION)
 _NO_SOLUTION = any_of(
-    r"(?:no|without|ohne|your|short) ?(?:sol|ans|lo)\w*|questions? (?:and )?answers?|sol gel",
+    r"(?:no|without|ohne|your|short) ?(?:sol|ans|lo)\w*|sol gel",
     r"(?:answer|solution)s? (?:sheet|template|form|methods?|concepts?|space|chemistry)",
-    r"(?:numerical|analytic\w*|series|general|exact|weak|aqueous|buffer|ideal|optimal|squares) solutions?",
+    r"(?:aqueous|buffer|ideal) solutions?|solutions and (?:mixtures|solubility)",
+    r"answers to (?:your|common|frequent\w*(?: asked)?) questions",
     rf"solutions? of(?!.*\b(?:{TASKS}|\d+)\b)",
-    r"solutions and (?:mixtures|solubility)|answers to (?:your|common|frequent\w*(?: asked)?) questions",
+    r"(?:public|private|secret|symmetric|primary|foreign|api|ssh|access|sort|dichotomous|the) key",
 )
-_NO_SOLUTION_IN_PHRASE = any_of(r"and solutions|solutions? (?:to|for)")
+_SUBJECT = any_of(
+    r"(?:numerical|analytic\w*|series|general|exact|weak|optimal|squares) solutions?",
+    r"questions? (?:and )?answers?",
+)
+"""These are subjects of lectures, unless the name also has a task."""
+_TASK = any_of(rf"(?!questions?\b){TASKS}", _EXAMS)
+_SUBJECT_IN_PHRASE = any_of(r"and solutions|solutions? (?:to|for)")
 """Such as "Acids and solutions" and "Solutions for cities"."""
-_OF_COURSEWORK = any_of(TASKS, _EXAMS, r"\d+|examples?|notes|slides|hints|code|activity")
+_OF_A_LESSON = any_of(r"\d+|questions?|examples?|notes|slides|hints|code|activity")
 _EXAM = any_of(_EXAMS, r"past ?papers?|(?:question|test) ?bank|(?:practice|sample|mock)final")
 _EXAM_DOCUMENT = re.compile(
     rf"(?:[a-z]+ \d\d+ )?(?:{_TERM} )*(?:finals?|test|prelim|(?:mid|mt) \d+)(?: {_TERM})*"
 )
 _ABOUT_EXAMS = any_of(
     r"\w*review|revision|recap|prep|preparation|info|information|guide|topics|logistics|schedule|dates|policy"
-    r"|policies|rules|tips|faq|syllabus|formulas?|\w*rubric"
+    r"|policies|rules|tips|faq|syllabus|formulas?|\w*rubric|project|survey|evaluation|due"
 )
+_RECORDS = any_of("grades|gradebook|noten|roster")
+"""These are also the subjects of programs and projects."""
 _PRIVATE = any_of(
-    r"grades|gradebook|noten|roster|private?(?! key)|drafts?|autograde[rd]|submissions|confidential"
+    r"private?(?! key)|drafts?|autograde[rd]|submissions|confidential"
+    rf"|{TASKS}(?: \d+)* (?:instructor|teacher)"
     r"|unreleased|unpublished|(?:hidden|secret) ?tests?|tests? hidden|do not \w+"
     r"|(?:instructor|teacher|staff|ta|tutor)s? (?:only|notes?|guide|version|copy|manual|report)"
     r"|(?:problem|question|exercise) ideas"
@@ -104,11 +117,13 @@ _COMPLETED = re.compile(
     r"|reference|instructor|teacher|tutor|correct(?:ed|ion)?)$"
 )
 """What the name of a solution adds to that of its task."""
-_BLANK = ("blank", "empty", "student", "students", "starter", "skeleton", "stub", "template", "nosol")
+_BLANK = ("blank", "empty", "student", "students", "starter", "skeleton", "stub", "nosol")
 """What the name of a task adds to that of its solution."""
 _COMPLETED_FOLDER = re.compile(r"completed?|finished|done|master|ref|reference")
 
 _SYLLABUS = any_of(r"\w*syllabus\w*|course outline")
+_OVERVIEWS = frozenset({"exams.md", "exams.qmd", "exams.html", "exams.yml"})
+"""The page of a course's website that lists its exams."""
 _BACKUPS = frozenset({".bak", ".orig"})
 _TITLE_OF_SOLUTIONS = re.compile(
     rf"(?:^|\d |\b(?:{TASKS}|{_EXAMS}|with|mit|model|sample|worked) )"
@@ -155,14 +170,18 @@ def _stem(name: str) -> str:
 
 def names_solution(name: str) -> bool:
     """Whether a title, or one name of a path, suggests a solution."""
-    return bool(_SOLUTION.search(_without_subjects(name)))
+    # `words_of` drops the letters that have no form in ASCII.
+    foreign = (word for word in _SOLUTION_ANYWHERE.findall(name[:300].lower()) if not word.isascii())
+    return any(foreign) or bool(_SOLUTION.search(_without_subjects(name)))
 
 
 def _without_subjects(name: str) -> str:
     """Returns the words of the name, without those in which "solution" or "key" has another meaning."""
     words = _NO_SOLUTION.sub("other", words_of(name))
-    is_phrase = " " in name and not _OF_COURSEWORK.search(words)
-    return _NO_SOLUTION_IN_PHRASE.sub("other", words) if is_phrase else words
+    if _TASK.search(words):
+        return words
+    is_phrase = " " in name and not _OF_A_LESSON.search(words)
+    return _SUBJECT.sub("other", _SUBJECT_IN_PHRASE.sub("other", words) if is_phrase else words)
 
 
 def task_solved_by(file_name: str, other_names: Collection[str]) -> str:
@@ -176,20 +195,25 @@ def doubt_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> NameDoub
     """Judges the name of the file and those of its folders."""
     name = words_of(_stem(path.name))
     is_document = format_of(path.name) not in {None, Format.CODE, Format.CSV, Format.TEXT}
-    may_be_exam = meant < Meant.EXAM and not _ABOUT_EXAMS.search(name)
+    is_overview = path.name.lower() in _OVERVIEWS
+    may_be_exam = not is_overview and meant < Meant.EXAM and not _ABOUT_EXAMS.search(name)
     if meant < Meant.SOLUTIONS and names_solution(_stem(path.name)):
         return NameDoubt(NameCause.SOLUTION_NAME)
     if may_be_exam and (_EXAM.search(name) or (is_document and _EXAM_DOCUMENT.fullmatch(name))):
         return NameDoubt(NameCause.EXAM_NAME)
-    if _PRIVATE.search(name) or path.suffix in _BACKUPS:
+    has_records = format_of(path.name) is not Format.CODE and _RECORDS.search(name)
+    if has_records or _PRIVATE.search(name) or path.suffix in _BACKUPS:
         return NameDoubt(NameCause.STAFF_NAME)
-    for folder in path.parent.parts:
+    for parent, folder in pairwise(("", *path.parent.parts)):
         words = words_of(folder)
         has_exams = _EXAM.search(words) or (is_document and _EXAM_DOCUMENT.fullmatch(words.removesuffix("s")))
         has_problems = meant < Meant.EXAM and "problems" in name
         is_exam = has_exams and (may_be_exam or has_problems) and not _ABOUT_EXAMS.search(words)
         has_solutions = meant < Meant.SOLUTIONS and names_solution(folder)
-        if is_exam or has_solutions or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words):
+        is_project = words[:1].isdigit() and _TASK.fullmatch(words_of(parent).removesuffix("s"))
+        has_records = _RECORDS.search(words) and not is_project
+        is_for_staff = has_records or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words)
+        if is_exam or has_solutions or is_for_staff:
             return NameDoubt(NameCause.FOLDER, folder)
     return None
 

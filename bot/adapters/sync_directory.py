@@ -25,7 +25,7 @@ from bot.content.course_folder.plan import carry_out, plan_for
 from bot.content.course_folder.progress import Progress
 from bot.content.course_folder.report import all_lines, describe, describe_outcome, targets_of
 from bot.content.course_folder.steps import Plan
-from bot.content.course_folder.summary import about_notebooks, about_start, summarize
+from bot.content.course_folder.summary import about_start, summarize
 from bot.content.files.sent_archives import pieces_of
 from bot.core.bad_values import BadValue
 from bot.core.context import PROGRESS_LINE, using
@@ -140,7 +140,7 @@ class _Review:
         summary = summarize(self.plan, self._targets, as_options=not self._asks)
         everything = describe(all_lines(self.plan), self._targets if self._asks else ())
         if in_full:
-            hints = [*about_start(self.plan, as_options=not self._asks), *about_notebooks(self.plan)]
+            hints = about_start(self.plan, as_options=not self._asks)
             _show([*self.plan.contents.exports, *everything, *hints, *self._effects])
             return
         is_cut = not set(describe(self.plan.lines(), self._targets if self._asks else ())) <= set(summary)

@@ -15,7 +15,7 @@ from bot.content.course_folder.origins import digest
 from bot.content.course_folder.questions import questions_of
 from bot.content.course_folder.report import all_lines, heading
 from bot.content.course_folder.steps import Plan
-from bot.content.course_folder.summary import about_notebooks, opens_at_once, summarize, to_schedule
+from bot.content.course_folder.summary import opens_at_once, summarize, to_schedule
 from bot.content.course_folder.tree import TreeFile, is_in_tree, tree_of
 from bot.core.i18n import _, ngettext
 from bot.core.references import plain_titles
@@ -111,7 +111,7 @@ def review_of(plan: Plan, targets: Sequence[Target], scores: Sequence[str]) -> R
         files=files,
         notes=_listed([line for line in plan.lines() if not is_in_tree(line, paths)], ()),
         asked=[line.key for line in questions if line.section is Section.QUESTION],
-        hints=[*plan.contents.exports, *plan.contents.encodings, *hints, *about_notebooks(plan), *separate],
+        hints=[*plan.contents.exports, *plan.contents.encodings, *hints, *separate],
         start=plan.choices.start.isoformat() if plan.choices.start else "",
         draft=draft,
         scores=[*map(plain_titles, scores)],

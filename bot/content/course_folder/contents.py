@@ -24,6 +24,7 @@ from bot.content.course_folder.folder_weeks import FolderWeek, read_weeks
 from bot.content.course_folder.folder_weights import WEIGHT_KEYS, FolderWeights, read_weights, with_rules
 from bot.content.course_folder.platforms import with_exports_read
 from bot.content.course_folder.screening import Screening
+from bot.content.course_folder.staff_files import named_in_lessons
 from bot.content.course_folder.suggested_course_file import SuggestedCourseFile
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.code_pages import about_several, is_text_format, names_remark
@@ -133,9 +134,10 @@ def read_contents(
     embedder = Embedder(whole, folder, weeks, screening, choices)
     suggested = SuggestedCourseFile(whole)
     synced = {each.path for each in earlier.origins}
-    for path in suggested.tests:
-        if not (str(path) in synced or choices.has_published(whole.files[path])):
-            screening.brought_along[path] = _("It may have the tests of an assignment.")
+    likely_tests = {whole.files[path] for path in suggested.tests if str(path) not in synced}
+    for test in likely_tests - named_in_lessons(likely_tests, folder.files.values()):
+        if not choices.has_published(test):
+            screening.brought_along[test.path] = _("It may have the tests of an assignment.")
     weights, settings = read_weights(file), read_settings(file.top)
     reader = AssignmentReader(whole, folder, file, weeks, screening, earlier.attached)
     chosen = chosen_tasks(folder, earlier.chosen_tasks, earlier.decisions, answers, calendar)

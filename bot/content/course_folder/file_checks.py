@@ -2,21 +2,26 @@
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import dataclass
 from functools import partial
 from pathlib import PurePosixPath
 from typing import Any
 
 from bot.content.course_folder.folder import FolderFile
 from bot.content.reading.reading import shown_text
+from bot.core.files.file_content import part_of
 from documents import worker
+from documents.answers import Answers, answers_in
 from documents.doubts import Doubt, checked_doubts
 from documents.errors import ExtractionError
 from documents.extraction import beginning, format_named
 from documents.formats import Format, format_of, reader_of
+from documents.formats.notebook.cells import sources_of
 from documents.large_files import Content
 from documents.student_copy import needs_worker
 from protos.limits import FILE_BYTES_MAX
@@ -28,7 +33,27 @@ RESULTS_CACHED = 1000
 FILES_AT_ONCE = worker.BLOCKING_JOBS_MAX // 2
 """The other workers stay free for other chats."""
 MARKUP_BYTES_MAX = 2 * 1024 * 1024
+OUTLINE_CHARACTERS_MAX = 100_000
+LINE_CHARACTERS_MIN = 6
+_LINE_END = re.compile(r"\n|(?<=\w[.?!]) ")
+"""The text of a PDF has a whole paragraph in one line."""
+_WRITTEN_AS_TEXT = frozenset({None, Format.CODE, Format.MARKDOWN, Format.LATEX, Format.NOTEBOOK})
 _MARKUP = frozenset({None, Format.MARKDOWN, Format.LATEX, Format.NOTEBOOK, Format.HTML})
+
+
+@dataclass(frozen=True, slots=True)
+class Outline:
+    """What is needed to compare a text with its other versions."""
+
+    lines: frozenset[str]
+    """Those that students get, without white space, short lines and the results of a notebook."""
+    is_blank: bool
+    """It has places for answers, and they are empty."""
+
+
+def outlines_of(files: Sequence[FolderFile]) -> dict[PurePosixPath, Outline]:
+    """Lacks the files that exceed the limits."""
+    return _results(_outline, [file for file in files if file.size <= FILE_BYTES_MAX])
 
 
 def texts_of(files: Sequence[FolderFile]) -> dict[PurePosixPath, str]:
@@ -65,6 +90,20 @@ def _text(name: str, content: Content, pages: int, characters: int) -> str:
 
 _first_text = partial(_text, pages=3, characters=20_000)
 _whole_text = partial(_text, pages=30, characters=100_000)
+
+
+def _outline(name: str, content: Content) -> Outline:
+    format_, is_blank = format_of(name), False
+    if format_ in _WRITTEN_AS_TEXT:
+        text = shown_text(name, part_of(content, 0, FILE_BYTES_MAX))
+        is_blank = answers_in(name, text.encode(errors="replace")) is Answers.BLANK
+    else:
+        text = _whole_text(name, content)
+    if format_ is Format.NOTEBOOK:
+        with suppress(ValueError):
+            text = "\n".join(cell.text for cell in sources_of(text))
+    lines = ("".join(line.split()) for line in _LINE_END.split(text[:OUTLINE_CHARACTERS_MAX]))
+    return Outline(frozenset(line for line in lines if len(line) >= LINE_CHARACTERS_MIN), is_blank)
 
 
 def _results[T](job: Callable[[str, Content], T], files: Sequence[FolderFile]) -> dict[PurePosixPath, T]:

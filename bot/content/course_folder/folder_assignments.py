@@ -38,7 +38,6 @@ from bot.content.course_folder.entries import (
 )
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_tests import TEST_KEYS, FolderTests, tests_of
-from bot.content.course_folder.kinds import kind_of
 from bot.content.course_folder.screening import Screening, is_meant_by
 from bot.content.course_folder.staff_files import personal_or_secret
 from bot.content.quiz_formats.pictures import Pictures
@@ -147,7 +146,7 @@ class AssignmentReader:
         self._ids[task.entry_id] = str(source.path)
         self.screening.tasks.append(source)
         if old is None and source.size <= self.screening.bytes_max:
-            self.screening.brought_along[source.path] = personal_or_secret(source, kind_of(source.path, ()))
+            self.screening.brought_along[source.path] = personal_or_secret(source)
         if not (0 < source.size <= self.screening.bytes_max and self._admits(source, is_meant=False)):
             return None
         week = week_in(source.path)

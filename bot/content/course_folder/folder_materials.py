@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import PurePosixPath
@@ -25,11 +25,13 @@ from bot.content.course_folder.entries import (
 )
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_captions import admit_captions, find_captions
-from bot.content.course_folder.kinds import is_common, is_for_figures, kind_of
+from bot.content.course_folder.kinds import SOLVED_IN_PLACE, is_common, is_for_figures
+from bot.content.course_folder.programs import finished_programs
 from bot.content.course_folder.screening import Screening, is_meant_by, names_exactly
-from bot.content.course_folder.staff_files import filled_in, personal_or_secret
+from bot.content.course_folder.staff_files import personal_files
 from bot.content.course_folder.suggestions import readme_as_syllabus
 from bot.content.course_folder.titles import titles_of
+from bot.content.course_folder.versions import filled_versions, renderings
 from bot.content.files.caption_names import is_captions
 from bot.core.i18n import _
 from bot.core.messages import file_too_large
@@ -191,24 +193,32 @@ def _check_new(
         if path in offered and not _size_problem(file, screening)
     )
     screening.copies |= {file.path for file in new if contents[file.sha256] > 1}
-    for file in new:
-        solved = filled_in(file) if file.path in screening.places.tasks else ""
-        if why := solved or personal_or_secret(file, kind_of(file.path, folder.files)):
-            screening.brought_along[file.path] = why
-    # The place of a file is settled once the course has it, and an export says itself what students get.
-    places, synced = screening.places, {each.path for each in choices.origins}
-    unsettled = [file.path for file in new if str(file.path) not in synced and not file.platform]
-    held = {path: why for path in unsettled if (why := places.why_held(path))}
-    tasks = [
-        folder.files[path]
-        for path in places.tasks & offered
-        if held and not _size_problem(folder.files[path], screening)
-    ]
-    suspected = screening.suspected(tasks)
-    needed = places.referred_to(
-        held, (each for each in tasks if each.path not in suspected), embedder.shown_in
-    )
-    screening.beside_tasks |= {path: why for path, why in held.items() if path not in needed}
+    if not new:
+        return
+    usable = {path: file for path, file in folder.files.items() if not _size_problem(file, screening)}
+    screening.brought_along |= personal_files(new, usable.values())
+    # An export says itself what students get.
+    unsettled = [file for file in new if not file.platform]
+    screening.finished_work |= _finished_work(unsettled, usable, screening)
+
+
+def _finished_work(
+    new: Collection[FolderFile], files: Mapping[PurePosixPath, FolderFile], screening: Screening
+) -> dict[PurePosixPath, str]:
+    """Returns a sentence for each of the new files that looks solved beside the folder's other files."""
+    reasons = {
+        path: _("It may be the solution of {task}.", task=str(sheet))
+        for path, sheet in finished_programs(files.values()).items()
+    }
+    versions = filled_versions(files.values())
+    for path, original in versions.items():
+        reasons[path] = _("It looks like {original} with answers filled in.", original=str(original))
+    notebooks = [file for file in new if file.path.suffix.lower() in SOLVED_IN_PLACE]
+    screening.examine(notebooks)
+    solved = [file for file in notebooks if file.path in versions or screening.shows_solutions(file.path)]
+    for path, source in renderings(solved, files).items():
+        reasons.setdefault(path, _("It is made from {source}, which may be solved.", source=str(source)))
+    return {file.path: reasons[file.path] for file in new if file.path in reasons}
 
 
 def _week(path: PurePosixPath, entry: Table, choice: Choice) -> int | None:

@@ -77,9 +77,9 @@ def _name_of(doubt: Doubt, count: int) -> str:
             "{count} files may be solutions, exams or for staff",
             count,
         ),
-        Doubt.BESIDE_TASK: ngettext(
-            "{count} file is beside a task that does not hand it out",
-            "{count} files are beside tasks that do not hand them out",
+        Doubt.FINISHED_WORK: ngettext(
+            "{count} file looks like finished work for a task",
+            "{count} files look like finished work for tasks",
             count,
         ),
         Doubt.INSIDE: ngettext(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import PurePosixPath
@@ -12,7 +12,6 @@ from bot.content.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, doubts_inside
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.lines import Line, Section
-from bot.content.course_folder.places import Places
 from bot.content.course_folder.staff_files import marked_for_staff
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.doubtful_names import reasons_in_names
@@ -27,7 +26,7 @@ class Doubt(StrEnum):
     """Files with different doubts never share a question. The values are the keys of these questions."""
 
     FOR_STAFF = "/doubtful"
-    BESIDE_TASK = "/unproven"
+    FINISHED_WORK = "/unproven"
     INSIDE = "/unclear"
     UPGRADE = "/earlier"
 
@@ -56,8 +55,8 @@ class Screening:
         """Doubts that come from other files."""
         self.brought_along: dict[PurePosixPath, str] = {}
         """Doubts about files in chosen folders. They remain if a text includes the file."""
-        self.beside_tasks: dict[PurePosixPath, str] = {}
-        """The reason for each file that the rule of place holds back."""
+        self.finished_work: dict[PurePosixPath, str] = {}
+        """The reason for each file that looks solved when it is compared with its task."""
         self.in_course: set[str] = set()
         """The SHA-256 of the files that the course has already. Their inside is not asked about again."""
         self.copies: set[PurePosixPath] = set()
@@ -69,7 +68,6 @@ class Screening:
         self.tasks: list[FolderFile] = []
         """The files that an answer has made assignments."""
         self.paths = folder.files.keys()
-        self.places = Places(self.paths)
         self._by_name = reasons_in_names(self.paths)
         self.ticked: set[str] = set()
         """The files that are chosen one by one. They are screened like those of a chosen folder."""
@@ -169,19 +167,10 @@ class Screening:
         # A yes to its name must not publish its notes unmentioned.
         path = file.path
         outside = self._doubts[path] or self.brought_along.get(path) or self.suspicions.get(path)
-        outside = outside or self.beside_tasks.get(path)
+        outside = outside or self.finished_work.get(path)
         return " ".join(filter(None, [outside, self._doubt_inside(file)]))
 
-    def suspected(self, files: Collection[FolderFile]) -> set[PurePosixPath]:
-        """Those that the instructor keeps private, or that have a sign of a solution and no yes."""
-        self.examine(files)
-        paths = {file.path for file in files}
-        signs = {path for path in paths if self._doubts[path] or path in self.suspicions}
-        signs |= set(filter(self._shows_solutions, paths))
-        decided = {path: each.publish for path in paths if (each := self._decisions.get(str(path)))}
-        return {path for path in paths if not decided.get(path, path not in signs)}
-
-    def _shows_solutions(self, path: PurePosixPath) -> bool:
+    def shows_solutions(self, path: PurePosixPath) -> bool:
         return any(each.cause is Cause.SOLUTIONS for each in self._inside.get(path, ()))
 
     def _doubt_inside(self, file: FolderFile, *, is_meant: bool = False) -> str:
@@ -205,8 +194,8 @@ class Screening:
         path = PurePosixPath(line.key)
         if path in self.upgrade.held:
             return Doubt.UPGRADE
-        inside = "" if self._shows_solutions(path) else explained(self._inside.get(path, ()))
-        for doubt, why in ((Doubt.BESIDE_TASK, self.beside_tasks.get(path)), (Doubt.INSIDE, inside)):
+        inside = "" if self.shows_solutions(path) else explained(self._inside.get(path, ()))
+        for doubt, why in ((Doubt.FINISHED_WORK, self.finished_work.get(path)), (Doubt.INSIDE, inside)):
             if why and line.details[0].startswith(why):
                 return doubt
         return Doubt.FOR_STAFF

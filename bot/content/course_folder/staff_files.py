@@ -3,36 +3,38 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Iterable
 from contextlib import suppress
+from pathlib import PurePosixPath
 
 from bot.content.course_folder.file_checks import texts_of
 from bot.content.course_folder.folder import FolderFile
-from bot.content.course_folder.kinds import Kind
-from bot.content.reading.reading import shown_text
+from bot.content.course_folder.kinds import Kind, is_for_data, kind_of
 from bot.core.files.file_content import part_of
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from documents.archives import Archive, ArchiveError
-from documents.file_names import any_of, is_private, is_syllabus, words_of
+from documents.file_names import any_of, is_private, words_of
 from documents.formats import Format, format_of
-from documents.formats.notebook.cells import sources_of
 from documents.quiz_keys import QUIZ_ANSWER, QUIZ_FILE_BYTES_MAX, is_quiz_file
 from documents.screening import paths_in
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
-from protos.limits import FILE_BYTES_MAX
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4
+CHARACTERS_PER_ADDRESS_MAX = 1000
+"""A list has its addresses closer together than a collection of texts."""
+DOMAINS_MAX = 20
+"""A class has few providers of mail. Invented data has a new one in most rows."""
 
 _ADDRESSES_MIN = {Kind.DATA: 1, Kind.OTHER: 1, Kind.CODE: 4, Kind.DOCUMENT: 10}
 """Code names its authors, and a page the staff."""
+_ABOUT_STAFF = any_of(r"\w*syllabus\w*|course outline|staff|team|contacts?|about|authors|contributors")
 _ADDRESS = re.compile(r"(?<![\w.+-])[\w.+-]{1,64}+@[a-z][\w-]{0,63}+(?:\.[a-z]{2,24}+){1,4}")
 _LIST_NAME = any_of(r"(?:class|student|participant) ?lists?|attendance|enroll?ment list|teilnehme\w+")
 _TABLE_NAME = any_of(r"students|participants|enroll?ment|marks|grade|teams|groups|studierende|punkte")
-_ID_COLUMN = any_of(
-    r"(?:student|sis|net) ?(?:id|number|no|name|login)|matrikel\w*|e ?mail|github|\w+ members"
-)
+_ID_COLUMN = any_of(r"(?:student|sis|net) ?(?:id|number|no|name|login)|matrikel\w*|github|\w+ members")
 _NAME_COLUMN = any_of(r"(?:first|last|sur|user|vor|nach)? ?name|student")
 _GRADE_COLUMN = any_of(r"grade|marks?|hw|homework|quiz|exam|midterm|section|note|punkte")
 _SECRET_NAME = any_of(r"secrets?|credentials?|passwords?")
@@ -41,9 +43,8 @@ _SECRET = re.compile(
     r"|BEGIN [A-Z ]{0,20}PRIVATE KEY",
     re.IGNORECASE,
 )
-_GAP = re.compile(
-    r"(?i)\b(?:your|ihre?|deine?) (?:code|answer|solution|antwort|lösung)(?: goes)? (?:here|hier)\b"
-)
+_LESSONS = frozenset({Format.MARKDOWN, Format.NOTEBOOK, Format.LATEX})
+_WORD = re.compile(r"\w++(?:[.-]\w++)*+")
 _FRONT_MATTER = re.compile(rb"(?:\xef\xbb\xbf)?(---|\+\+\+)\r?\n(.*?)\n\1", re.DOTALL)
 _DRAFT = re.compile(rb"(?im)^(?:published *+[:=] *+false|draft *+[:=] *+true)")
 
@@ -65,34 +66,55 @@ def marked_for_staff(file: FolderFile) -> str:
     return _("It contains “{words}”.", words=shorten(mark, 60)) if mark else ""
 
 
-def filled_in(task: FolderFile) -> str:
-    """Returns a sentence if a notebook has a saved result in a cell that students are to fill in."""
-    if format_of(task.path.name) is Format.NOTEBOOK:
-        if task.size > FILE_BYTES_MAX:  # mostly because of its saved results
-            return _("I cannot check it for notes, comments and solutions.")
-        with suppress(ValueError):
-            for cell in sources_of(shown_text(task.path.name, task.read())):
-                if cell.has_output and (gap := _GAP.search(cell.text)):
-                    return _("It may be solved: a cell with “{words}” has a result.", words=gap[0])
-    return ""
-
-
 def has_quiz_answers(file: FolderFile) -> bool:
     return file.size <= QUIZ_FILE_BYTES_MAX and is_quiz_file(file.path.name, file.content())
 
 
-def personal_or_secret(file: FolderFile, kind: Kind) -> str:
-    """A sentence if the file may list people or hold a password; otherwise empty."""
-    name, kind = words_of(file.path.stem), Kind.DATA if file.path.suffix.lower() == ".txt" else kind
+def personal_files(new: Iterable[FolderFile], files: Collection[FolderFile]) -> dict[PurePosixPath, str]:
+    """Returns a sentence for each new file that may list people or hold a password. A table that a lesson or
+    a task names is its data set. Call it in a thread."""
+    doubtful = {file: why for file in new if (why := personal_or_secret(file))}
+    tables = [file for file in doubtful if not personal_or_secret(file, is_data_set=True)]
+    data_sets = named_in_lessons(tables, files)
+    return {file.path: why for file, why in doubtful.items() if file not in data_sets}
+
+
+def named_in_lessons(wanted: Collection[FolderFile], files: Iterable[FolderFile]) -> set[FolderFile]:
+    """Returns the wanted files whose name a lesson or a task has. Call it in a thread."""
+    if not wanted:
+        return set()
+    lessons = [
+        file for file in files if format_of(file.path.name) in _LESSONS and not is_private(str(file.path))
+    ]
+    names = {name for text in texts_of(lessons).values() for name in _WORD.findall(text)}
+    return {file for file in wanted if file.path.name in names}
+
+
+def personal_or_secret(file: FolderFile, *, is_data_set: bool = False) -> str:
+    """Returns a sentence if the file may list people or hold a password. A data set can have names and
+    scores."""
+    name = words_of(file.path.stem)
+    kind = Kind.DATA if file.path.suffix.lower() == ".txt" else kind_of(file.path, ())
     is_table = kind in {Kind.DATA, Kind.OTHER}
     text = _beginning(file) if kind in _ADDRESSES_MIN else ""
     if _SECRET.search(text) or (is_table and _SECRET_NAME.search(name)):
         return _("It may contain a password or a key.")
-    if _LIST_NAME.search(name) or (is_table and (_TABLE_NAME.search(name) or _has_students(text))):
+    has_its_name = _TABLE_NAME.search(name) and not is_for_data(file.path.parent)
+    is_list = kind is not Kind.CODE and _LIST_NAME.search(name)
+    if is_list or (is_table and not is_data_set and (has_its_name or _has_students(text))):
         return _("It may be a list of students.")
-    if len(set(_ADDRESS.findall(text))) >= _ADDRESSES_MIN.get(kind, 1) and not is_syllabus(file.path):
+    is_about_staff = kind is Kind.DOCUMENT and _ABOUT_STAFF.search(name)
+    if _lists_addresses(text, _ADDRESSES_MIN.get(kind, 1)) and not is_about_staff:
         return _("It contains email addresses.")
     return ""
+
+
+def _lists_addresses(text: str, count_min: int) -> bool:
+    addresses = set(_ADDRESS.findall(text))
+    domains = {address.partition("@")[2] for address in addresses}
+    has_column = "mail" in text.partition("\n")[0].lower()
+    is_dense = has_column or len(addresses) >= len(text) / CHARACTERS_PER_ADDRESS_MAX
+    return len(addresses) >= count_min and is_dense and len(domains) <= max(DOMAINS_MAX, len(addresses) / 3)
 
 
 def _has_students(table: str) -> bool:

@@ -9,9 +9,8 @@ from dataclasses import replace
 from bot.arguments.weeks import task_number
 from bot.content.course_folder.answers import Target, Verb
 from bot.content.course_folder.choices import Choice, Group
-from bot.content.course_folder.kinds import SOLVED_IN_PLACE
 from bot.content.course_folder.lines import Line, Section
-from bot.content.course_folder.questions import few_names, questions_of
+from bot.content.course_folder.questions import questions_of
 from bot.content.course_folder.report import describe_answers, example, heading, in_words, marks_of
 from bot.content.course_folder.steps import Plan
 from bot.core.i18n import _
@@ -36,7 +35,6 @@ def summarize(plan: Plan, targets: Sequence[Target], *, as_options: bool = False
         for line in lines:
             asked += [in_words(line, marks), *_examples(plan, line)]
     hints = _about_weeks(plan, questions, targets, as_options=as_options)
-    hints += about_notebooks(plan)
     if examples := describe_answers(plan, targets, as_options=as_options):
         typed = (
             _("To decide a line, add for example:") if as_options else _("Before you confirm, you can type:")
@@ -95,14 +93,6 @@ def to_schedule(plan: Plan, questions: Sequence[Line]) -> list[Line]:
         if choices.choice(group).publishes and (at_once or is_numbered(group))
     }
     return [line for line in questions if line.members and published.issuperset(line.members)]
-
-
-def about_notebooks(plan: Plan) -> list[str]:
-    """A reminder if students get a new task of a kind that people solve in its own file."""
-    tasks = {str(path) for path in plan.screening.places.tasks if path.suffix.lower() in SOLVED_IN_PLACE}
-    new = [line.key for line in plan.lines(Section.PUBLISH, Section.SCHEDULE) if line.key in tasks]
-    hint = _("Students get these tasks with any answers that are filled in: {names}", names=few_names(new))
-    return [hint] if new else []
 
 
 def opens_at_once(plan: Plan) -> bool:

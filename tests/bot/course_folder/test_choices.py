@@ -140,8 +140,8 @@ def test_a_page_that_is_not_published_still_names_solutions(calendar: Calendar) 
     assert (paths_of(contents), set(contents.screening.held_back)) == ({"notes/a.md"}, {"notes/b.md"})
 
 
-async def test_a_yes_to_files_beside_tasks_publishes_no_named_solution(chat: Chats) -> None:
-    beside = {f"homework/{n}.py": f"x = {n}" for n in range(9)}
+async def test_a_yes_to_finished_work_publishes_no_named_solution(chat: Chats) -> None:
+    beside = {f"homework/hw1_{n}.py": f"x = {n}" for n in range(9)}
     files = beside | texts("homework/hw1.md homework/hw1-key.md homework/hw2-key.md")
     secret, by_place, *_folders = questions_of(await planned(await chat("grace"), files, asks=True))
     assert (len(secret.members), set(by_place.members)) == (2, set(beside))

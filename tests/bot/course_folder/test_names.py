@@ -24,14 +24,17 @@ DOUBTFUL = """
     instructor/plan.md _drafts/a.md wip/a.md grades.csv hidden_tests.py Probeklausur.pdf sheet.tex.bak
     teacher-report.md question_ideas.tex 2018-Partiel.pdf partiel2026.pdf partiels/a.pdf
     analyse-partiel-2024.pdf interro3blanche.pdf interrogation-écrite.pdf exams/review_problems.pdf
-    worksheet_filled.pdf completed-lab3.docx solutions_to_recursion.md
+    worksheet_filled.pdf completed-lab3.docx solutions_to_recursion.md trees-key.pdf
+    lab2_key_updated.pdf hw1_questions_and_answers.pdf hw3_numerical_solutions.pdf 作业1答案.pdf løsning3.pdf
+    lab1_instructor.ipynb gradebook/a.csv admin/04_grades/a.csv
 """
 ORDINARY = """
     example.md solver.py console.md aerosol.pdf resolution.pdf dissolution.md public-key.md key-concepts.md
     lab3-keyboard.md monkey.py talk.key final-project.md test1.out test_list.py tests/data.csv k-means.md
     numerical-solution-of-odes.pdf exam-1-review.md exams/mid1review.pdf hidden-markov-models.pdf staff.md
     instructor.jpg sheet1-no-solutions.pdf answer-sheet.pdf token.sol project-ideas.md lab-report.md
-    ordre-partiel.pdf dérivées-partielles.pdf interrogation-sql.pdf
+    ordre-partiel.pdf dérivées-partielles.pdf interrogation-sql.pdf projects/01-gradebook/project.py
+    hw2/Gradebook.java exams.md midterm-project.md questions-and-answers.md lab3-key-concepts.md
 """
 
 
@@ -61,7 +64,6 @@ def test_names_and_folders_are_judged_by_their_parts() -> None:
     ("task", "solution"),
     [
         ("trees.md", "treessol.md"),
-        ("trees.md", "trees-key.txt"),
         ("sheet1.md", "sheet1s.md"),
         ("list_starter.py", "list.py"),
         ("list_blank.py", "list_complete.py"),
