@@ -25,7 +25,8 @@ from bot.content.course_folder.entries import (
 )
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.folder_captions import admit_captions, find_captions
-from bot.content.course_folder.kinds import SOLVED_IN_PLACE, is_common, is_for_figures
+from bot.content.course_folder.kinds import SOLVED_IN_PLACE, Kind, is_common, is_for_figures, kind_of
+from bot.content.course_folder.places import folders_of_students
 from bot.content.course_folder.programs import finished_programs
 from bot.content.course_folder.screening import Screening, is_meant_by, names_exactly
 from bot.content.course_folder.staff_files import personal_files
@@ -51,6 +52,7 @@ _OF_PAGE = re.compile(r"(.+?)(?:_files|-Dateien|\.fld)/.*\.(?:s?css|m?js|map|dow
 """Browsers and editors save the styles, scripts and fonts of slides.html in slides_files."""
 _OF_RENDERING = re.compile(r"(.*?)(?:libs/.*\.(?:s?css|m?js|map|woff2?|[ot]tf|eot)|[^/]*\.s?css)")
 """The themes beside a source of R Markdown or Quarto, and the libraries that its slides share."""
+_HANDED_IN = frozenset({Kind.PDF, Kind.DOCUMENT, Kind.NOTEBOOK, Kind.CODE, Kind.ARCHIVE})
 _JEKYLL_LAYOUT = frozenset({"_includes", "_layouts", "_sass", "css", "fonts"})
 
 
@@ -213,6 +215,10 @@ def _finished_work(
     versions = filled_versions(files.values())
     for path, original in versions.items():
         reasons[path] = _("It looks like {original} with answers filled in.", original=str(original))
+    students = folders_of_students(files)
+    for path in (file.path for file in new if kind_of(file.path, ()) in _HANDED_IN):
+        if not students.isdisjoint(path.parents):
+            reasons[path] = _("It may be the work of a student.")
     notebooks = [file for file in new if file.path.suffix.lower() in SOLVED_IN_PLACE]
     screening.examine(notebooks)
     solved = [file for file in notebooks if file.path in versions or screening.shows_solutions(file.path)]

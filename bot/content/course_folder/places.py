@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
+from collections.abc import Iterable
 from itertools import pairwise
 from pathlib import PurePosixPath
 
@@ -23,6 +25,9 @@ _TASK_FILE = any_of(_GRADED, _EXERCISES, _LABS)
 _TASK_FOLDER = any_of(_GRADED_FOLDER.pattern, _EXERCISES, _LABS, "laborator(?:y|ies)|sheets|practice|^t[dp]")
 _NUMBERED = re.compile(rf"({_TASK_FILE.pattern}|^[ap]) (\d\d?)\b")
 _SHORT_FORMS = {"homework": "hw", "problemset": "p", "pset": "p", "assignment": "a", "exercise": "ex"}
+STUDENTS_MIN = 4
+_NUMBERED_BY_TERM = frozenset({"hw", "p", "a", "lab", "project"})
+"""Unlike exercises, which each topic numbers anew."""
 STARTER = any_of("starter|skeleton|skel|template|stubs?|provided|blank")
 _INNER_FOLDER = any_of(STARTER.pattern, "src|include|lib|support|files|inputs?")
 _NO_TITLE = any_of(
@@ -40,6 +45,20 @@ def task_name(path: PurePosixPath) -> str:
         return f"{_SHORT_FORMS.get(word, word)} {int(found[2])}"
     inner = (name for outer, name in pairwise(folders) if _TASK_FOLDER.search(outer))
     return next((name for name in inner if not _NO_TITLE.search(name)), "")
+
+
+def folders_of_students(paths: Iterable[PurePosixPath]) -> set[PurePosixPath]:
+    """Returns folders such as homework/ada, if several of them lie side by side and have the same task."""
+    by_task: dict[tuple[PurePosixPath, str], set[PurePosixPath]] = defaultdict(set)
+    for path in paths:
+        task = task_name(path)
+        if task.partition(" ")[0] not in _NUMBERED_BY_TERM:
+            continue
+        for folder in path.parents[:-1]:
+            is_part_of_task = task_name(folder / "file") == task or _NO_TITLE.search(words_of(folder.name))
+            if is_for_coursework(folder.parent) and not is_part_of_task:
+                by_task[folder.parent, task].add(folder)
+    return {folder for folders in by_task.values() if len(folders) >= STUDENTS_MIN for folder in folders}
 
 
 def is_named_as_starter(path: PurePosixPath) -> bool:

@@ -6,11 +6,13 @@ import json
 
 import pytest
 
+from bench.screening import outcomes
+from bot.content.course_folder.folder import read_archive
 from bot.core.dates import Calendar
 from tests.bot.commands.sync.test_sync import Chats
 from tests.bot.course_folder.syncing import Files, planned, synced
 from tests.bot.course_folder.test_choices import paths_of, published, suggested, texts
-from tests.bot.course_folder.test_contents import read
+from tests.bot.course_folder.test_contents import read, zipped
 from tests.bot.course_folder.test_names import pdf
 from tests.bot.course_folder.test_tree import ticked
 
@@ -123,6 +125,13 @@ def test_solved_notebooks_and_their_pages_are_held(calendar: Calendar) -> None:
     }
     held = {"homework/hw1.ipynb", "homework/hw1.html", "homework/hw2/jsmith.ipynb"}
     assert held_in(files, calendar) == held
+
+
+def test_the_folders_of_students_are_held_and_those_of_topics_are_not() -> None:
+    work = texts("hw/ada/hw1.md hw/ben/HW1/essay.md hw/cem/01/hw01.md hw/dee/hw1_dee.md hw/dee/notes2.md")
+    topics = texts(" ".join(f"exercises/{each}/ex1.md" for each in ("auks", "gulls", "terns", "waders")))
+    folder = read_archive("c.zip", zipped(work | topics | texts("hw/hw1.md")))
+    assert {path for path, outcome, _why in outcomes(folder) if outcome != "published"} == work.keys()
 
 
 def test_a_data_set_is_no_class_list(calendar: Calendar) -> None:

@@ -16,8 +16,8 @@ pytestmark = pytest.mark.slow
 @pytest.mark.parametrize(
     ("original", "copy", "text"),
     [
-        ("homework/02/hw02.md", "homework/Ada/02/Homework2.md", "Count."),
-        ("data/a.csv", "homework/02/a.csv", "1,2"),
+        ("code/count.py", "hw1/hw1.py", "print(4)"),
+        ("data/a.csv", "homework/02/students.csv", "1,2"),
         ("notes/a.md", "notes/b.md", "Birds\n\n## Solution to exercise 1\n\nFour."),
         ("notes/a.md", "notes/exercises.md", "Birds\n\nQuestion 1: Why?\n\nAnswer 1: Because they can."),
         ("code/a.py", "code/b.py", 'TOKEN = "made-up-0123456789"'),
@@ -26,7 +26,7 @@ pytestmark = pytest.mark.slow
 async def test_a_second_sync_of_an_unchanged_folder_publishes_nothing(
     original: str, copy: str, text: str, chat: Chats
 ) -> None:
-    grace, files = await chat("grace"), texts("syllabus.md") | {original: text, copy: text}
+    grace, files = await chat("grace"), texts("syllabus.md hw1/README.md") | {original: text, copy: text}
     await synced(grace, files, f"publish {original}", asks=True)
     for asks in (True, False):
         plan = await planned(grace, files, asks=asks)

@@ -51,7 +51,7 @@ def reasons(contents: Mapping[str, str | bytes]) -> dict[str, str]:
 
 def pdf(text: str) -> bytes:
     figure = Figure()
-    figure.text(0.1, 0.8, text)
+    figure.text(0.1, 0.9, text, verticalalignment="top")
     figure.savefig(content := io.BytesIO(), format="pdf")
     return content.getvalue()
 
