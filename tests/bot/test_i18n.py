@@ -18,6 +18,7 @@ import bot
 from bot import arguments
 from bot.arguments import total_rules
 from bot.client import Recipient
+from bot.commands.people import link_slips
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
 from bot.core.errors import LmsError
@@ -262,6 +263,7 @@ IN_FILES = {
     "(read only)",
     "Current Points at export",
     '<meta charset="utf-8">\n',
+    link_slips.HEAD,
     "ID number",
     "Email address",
     "Full name",

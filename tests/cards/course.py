@@ -57,7 +57,7 @@ FILES = {
     "quiz2.txt": b"Who elects a leader?\n* the client\n- a majority\n",
     "test_leap.py": (Path(__file__).parents[1] / "transcripts/files/test_leap.py").read_bytes(),
     "grades.csv": b"Student,SIS Login ID,Proofs (A2)\nAda,ada,12\n",
-    "class.csv": b"username,name,role,email\ndora,Dora Dahl,student,dora@example.org\n",
+    "class.csv": b"username,name,role,email,sid\ndora,Dora Dahl,student,dora@example.org,47110\n",
     "more.csv": b"username,name,role,email\nemil,Emil Ek,student,emil@example.org\n",
     "names.csv": b"username,name,role\nada,Ada Lovelace,student\n",
     "feedback.zip": _archive({"Ada (ada) S2/remarks.md": "See page 2."}),
@@ -255,7 +255,9 @@ async def _prepare(course):
         await course.play(_BEFORE_THE_UPGRADE)
     await course.play(_TERM)
     invitation = (await course.play("root: /invite"))[-1].text.plain
-    await course.play(f"stranger: /join {re.search(r'join[- ]([A-Za-z0-9-]+)', invitation)[1]} Dora Dahl")
+    await course.play(
+        f"stranger: /join {re.search(r'join[- ]([A-Za-z0-9-]+)', invitation)[1]} Dora Dahl 47110"
+    )
     assert not [reply.text.plain for _, reply in course.place.said if reply.refused]
     course.classroom.turn_on_mail()
     course.classroom.connect("ada")

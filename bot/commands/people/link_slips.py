@@ -10,13 +10,13 @@ import segno
 
 from bot.core.messages import OutgoingFile
 
-_STYLE = """
+HEAD = """<!doctype html><meta charset="utf-8"><style>
 body { font: 11pt sans-serif; margin: 0 }
 section { display: flex; gap: 6mm; align-items: center; padding: 3mm; border-bottom: 1px dashed gray;
   break-inside: avoid }
 svg { flex: none; width: 28mm }
 p { margin: 1mm 0; overflow-wrap: anywhere }
-"""
+</style>"""
 
 
 class Slip(NamedTuple):
@@ -25,8 +25,7 @@ class Slip(NamedTuple):
 
 
 def slips_file(slips: Sequence[Slip], title: str, note: str) -> OutgoingFile:
-    head = f'<!doctype html><meta charset="utf-8"><title>{escape(title)}</title><style>{_STYLE}</style>'
-    page = head + "".join(_section(slip, title, note) for slip in slips)
+    page = f"{HEAD}<title>{escape(title)}</title>" + "".join(_section(slip, title, note) for slip in slips)
     return OutgoingFile("sign-in-slips.html", "text/html", page.encode())
 
 
