@@ -37,7 +37,7 @@ _PLACEHOLDER = re.compile(
     r"|^\W*+(?:your (?:code|answer|solution|turn)\W*+$|to.?do\b|fixme\b|fill (?:me |this )?in\b)"
 )
 _GAP = re.compile(
-    r"(?<![\w.\[])(?<!, )(?:\.{3}|…)(?![\w\].])|, \.{3}\)|(?<!\w)_{3,}|\?{2,}|^\s*+pass$|NotImplemented"
+    r"(?<![\w.\[])(?<!, )(?:\.{3}|…)(?![\w\].])|, \.{3}\)|(?<!\w)_{3,}|\?{2,}|(?:^|:)\s*+pass$|NotImplemented"
     r"|\b(?:FILL_?(?:ME_?)?IN|FIXME|TODO|XXX+)\b|(?:(?<![=!<>])=|<-)$|UnsupportedOperationException"
     r"|\b(?:todo|unimplemented)!"
 )
@@ -47,7 +47,8 @@ _COMMENT = re.compile(r"(?:^|(?<=\s))(?:#|// |-- |/\*).*")
 _DISABLED_CODE = re.compile(r"(?m)^# ?(?:[\w.]++\(.*\)$|\w++ = \S)")
 _STRING = re.compile(r"""(?s:("{3}|'{3}).*?(?:\1|\Z))|"[^"\n]*+"|'[^'\n]*+'""")
 _PREPARATION = re.compile(
-    r"\s*+(?:[%!?@]|[)\]}]++,?$|(?:import|from|using|def|class|assert\w*)\b|return(?: \w++)?$|\"\"$"
+    r"\s*+(?:[%!?@]|[)\]}]++,?$|(?:import|from|using|assert\w*)\b|return(?: \w++)?$|\"\"$"
+    r"|(?:def|class)\b(?!.*\): *+\w)"
     r"|(?:\w++::?:?)?(?:library|require|opts_\w++\$set|options|set\.seed|data|load|source|theme_set)\("
     r"|.*\b(?:read[_.]\w++|load\w*+|check\w*+|grade\w*+|export|Notebook|seed|filterwarnings|style\.use"
     r"|head|info|glimpse|mount|show|install\.packages|include_graphics|Image)\(|.*\brcParams\b)"

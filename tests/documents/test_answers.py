@@ -76,6 +76,12 @@ def test_a_homework_that_has_run_needs_a_yes_without_any_label():
     assert doubt_inside("jsmith.ipynb", notebook(text("# Homework 4\n\nJo Smith"), code("print(7)"))) == ASKED
 
 
+@pytest.mark.parametrize(("body", "question"), [("return birds.count('heron')", ASKED), ("pass", "")])
+def test_a_function_in_one_line_is_judged_by_its_body(body, question):
+    content = notebook(text("# Homework 4\n\nWrite `count`."), code(f"def count(birds): {body}"))
+    assert doubt_inside("hw4.ipynb", content) == question
+
+
 def test_the_title_of_an_assignment_makes_a_notebook_a_sheet():
     content = notebook(
         *[text("Some text.\n\n" * 30)], *json.loads(sheet(code(ANSWER), code(ANSWER)))["cells"]
