@@ -64,7 +64,9 @@ async def test_an_entry_about_an_assignment_leaves_the_faq_if_it_is_from_after_t
     for text in ("In which unit?", "What was the result?"):
         question = {"text": text, "subject_id": "A1", "audience": lms.THREAD_AUDIENCE_CLASS}
         thread = (await api.post("ada", thread=question)).item
-        await api.post(reply={"thread_id": thread.id, "text": "42 km/h", "endorse": True})
+        reply = {"thread_id": thread.id, "text": "42 km/h", "endorse": True}
+        preview = (await api.post(reply=reply, preview_effects=True)).preview
+        await api.post(reply=reply, effects_digest=preview.digest)
         api.times.append(api.times[-1] + timedelta(days=2))
     assert (await new_term(api)).removed_entries == ["Q2"]
     assert [each.id for each in await api.read(lms.KIND_FAQ)] == ["Q1"]
