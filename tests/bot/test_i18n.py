@@ -19,6 +19,7 @@ from bot import arguments
 from bot.arguments import total_rules
 from bot.client import Recipient
 from bot.commands.people import link_slips
+from bot.content.tables import roster_statuses
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import ChatState, Session, Settings, using_locale
 from bot.core.errors import LmsError
@@ -264,6 +265,7 @@ IN_FILES = {
     "Current Points at export",
     '<meta charset="utf-8">\n',
     link_slips.HEAD,
+    *roster_statuses.WORDS.values(),
     "ID number",
     "Email address",
     "Full name",

@@ -42,7 +42,7 @@ _FLAG_COLUMNS = {
     **dict.fromkeys(("waitlistposition", "wartelistenplatz"), Status.SKIPPED),
 }
 """Any value but "no" gives the row this status."""
-_WORDS = {
+WORDS = {
     Status.ENROLLED: """
         active enrolled enroled registered webregistered registeredweb added invited creationpending e re rw
         aktiv angemeldet zugelassen eingeschrieben immatrikuliert an zu inscrit inscrito matriculado
@@ -76,7 +76,7 @@ class StatusColumns:
             for place, name in enumerate(names)
             if (name == plain(chosen["status"]) if "status" in chosen else _STATUS_COLUMN.fullmatch(name))
         ]
-        self._meanings = {word: status for status, words in _WORDS.items() for word in words.split()}
+        self._meanings = {word: status for status, words in WORDS.items() for word in words.split()}
         for status in Status:
             self._meanings |= dict.fromkeys(map(word_of, chosen.get(status, "").split(SEPARATOR)), status)
         self._meanings[""] = Status.ENROLLED
