@@ -21,7 +21,8 @@ const PAUSE = { factor: 10, msMax: 10_000 };
 const visits = new Map();
 chat.subscribe((before) => {
   if (chat.state.generation !== before.generation) visits.clear();
-  else if (chat.state.takenBack > before.takenBack) for (const visit of visits.values()) visit.noteTakenBack();
+  else if (chat.state.takenBack > before.takenBack)
+    for (const visit of visits.values()) visit.noteTakenBack();
 });
 
 /** @param {string} address */
@@ -156,7 +157,12 @@ export class Visit extends Store {
   #show(part, view) {
     const { parts, isSearching } = this.state;
     const later = view.hasMore && !isSearching ? parts.slice(part + 1) : [];
-    this.set({ parts: [...parts.slice(0, part), view, ...later], failure: "", isSearching: false, isGone: false });
+    this.set({
+      parts: [...parts.slice(0, part), view, ...later],
+      failure: "",
+      isSearching: false,
+      isGone: false,
+    });
     if (part === 0) this.wayOut = linkOf(view.parent?.data ?? "")?.address ?? "";
     this.#hasShownItem = Boolean(this.place.item);
     if (part === 0 && view.freshSeconds) this.#renewIn(view.freshSeconds * 1000);

@@ -48,7 +48,9 @@ export function useQuery(name, data, { isLive } = {}) {
         mayPass = Boolean(error.isOutage || error.retryAfter);
         const { message } = error;
         setState((old) =>
-          mayPass ? { result: old.result, failure: message } : { result: undefined, failure: hasShown ? GONE : message },
+          mayPass
+            ? { result: old.result, failure: message }
+            : { result: undefined, failure: hasShown ? GONE : message },
         );
       }
       isReading = false;

@@ -44,7 +44,8 @@ export function useRetractions(file, response, close) {
     };
   }, [takenBack, Boolean(body)]);
   const hasLeftChat = messages.some(
-    ({ id, isRevised, files }) => isRevised && files.length === 0 && file?.url.startsWith(`api/messages/${id}/`),
+    ({ id, isRevised, files }) =>
+      isRevised && files.length === 0 && file?.url.startsWith(`api/messages/${id}/`),
   );
   useEffect(() => void (hasLeftChat && close()), [hasLeftChat]);
 }
