@@ -116,7 +116,10 @@ _prepared = []
 def answers(reply):
     """The buttons that answer a question of the reply."""
     return [
-        each for row in reply.buttons for each in row if each.data.startswith(("confirm:", "pick:", "done:"))
+        each
+        for row in reply.buttons
+        for each in row
+        if each.data.startswith(("confirm:", "anyway:", "pick:", "done:"))
     ]
 
 

@@ -37,7 +37,7 @@ WRITING = 'grace: quiz.txt /newquiz Timed "2026-11-20 12:00" minutes=20 | [Confi
 TEAM_WORK = "linus: final.txt /submit A3 | [Hand in]"
 
 SCENES = {
-    "upload": Scene("grace: doubtful.txt /upload replaces=M1 notify=no", NEW_FILE, "newer.md"),
+    "upload": Scene("grace: doubtful.txt /upload replaces=M1 notify=no", NEW_FILE, "newer.md", "anyway:"),
     "withdrawmaterial": Scene("grace: /withdrawmaterial M1", NEW_FILE, "newer.md"),
     "announce, own section": Scene("tess: /announce Hello.", "alan: /sections Hall move=tess", "Hall"),
     "announce, outstanding": Scene(
@@ -48,7 +48,7 @@ SCENES = {
     "answergap": Scene("grace: /answergap Q2 Yes. | [Keep]", "alan: /answer Q2 Never."),
     "dismissgap": Scene("grace: /dismissgap Q2"),
     "scheduled": Scene("grace: /scheduled P1 now", "alan: /scheduled P1 2026-12-24 09:00", "24 Dec"),
-    "week": Scene("grace: doubtful.txt /week 1"),
+    "week": Scene("grace: doubtful.txt /week 1", button="repeat:"),
     "publishweek": Scene("grace: final.txt /week 1 | /publishweek 1 now", "alan: newer.md /week 1", "newer"),
     "unpublish": Scene(
         "grace: /unpublish A3", "alan: /changeassignment A3 due 2026-12-24 | [Confirm]", "24 Dec"
@@ -124,8 +124,8 @@ SCENES = {
     "newassignment, default": Scene(
         "grace: /newassignment Logs 10 +7d Why?", LATE_PENALTY, "default late penalty"
     ),
-    "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]"),
-    "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]"),
+    "grade": Scene("grace: marked.tex /grade S4 clarity:5,proof:5 See. | [Done]", button="anyway:"),
+    "feedback": Scene("grace: marked.tex /feedback S2 replaces=v1 See. | [Done]", button="anyway:"),
     "grade, sentence": Scene(
         "grace: give ada 5 points for Diary", "ada.2: /submit A7 Better. | [Hand in]", "attempt 1"
     ),

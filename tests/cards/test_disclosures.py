@@ -57,7 +57,7 @@ CASES = {
             for files in ("exam-solutions.md", "keys.csv", "final.txt+keys.csv", "sheet.tex+course.sty")
         ],
         [
-            'exam-solutions.md /upload "Exam solutions" notify=no',
+            'exam-solutions.md /upload "Solutions to exam 7" notify=no',
             "names.csv /upload notify=no",
             "final.txt+sheet.tex /upload notify=no",
         ],
@@ -78,16 +78,16 @@ CASES = {
         [
             "remarks.tex /answer Q3 See. | [Confirm]",
             "marked.tex /correct Q1 See. | [Confirm]",
-            "marked.tex /feedback S2 See. | [Done]",
+            "marked.tex /feedback S2 replaces=v1 See. | [Done]",
             "marked.tex /grade S4 clarity:5,proof:5 See. | [Done]",
-            "marked.zip /importfeedback | [Confirm]",
+            "marked.zip /importfeedback | [Import]",
         ],
         [
             "remarks.tex /feedback S2 replaces=v1 See. | [Done]",
             "exam-solutions.md /answer Q3 See. | [Confirm]",
         ],
     ),
-    "model.pdf: Students would also get: hidden text": (["model.zip /importfeedback | [Confirm]"], []),
+    "model.pdf: Students would also get: hidden text": (["model.zip /importfeedback | [Import]"], []),
     "The answer names Barbara (barbara).": (
         [
             "/answer Q3 faq=yes Ask Barbara.",
@@ -119,13 +119,13 @@ async def test_a_grade_in_a_sentence_is_shown_together_with_the_hidden_parts_of_
         assert all(each in card for each in ("Ada", "5", "1 solution")), card
 
 
-@pytest.mark.parametrize("options", ["notify=no", "notify=no at=+1d", ""])
+@pytest.mark.parametrize("options", ["notify=no", "notify=no at=+1d", "| [Publish silently]"])
 async def test_each_early_solution_among_several_files_is_named_before_any_is_published(options, monkeypatch):
     for name in ("Proofs-solutions.md", "Diary-solutions.md"):
         monkeypatch.setitem(FILES, name, b"By induction.")
     async with mid_term() as course:
         before = course.rows()
-        (card,) = await course.play(
+        *_questions, card = await course.play(
             f"grace: final.txt+Proofs-solutions.md+Diary-solutions.md /upload {options}"
         )
         assert all(f"the solution of “{title}”" in card.text.plain for title in ("Proofs", "Diary"))

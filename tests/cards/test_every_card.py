@@ -46,7 +46,9 @@ async def pressed(course, chat, button):
 
 
 def asks_again(reply):
-    return reply.refused or any(each.data.startswith("confirm:") for row in reply.buttons for each in row)
+    return reply.refused or any(
+        each.data.startswith(("confirm:", "anyway:")) for row in reply.buttons for each in row
+    )
 
 
 def people_and_work(change):

@@ -10,10 +10,10 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize("line", ["list", "hmm"])
-async def test_a_line_below_the_card_of_loose_files_leaves_it_open(line, caplog):
+async def test_a_doubtful_loose_file_can_be_added_after_another_line(line, caplog):
     async with mid_term() as course:
         await course.play("grace: doubtful.txt /sync")
-        confirm = course.button("grace", "confirm:")
+        confirm = course.button("grace", "repeat:")
         await course.play(f"grace: {line}")
         assert not [record for record in caplog.records if record.exc_info]
         assert "Added 1 file" in (await course.press("grace", confirm))[-1].text.plain

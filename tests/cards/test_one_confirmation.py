@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from bot.core.dialogs.cards import Cards
+from bot.core.messages import Weight
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_steps import INSTEAD
 from tests.cards.course import answers, mid_term
@@ -18,13 +19,10 @@ GRADED = "ada: /submit A7 Mine. | [Hand in]\ngrace: /grade S6 4\nalan: /pending"
 OWN_SCRIPTS = {
     "grade, own": "grace: /grade S5 1",
     "grade, colleague's": "alan: /grade S5 1",
-    "grade, with a warning": "alan: marked.tex /grade S5 1 See. | [Done]",
     "grade, team": "linus: final.txt /submit A3 | [Hand in]\ngrace: /grade S6 9\nalan: /grade S6 10",
     "feedback, replaced": "alan: /feedback S2 Better.",
     "release, other version": "grace: /release S5 version=v1",
     "upload, notify": "grace: final.txt /upload Notes",
-    "upload, with a warning": "grace: doubtful.txt /upload Notes",
-    "upload, solution": 'grace: final.txt /upload "Proofs: solutions"',
     "newassignment, with a file": "grace: final.txt /newassignment Report 10 +7d Write it.",
 }
 SCRIPTS = {name: each.script for name, each in scenes().items() if each.button == "confirm:"} | OWN_SCRIPTS
@@ -55,6 +53,30 @@ async def test_no_command_asks_again_after_a_press(name, is_sentence, monkeypatc
         reply = (await course.press(course.place.said[-1][0], answers(card)[0]))[-1]
         assert not (reply.refused or answers(reply)), reply.text.plain
         assert course.change_since(before) or name == "reveal"
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "alan: marked.tex /grade S5 1 See. | [Done]",
+        "grace: doubtful.txt /upload Notes",
+        'grace: final.txt /upload "Proofs: solutions"',
+    ],
+)
+async def test_a_secret_gets_one_further_card_whose_main_button_keeps_it(script):
+    async with mid_term() as course:
+        question = (await course.play(script))[-1]
+        chat = course.place.said[-1][0]
+        card = (await course.press(chat, answers(question)[0]))[-1]
+        main, anyway = card.buttons[0]
+        assert (main.label, main.weight, anyway.weight) == (
+            "Keep it private",
+            Weight.PRIMARY,
+            Weight.DANGEROUS,
+        )
+        assert not card.saved
+        assert not (await course.play(f"{chat}: yes"))[-1].saved
+        assert (await course.play(f"{chat}: [{anyway.label}]"))[-1].saved
 
 
 async def test_the_card_of_a_sentence_shows_the_new_grade_and_the_colleagues():
@@ -94,7 +116,7 @@ async def test_that_card_can_be_corrected():
 async def test_a_word_about_notifications_passes_no_warning(word):
     async with mid_term() as course:
         before = course.rows()
-        (card,) = await course.play('grace: final.txt /upload "Proofs: solutions"')
+        card = (await course.play(f'grace: final.txt /upload "Proofs: solutions" | {word}'))[-1]
         assert "may be the solution of “Proofs”" in card.text.plain
         await course.play(f"grace: {word}")
         assert not course.change_since(before)
@@ -106,7 +128,7 @@ async def test_a_word_about_notifications_passes_no_warning(word):
         "grace: upload a material | final.txt | [Publish silently]",
         "grace: final.txt upload this | [Publish silently]",
         "grace: raft.md | [Upload a material] | [Replaces] | [Publish and notify]",
-        "grace: doubtful.txt /upload Raft | [Replaces] | [Publish and notify]",
+        "grace: doubtful.txt /upload Raft | [Replaces] | [Publish and notify] | [Publish anyway]",
         f"{GRADED} | give ada 9 points for Diary | 2 | [Save 2]",
         "grace: /release S1 | /release S5 | /release | [Release]",
         "root: /newterm Spring 2027-02-15 | 2026-10-12 | [Confirm]\ngrace: final.txt /upload Notes",

@@ -429,7 +429,10 @@ class DialogRunner(DialogReplies):
 
 
 def _has_card(command: Command, dialog: Dialog) -> bool:
-    return bool(command.confirm or dialog.intent or dialog.asks_about_effects)
+    """Scripts of earlier releases answer a card about the files of a grade."""
+    return bool(
+        command.confirm or dialog.intent or dialog.asks_about_effects or (command.grades and dialog.files)
+    )
 
 
 def _former_cards(dialog: Dialog) -> int:

@@ -165,7 +165,7 @@ async def test_a_copy_of_a_file_of_an_unopened_assignment_is_held_back(chat: Cha
 async def test_a_sync_goes_on_without_the_solution_of_open_work(chat: Chats, clock: Clock) -> None:
     grace = await chat("grace")
     await grace.lms.add_assignment("assignment", "Homework 1", "", 5, clock() + timedelta(days=2))
-    entries = '[[material]]\nfile = "hw1-solutions.md"\n[[material]]\nfile = "time.md"'
+    entries = '[[material]]\nfile = "hw1-solutions.md"\nopens = 2026-11-02\n[[material]]\nfile = "time.md"'
     folder = {"course.toml": entries, "hw1-solutions.md": SOLVED, "time.md": "Time"}
     assert "answer “publish hw1-solutions.md”" in await synced(grace, folder, asks=True)
     assert len(await grace.lms.get_all(Material)) == 1
