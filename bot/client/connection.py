@@ -34,6 +34,7 @@ from bot.client.classmates import classmates_in, note_classmates
 from bot.client.contract import KINDS, POST_FIELDS, Post
 from bot.client.course_details import KnownDetails
 from bot.client.derived import Thread
+from bot.client.findings import doubtful_files, notes_among
 from bot.client.long_work import LONG_WORK
 from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
@@ -57,7 +58,7 @@ from bot.core.errors import LmsError
 from bot.core.i18n import N_, _
 from bot.core.messages import Role
 from bot.core.previews.effects import CONSENT, Consent, Effect, EffectsChanged, Preview, report
-from bot.core.previews.findings import SENT_WITH, doubtful_files, notes_among
+from bot.core.previews.findings import SENT_WITH
 from bot.core.previews.rehearsal import REHEARSING, EndOfRehearsal
 from bot.core.previews.score_changes import ScoreChanges, collect
 from bot.core.previews.write_reports import WriteReport, collect_write

@@ -57,7 +57,7 @@ CASES = {
             for files in ("exam-solutions.md", "keys.csv", "final.txt+keys.csv", "sheet.tex+course.sty")
         ],
         [
-            'exam-solutions.md /upload "Solutions to exam 7" notify=no',
+            'exam-solutions.md /upload "Exam solutions" notify=no at=2027-02-01',
             "names.csv /upload notify=no",
             "final.txt+sheet.tex /upload notify=no",
         ],

@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from bot.core.files.doubtful_parts import doubt_inside
+from bot.client.doubtful_parts import doubt_inside
 from documents.answers import Answers, answers_in
 from documents.doubts import doubts_in
 

@@ -17,7 +17,7 @@ from reportlab.lib.pdfencrypt import StandardEncryption
 from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
-from bot.core.files.doubtful_parts import doubt_inside
+from bot.client.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes, doubts_in
 from documents.embedded import embedded_data
 from documents.hidden.findings import Unseen

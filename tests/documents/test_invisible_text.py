@@ -14,7 +14,7 @@ from pptx.enum.shapes import MSO_SHAPE
 from pptx.util import Inches, Pt
 from reportlab.pdfgen.canvas import Canvas
 
-from bot.core.files.doubtful_parts import doubt_inside
+from bot.client.doubtful_parts import doubt_inside
 from documents import worker
 from documents.doubts import doubts_and_notes
 from tests.documents.sample_files import epub, paragraph, word, zipped

@@ -10,7 +10,7 @@ from pptx.util import Inches
 from reportlab.lib.utils import ImageReader
 from reportlab.pdfgen.canvas import Canvas
 
-from bot.core.files.doubtful_parts import doubt_inside
+from bot.client.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes
 from tests.documents.sample_files import zipped
 from tests.documents.test_invisible_text import SCAN, SENTENCE, add_text, slide_with

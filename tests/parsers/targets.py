@@ -19,6 +19,7 @@ from bot.arguments.letter_scales import parse_scale
 from bot.arguments.number_scales import parse_numbers
 from bot.arguments.total_rules import Names, parse_rules
 from bot.client import AssignmentRules, RubricLine
+from bot.client.doubtful_parts import doubt_inside
 from bot.commands.grading.rubric_input import parse_marks
 from bot.commands.grading_queue.typed_lines import read_line
 from bot.commands.polls.choices import split_sentence
@@ -36,7 +37,6 @@ from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg
-from bot.core.files.doubtful_parts import doubt_inside
 from bot.core.messages import OutgoingFile
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments

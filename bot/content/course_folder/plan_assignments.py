@@ -21,6 +21,7 @@ from bot.client import (
     assignment_change,
     quiz_change,
 )
+from bot.client.doubtful_parts import doubt_inside
 from bot.client.weeks import week_id
 from bot.content.course_folder.answers import Verb
 from bot.content.course_folder.embedding import Embedded
@@ -42,7 +43,6 @@ from bot.content.files.archives import portable_name
 from bot.content.files.hidden_parts import removed_from_file, removed_from_text
 from bot.content.quiz_formats.groups import describe_groups
 from bot.content.quiz_formats.pictures import upload_pictures
-from bot.core.files.doubtful_parts import doubt_inside
 from bot.core.i18n import _, ngettext
 from bot.core.phrases import title_among
 from bot.core.previews.effects import Preview, collecting_previews

@@ -22,6 +22,7 @@ from bot.client import (
     PublicationState,
     Scheduled,
 )
+from bot.client.doubtful_parts import explained
 from bot.client.weeks import week_id
 from bot.content.course_folder.answers import Verb
 from bot.content.course_folder.embedding import Embedded
@@ -51,7 +52,6 @@ from bot.content.files.hidden_parts import removed_from_file
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from bot.core.errors import ignoring
-from bot.core.files.doubtful_parts import explained
 from bot.core.i18n import N_, _
 from bot.core.phrases import title_among
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of

@@ -8,6 +8,7 @@ from enum import StrEnum
 from pathlib import PurePosixPath
 
 from bot.client import FileDecision
+from bot.client.doubtful_parts import explained, hidden_by_other_files
 from bot.content.course_folder.answers import ABOUT_FILES, CHOOSE, Answer, Verb
 from bot.content.course_folder.file_checks import MARKUP_BYTES_MAX, doubts_inside
 from bot.content.course_folder.folder import Folder, FolderFile
@@ -15,7 +16,6 @@ from bot.content.course_folder.lines import Line, Section
 from bot.content.course_folder.staff_files import marked_for_staff
 from bot.content.course_folder.upgrade import Upgrade
 from bot.content.files.doubtful_names import reasons_in_names
-from bot.core.files.doubtful_parts import explained, hidden_by_other_files
 from bot.core.i18n import _
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt

@@ -7,9 +7,9 @@ from collections.abc import Callable
 
 from bot.chat import Chat
 from bot.client import Assignment, File, LmsError
+from bot.client.doubtful_parts import counted_part
 from bot.content.files.code_pages import encoding_remarks, is_text_format
 from bot.content.files.stored_content import stored_content
-from bot.core.files.doubtful_parts import counted_part
 from bot.core.i18n import _, megabytes
 from documents.errors import CannotCheck
 from documents.formats import Format, format_of

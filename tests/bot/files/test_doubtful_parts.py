@@ -14,7 +14,7 @@ import pptx
 import pytest
 
 from bot.client import Material
-from bot.core.files.doubtful_parts import doubt_inside, explained
+from bot.client.doubtful_parts import doubt_inside, explained
 from documents.screening import AS_ANSWER, AS_FEEDBACK, screen
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock

@@ -11,13 +11,15 @@ from itertools import starmap
 import pytest
 
 from bot.client import Assignment, FileDecision, Material
+from bot.content.course_folder.plan import carry_out
+from bot.content.course_folder.report import describe
 from bot.content.course_folder.screening import Doubt
 from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.previews.effects import approving
 from documents.file_names import Meant, meant_by
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.course_folder.syncing import planned, synced
+from tests.bot.course_folder.syncing import planned, request_id, synced
 from tests.bot.course_folder.test_contents import zipped
 from tests.lms_cluster.course_files import pdf
 
@@ -167,7 +169,9 @@ async def test_a_sync_goes_on_without_the_solution_of_open_work(chat: Chats, clo
     await grace.lms.add_assignment("assignment", "Homework 1", "", 5, clock() + timedelta(days=2))
     entries = '[[material]]\nfile = "hw1-solutions.md"\nopens = 2026-11-02\n[[material]]\nfile = "time.md"'
     folder = {"course.toml": entries, "hw1-solutions.md": SOLVED, "time.md": "Time"}
-    assert "answer “publish hw1-solutions.md”" in await synced(grace, folder, asks=True)
+    plan = await planned(grace, folder, asks=True)
+    assert "answer “publish hw1-solutions.md”" in "".join(describe(plan.lines()))
+    assert not await carry_out(plan, plan.changes, request_id())
     assert len(await grace.lms.get_all(Material)) == 1
     await synced(grace, folder, "publish hw1-solutions.md", asks=True)
     assert len(await grace.lms.get_all(Material)) == 2

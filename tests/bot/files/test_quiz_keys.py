@@ -13,7 +13,7 @@ from docx.shared import RGBColor
 from openpyxl.styles import PatternFill
 
 from bot.client import Material
-from bot.core.files.doubtful_parts import doubt_inside
+from bot.client.doubtful_parts import doubt_inside
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.syncing import synced
 

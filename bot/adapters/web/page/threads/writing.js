@@ -119,7 +119,8 @@ export function PostForm({
       uploads: files.map(({ state }) => state.id),
     };
     const isComplete = post.uploads.every(Boolean);
-    const found = isComplete && !draft.choices.isAdvised ? await adviceFor({ text: post.text, isQuestion }) : [];
+    const found =
+      isComplete && !draft.choices.isAdvised ? await adviceFor({ text: post.text, isQuestion }) : [];
     setChecking(false);
     if (!isComplete) return setProblem(_("A file was not uploaded. Try it again, or remove it."));
     if (found.length > 0) {
