@@ -112,10 +112,11 @@ def announce_text(thread: LoadedThread, post: Post, context: ApplyContext) -> No
 
 
 def take_back_post(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
-    """Call it before the post is hidden or edited."""
-    is_for_class = (thread.is_public and post.state == SHOWN) or thread.entry is not None
-    writers = sorted({thread.row.asker_id, post.author_id} - {None})
-    context.take_back(thread.id, readers=None if is_for_class else writers)
+    """Call it before the post is hidden or edited. The class must not learn of a post that it cannot read."""
+    if thread.is_public and post.state != SHOWN:
+        return
+    is_for_class = thread.is_public or thread.entry is not None
+    context.take_back(thread.id, readers=None if is_for_class else [thread.row.asker_id])
 
 
 def announce_change(thread: LoadedThread, context: ApplyContext, *, to_class: bool) -> None:

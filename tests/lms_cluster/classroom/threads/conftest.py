@@ -55,7 +55,7 @@ class Forum:
 
     def notified(self, who: str) -> list[str]:
         kinds = [lms.EventKind.Name(event.kind).rpartition("_")[2] for event in self.course.events(who)]
-        return [kind for kind in kinds if kind not in ("STARTED", "CHANGED")]
+        return [kind for kind in kinds if kind not in ("STARTED", "CHANGED", "BACK")]
 
     def quotable(self) -> list[str]:
         with self.course.classroom.reading():
