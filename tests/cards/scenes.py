@@ -28,6 +28,8 @@ THIRD_GRADE = "alan: /grade S4 clarity:9,proof:10 | /release S4"
 RENAMED = 'boss: /rename ada "Ada King" | [Confirm]'
 NEW_FILE = "alan: newer.md /upload replaces=M1 notify=no"
 OTHER_ANSWER = "alan: /answer Q3 Ask Linus, who has failed twice."
+CLASS_THREAD = "grace: /post Why? | [Send] | /answer Q5 Because."
+EDITED_QUESTION = "grace.2: /thread Q5 edit Why odd?"
 LATE_DAYS = "alan: /latedays 9 | [Confirm]"
 LATE_PENALTY = "alan: /latedays late=9%/day | [Confirm]"
 MORE_POINTS = "alan: /changeassignment A2 rubric clarity:10,proof:20 | [Confirm]"
@@ -171,7 +173,12 @@ SCENES = {
     "resolve": Scene("grace: /resolve R1", "ada.2: /regrade A6 See page 3.", "See page 3."),
     "publish": Scene("grace: /publish Q3", OTHER_ANSWER, "failed twice"),
     "rephrase": Scene("grace: /rephrase Q3 exam -> test", OTHER_ANSWER, "failed twice"),
-    "correct": Scene("grace: /correct Q1 By most.", "alan: /correct Q1 By all. | [Confirm]", "By all."),
+    "correct": Scene("grace: final.txt /correct Q1 By most."),
+    "answer, for the FAQ": Scene(
+        "grace: /answer Q3 faq=yes Room 205.", "alan: /rephrase Q3 exam -> test | [Confirm]", "the test"
+    ),
+    "endorse": Scene(f"{CLASS_THREAD} | /endorse Q5", EDITED_QUESTION, "Why odd?"),
+    "thread": Scene(f"{CLASS_THREAD} | /thread Q5 endorse post=1", EDITED_QUESTION, "Why odd?"),
     "course": Scene("grace: /course zone=Berlin", "alan: /course zone=Tokyo | [Confirm]", "Asia/Tokyo"),
     "contact": Scene("grace: /contact Call 111", "alan: /contact Call 222 | [Confirm]", "222"),
     "adduser": Scene(

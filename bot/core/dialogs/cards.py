@@ -318,8 +318,6 @@ class Cards:
         """One line on how the effects differ from those with the digest `shown`."""
         before = shown_effects(shown)
         new = [each for each in now.effects if each.digest not in (before or ())]
-        if any(each.reason in _QUOTED for each in new):
-            return _("Nothing was saved. Please read the text for the class first.")
         if new and (before is not None or len(new) == 1):
             change = " ".join([*self._sentences(new[:1]), *phrases.and_more(len(new) - 1)])
             return _("Nothing was saved, because this has changed: {change}", change=change)
