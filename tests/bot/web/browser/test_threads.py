@@ -51,7 +51,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     await expect(grace.view).not_to_contain_text("ada.png")
     await grace.check_screen("thread-staff")
     await press_enter(grace.view_button("Endorse"))
-    await expect(grace.view.locator(".post-advice:focus")).to_contain_text(QUESTION)
+    await expect(grace.view.locator(".post-advice:focus")).to_contain_text("Two majorities overlap.")
     await grace.check_screen("thread-faq-entry")
     await press_enter(grace.view_button("Confirm"))
     for tab in (grace, ada):
