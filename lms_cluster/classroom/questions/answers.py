@@ -11,7 +11,13 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.questions.attachments import attach
-from lms_cluster.classroom.questions.faq import add_to_faq, publish_newest, require_public, set_wording
+from lms_cluster.classroom.questions.faq import (
+    add_to_faq,
+    publish_newest,
+    require_public,
+    set_wording,
+    unpublish,
+)
 from lms_cluster.classroom.questions.gaps import named_questions
 from lms_cluster.classroom.questions.outdated_answers import (
     is_outdated,
@@ -43,7 +49,6 @@ from storage.state.models.threads import (
 )
 from storage.state.models.tutor import AnswerPart, Endorsement
 from storage.state.search import (
-    delete_known_answer,
     store_known_answer,
 )
 from storage.state.sets import among, tuples
@@ -180,18 +185,18 @@ def correct_tutor(thread: Thread, data: lms.NewReply, context: ApplyContext) -> 
     if review_publishes(thread, context):
         add_to_faq(thread, correction, context, published=False)
     elif context.version >= SHOWN_FIRST_VERSION:
-        _remove_corrected_entry(thread)
+        _remove_corrected_entry(thread, context)
         if data.endorse:
             reply_as_staff(thread, lms.NewReply(endorse=True), context)
     mark_answered(thread, context, lms.EVENT_KIND_ANSWER_REVIEWED)
 
 
-def _remove_corrected_entry(thread: Thread) -> None:
+def _remove_corrected_entry(thread: Thread, context: ApplyContext) -> None:
     """An entry with the tutor's answer, or with an earlier correction, is now known to be wrong."""
     entry = KnownAnswer.get_or_none(KnownAnswer.thread == thread)
     corrected = posts_of(thread, PostKind.TUTOR, PostKind.CORRECTION)
     if entry is not None and any(post.number == entry.post for post in corrected):
-        delete_known_answer(thread.number)
+        unpublish(thread, context)
 
 
 def review_publishes(thread: Thread, context: ApplyContext) -> bool:

@@ -19,7 +19,7 @@ class Pause(NamedTuple):
 def forum_pause(username: str, now_ms: int) -> Pause | None:
     """Returns the pause of the user's earliest attempt whose time runs, if there is one."""
     running = min(running_attempts(username, now_ms), key=lambda each: each.started_ms, default=None)
-    return running and Pause(ids.ASSIGNMENT.id(running.assignment_id), running.started_ms)
+    return Pause(ids.ASSIGNMENT.id(running.assignment_id), running.started_ms) if running else None
 
 
 def authors_pause(context: ApplyContext) -> Pause | None:
