@@ -223,9 +223,18 @@ def events_after(
 def events_at(principal: Principal, cursors: Sequence[str], now_ms: int) -> list[lms.WatchResponse]:
     """Returns those of the events with these cursors that `events_after` would still return. Raises LmsError
     INVALID_FIELD."""
-    query, parameters = _query_for(principal)
-    events = [event for each in cursors for event in query.before(_parsed_cursor(each), *parameters)]
+    events = stored_events_at(principal, cursors)
     return _responses(events, event_items_of(events, principal, now_ms))
+
+
+def stored_events_at(principal: Principal, cursors: Sequence[str]) -> list[Event]:
+    """Returns the rows of the principal's events with these cursors. Raises LmsError INVALID_FIELD."""
+    query, parameters = _query_for(principal)
+    return [event for each in cursors for event in query.before(_parsed_cursor(each), *parameters)]
+
+
+def has_open_timed_attempt(principal: Principal) -> bool:
+    return _open_timed_attempt.first(principal.username) is not None
 
 
 def _responses(events: Sequence[Event], items: Mapping[tuple[int, str], lms.Item]) -> list[lms.WatchResponse]:
@@ -257,7 +266,7 @@ def _are_same_for_class(events: Sequence[Event], principal: Principal) -> bool:
     if not all(map(_is_for_class, events)):
         return False
     are_announcements = all(each.kind == lms.EVENT_KIND_ANNOUNCEMENT for each in events)
-    return are_announcements or _open_timed_attempt.first(principal.username) is None
+    return are_announcements or not has_open_timed_attempt(principal)
 
 
 def _is_for_class(event: Event) -> bool:

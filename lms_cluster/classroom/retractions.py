@@ -12,7 +12,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.queries import events_at
+from lms_cluster.classroom.queries import events_at, has_open_timed_attempt, stored_events_at
 from protos import lms_pb2 as lms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.events import Audience
@@ -65,6 +65,7 @@ def recheck(request: lms.RecheckRequest, principal: Principal, now_ms: int) -> l
     readable = _readable_ids([each.item_id for each in sources if not each.cursor], principal, now_ms)
     subjects = [_subjects_of(each, events, principal) for each in sources]
     retracted = _last_retractions({item_id for each in subjects for item_id in each})
+    is_writing = has_open_timed_attempt(principal)
 
     response = lms.RecheckResponse(applied_index=applied_index())
     for place, (source, item_ids) in enumerate(zip(sources, subjects, strict=True)):
@@ -72,11 +73,22 @@ def recheck(request: lms.RecheckRequest, principal: Principal, now_ms: int) -> l
         if source.cursor in events or (not source.cursor and source.item_id in readable):
             if is_retracted:
                 response.changed.append(place)
+        elif is_writing and _waits_for_attempt(source, principal):
+            continue
         elif source.cursor or is_retracted or not _is_grade(source.item_id):
             response.gone.append(place)  # a grade that was never released cannot be gone
     if request.with_events:
         response.events.extend(events.values())
     return response
+
+
+def _waits_for_attempt(source: lms.RecheckSource, principal: Principal) -> bool:
+    """Whether the source is a thread of which nothing was taken back. A timed attempt hides a thread with new
+    posts only for a while, so the student keeps their earlier copies."""
+    events = stored_events_at(principal, [source.cursor] if source.cursor else [])
+    item_id = events[0].item_id if events else source.item_id
+    is_thread = ids.QUERY.number(item_id) is not None
+    return is_thread and _last_retractions([item_id]).get(item_id, 0) <= source.read_index
 
 
 def _subjects_of(

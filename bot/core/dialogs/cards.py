@@ -34,15 +34,14 @@ from bot.core.previews.score_changes import describe_score_changes
 from bot.core.richtext import Content, Span, Style, Text, bold, lines, plain, quote
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
-from protos.effects import FAQ_ANSWER, FAQ_QUESTION, POST_FOR_CLASS
 
 EFFECTS_SHOWN = 10
 _LATE = frozenset({"HANDS_IN_LATE", "HANDS_IN_AFTER_CUTOFF"})
 _GRADE = "RELEASES_GRADE"
 _QUOTED = {
-    FAQ_QUESTION: N_("Everyone in the course will see this question:"),
-    FAQ_ANSWER: N_("And this answer:"),
-    POST_FOR_CLASS: N_("Everyone in the course will see this post:"),
+    "FAQ_QUESTION": N_("Everyone in the course will see this question:"),
+    "FAQ_ANSWER": N_("And this answer:"),
+    "POST_FOR_CLASS": N_("Everyone in the course will see this post:"),
 }
 """The text of these effects is shown as a quote, below this line."""
 _NO_NEWS = frozenset({"CLASS_DUE", "CURRENT_TEXT"})

@@ -8,6 +8,7 @@ from lms_cluster.classroom.mail.notifications import with_current_items
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import SharedItems, events_after, events_for_reader
 from lms_cluster.classroom.questions.tutoring import passages_for
+from lms_cluster.classroom.retractions import recheck
 from protos import lms_pb2 as lms
 from storage.state.events import Cursor
 from tests.lms_cluster.classroom.quizzes.test_held_scores import begin
@@ -144,6 +145,23 @@ def test_no_mail_or_push_tells_her_of_a_reply(forum: Forum) -> None:
         events = events_for_reader(ann, Cursor.parse(cursor), 9)
         assert events
         assert list(with_current_items(events, ann, course.now_ms)) == []
+
+
+def test_her_earlier_copies_of_a_thread_stay_unless_it_is_taken_back(forum: Forum) -> None:
+    course = forum.course
+    forum.start("bob")
+    copies = [{"item_id": "Q1"}, {"cursor": course.events("ann")[0].cursor}]
+    request = lms.RecheckRequest(sources=[{**each, "read_index": len(course.log)} for each in copies])
+
+    def gone() -> list[int]:
+        with course.classroom.reading():
+            return list(recheck(request, principal_of(token("ann")), course.now_ms).gone)
+
+    start_quiz(course)
+    reply(forum)
+    assert gone() == []
+    forum.moderate("HIDE")
+    assert gone() == [0, 1]
 
 
 def test_typed_answers_to_a_poll_neither_come_from_her_nor_reach_her(forum: Forum) -> None:

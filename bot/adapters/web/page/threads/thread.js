@@ -11,6 +11,7 @@ import { parked, unpark } from "../draft.js";
 import { SentFile, storedFile } from "../files.js";
 import { CONTROLS } from "../overview.js";
 import { openPanel } from "../side.js";
+import { Spans } from "../spans.js";
 import { useStore } from "../store.js";
 import { _ } from "../texts.js";
 import { clockText, dayName } from "../times.js";
@@ -25,7 +26,7 @@ import { NameChoice, PostForm, PostText, Tick, useDraft } from "./writing.js";
 
 /**
  * What the class would read, below the post that it is from.
- * @typedef {{post: number, spans: import("../protocol.js").Span[], confirm: () => void}} Question
+ * @typedef {{post: number, title: string, spans: import("../protocol.js").Span[], confirm: () => void}} Question
  */
 
 /** @typedef {{label: string, onClick: () => void} | null} Parent none while the list is in sight */
@@ -91,7 +92,13 @@ export function Thread({ item: thread, subject: foundPost, parent, toList, isSho
       const outcome = await act("change_thread", { thread, step, post, text }, { effects });
       const { refusal, question: asked } = opened.announce(outcome);
       if (refusal) setNotice({ text: refusal, isRefusal: true });
-      if (asked) ask({ post, spans: asked.spans, confirm: () => opened.take(step, post, text, asked.effects) });
+      if (asked)
+        ask({
+          post,
+          title: _("Add this to the FAQ?"),
+          spans: asked.spans,
+          confirm: () => opened.take(step, post, text, asked.effects),
+        });
       return !(refusal || asked);
     },
   };
@@ -179,7 +186,7 @@ function Post({ post, opened, isNew, isFound }) {
     if (outcome.result) close();
     if (asked) {
       const confirm = () => save({ text, uploads: [] }, { ...options, effects: asked.effects });
-      opened.ask({ post: number, spans: asked.spans, confirm });
+      opened.ask({ post: number, title: _("Correct this text?"), spans: asked.spans, confirm });
     }
     return opened.announce(outcome);
   }
@@ -216,8 +223,8 @@ function Confirm({ question, onClose }) {
     question.confirm();
   }
   return html`<div class="post-advice" ref=${frame} tabindex="-1">
-    <h3>${_("Not saved yet. Please read this first:")}</h3>
-    <${PostText} spans=${question.spans} />
+    <h3>${question.title}</h3>
+    <div class="text"><${Spans} spans=${question.spans} /></div>
     <div class="buttons">${button(_("Confirm"), confirm)}${button(_("Cancel"), onClose)}</div>
   </div>`;
 }
