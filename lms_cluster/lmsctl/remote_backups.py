@@ -15,6 +15,8 @@ from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.lmsctl.restic import Restic, Snapshot
 from protos.lms_pb2 import GetClusterStatusResponse
 
+KEPT_MIN: Final = 14
+"""A backup by hand with a smaller --keep, as for a small disk, must not delete the daily ones here."""
 _OURS: Final = "homeroom"
 """Snapshots without this tag are never deleted."""
 _CLUSTER: Final = "cluster"
@@ -28,8 +30,10 @@ ANOTHER_COURSE: Final = (
 def send(
     config: RemoteBackupConfig, backup: Path, cluster_file: Path, source: GetClusterStatusResponse, keep: int
 ) -> None:
-    """Keeps the last `keep` backups, and one for each of the last `keep` days, except those from before an
-    erasure. `source` is the status of the node that made the backup. Raises CommandFailed, ConfigError."""
+    """Keeps the last `keep` backups, and one for each of the last `keep` days, but at least KEPT_MIN. Deletes
+    those from before an erasure. `source` is the status of the node that made the backup. Raises
+    CommandFailed, ConfigError."""
+    keep = max(keep, KEPT_MIN)
     restic, erasure = Restic(config), last_erasure_in(backup)
     earlier = restic.open()
     own_tags = {f"{_CLUSTER}:{number}" for number in source.cluster_numbers}

@@ -142,7 +142,9 @@ async def test_another_machine_gets_only_ciphertext_and_loses_an_erased_person(s
     assert await asyncio.to_thread(last_backup_ms, site) == before and len(site.backups) == 2
 
 
-def test_a_new_course_cannot_replace_the_backups_of_a_lost_one(tmp_path: Path, ssh: SshServer) -> None:
+def test_a_new_course_cannot_replace_the_backups_of_a_lost_one(
+    tmp_path: Path, ssh: SshServer, monkeypatch
+) -> None:
     write_config(file := tmp_path / "cluster.toml", "T", ["127.0.0.1:1"], "secret", {"n1": "127.0.0.1:2"})
     authorize(ssh, tmp_path)
     set_up(tmp_path, ssh.repository, PASSPHRASE, has_course=False)
@@ -156,8 +158,11 @@ def test_a_new_course_cannot_replace_the_backups_of_a_lost_one(tmp_path: Path, s
     with pytest.raises(CommandFailed, match="wrong password"):
         set_up(tmp_path, ssh.repository, PASSPHRASE.upper())
     remote_backups.send(config, backup, file, status(cluster_numbers=["3"], restored=True), keep=1)
-    (kept,) = Restic(config).open()
-    assert "cluster:3" in kept.tags
+    earlier, newest = Restic(config).open()  # a small `keep` deletes no daily backup
+    assert "cluster:1" in earlier.tags and "cluster:3" in newest.tags
+    monkeypatch.setattr(remote_backups, "KEPT_MIN", 1)
+    remote_backups.send(config, backup, file, status(cluster_numbers=["3"]), keep=1)
+    assert len(Restic(config).open()) == 1
     (unknown := tmp_path / "unknown_hosts").touch()
     with pytest.raises(CommandFailed, match="Host key verification failed"):
         Restic(replace(config, access=replace(config.access, known_hosts_file=unknown))).open()

@@ -216,7 +216,7 @@ async def import_roster(chat: Chat, values: ImportUsersArgs) -> Reply:
 def _ways_in(chat: Chat, roster: Roster) -> list[Button]:
     """At the invitation, students prove who they are by their number."""
     invite, (links, *others) = menu_button("invite"), newcomer_buttons(chat)
-    if chat.ways.provider or any(row.sourced_id for row in roster.rows):
+    if chat.ways.provider or roster.has_secret_numbers:
         return [invite.primary, links, *others]
     return [links.primary, *others, invite]
 

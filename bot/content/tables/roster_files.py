@@ -41,6 +41,7 @@ from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from documents.tables import Row
 from documents.tables.workbook import is_workbook
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
+from protos.shared.student_numbers import secret_digits
 from protos.texts import search_words
 
 _COLUMNS: Mapping[str, Sequence[str]] = {
@@ -58,7 +59,7 @@ _COLUMNS: Mapping[str, Sequence[str]] = {
     "family_prefix": (*PERSON_COLUMNS["family_prefix"], "infix"),
     "family_name": (*PERSON_COLUMNS["family_name"], *SHORT_FAMILY),
     "role": ("role", "role1", "rolle"),
-    "enabled": ("enableduser", "enabled", "availability", "aktiv", "active", "enrolled"),
+    "enabled": ("enableduser", "enabled", "availability", "aktiv"),
     "password": ("password", "passwort"),
 }
 """The usual names of the columns, by meaning."""
@@ -104,6 +105,12 @@ class Roster:
     simple_names: Mapping[str, str] = field(default_factory=dict)
     """By username, the name without a middle name and a comma, where that differs."""
     dropped: tuple[RosterRow, ...] = ()
+
+    @property
+    def has_secret_numbers(self) -> bool:
+        """Whether most people in it can prove who they are by their student number."""
+        known = ((row.sourced_id, (row.username, row.display_name, row.email)) for row in self.rows)
+        return 2 * sum(bool(secret_digits(number, public)) for number, public in known) > len(self.rows)
 
 
 @dataclass(frozen=True, slots=True)

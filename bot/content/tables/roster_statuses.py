@@ -42,6 +42,8 @@ _FLAG_COLUMNS = {
     **dict.fromkeys(("waitlistposition", "wartelistenplatz"), Status.SKIPPED),
 }
 """Any value but "no" gives the row this status."""
+_YES_COLUMNS = ("active", "enrolled")
+"""They have "yes" or "no", a status, or the date since which somebody is in the class."""
 WORDS = {
     Status.ENROLLED: """
         active enrolled enroled registered webregistered registeredweb added invited creationpending e re rw
@@ -71,6 +73,7 @@ class StatusColumns:
         self._flags = {
             place: _FLAG_COLUMNS[name] for place, name in enumerate(names) if name in _FLAG_COLUMNS
         }
+        self._with_yes = [place for place, name in enumerate(names) if name in _YES_COLUMNS]
         self._with_words = [
             place
             for place, name in enumerate(names)
@@ -83,7 +86,7 @@ class StatusColumns:
 
     @property
     def places(self) -> list[int]:
-        return [*self._flags, *self._with_words]
+        return [*self._flags, *self._with_yes, *self._with_words]
 
     def status(self, row: Row) -> Status:
         """An unknown word changes nobody's account."""
@@ -91,6 +94,9 @@ class StatusColumns:
         found += [
             each for place, each in self._flags.items() if plain(row.cells[place]) not in NO | PLACEHOLDERS
         ]
+        for cell in (row.cells[place] for place in self._with_yes):
+            is_no = plain(cell) in NO
+            found.append(Status.DROPPED if is_no else self._meanings.get(word_of(cell), Status.ENROLLED))
         return max(found, key=[*Status].index, default=Status.ENROLLED)
 
     def unknown_cells(self, row: Row) -> list[str]:

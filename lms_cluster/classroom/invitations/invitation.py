@@ -14,6 +14,7 @@ from lms_cluster.classroom.operations import collection, command
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.arrivals import has_arrived, is_expected, is_unused
 from lms_cluster.classroom.permissions import ADMINISTRATOR, INSTRUCTOR, STAFF
+from lms_cluster.classroom.rules_versions import OWNERS_VERSION
 from lms_cluster.classroom.times import DAY_MS, timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
@@ -61,7 +62,10 @@ def set_invitation(data: lms.NewInvitation, context: ApplyContext) -> lms.PostRe
     row.admission = data.admission or admission_of(row)
     row.off, row.author_id = data.off, context.author.username
     row.save()
-    return context.accepted(_item(row))
+    item = _item(row)
+    if context.version < OWNERS_VERSION:  # the response is stored for retries, so it is part of the state
+        item.invitation.ClearField("without_number")
+    return context.accepted(item)
 
 
 def _new_code(context: ApplyContext) -> str:

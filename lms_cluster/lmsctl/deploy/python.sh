@@ -24,6 +24,7 @@ add_venv_module() {
   ! "$1" -c 'import ensurepip' 2>/dev/null || return 0
   package=$(basename "$(readlink -f "$1")")-venv
   echo "Installing $package"
-  apt-get -qq update
-  DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install "$package" >/dev/null
+  # Standard input may have a script's answers for the installation, which apt would use up.
+  apt-get -qq update </dev/null
+  DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 install "$package" </dev/null >/dev/null
 }

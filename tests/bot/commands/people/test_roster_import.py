@@ -253,6 +253,8 @@ def test_every_mistake_is_named_by_its_line() -> None:
         ("Registration Status", "**Web Registered**|RE|RW", "Drop/Delete|**Web Drop**|DW|Withdrawn Course"),
         ("STDNT_ENRL_STATUS", "E", "D|W"),
         ("Status,Status Note", "Enrolled,", "Dropped,|Enrolled,Withdrawn|Dropped,Anything"),
+        ("Active", "TRUE|1|", "false|0"),
+        ("Enrolled", "yes|Enrolled|2026-09-01", "No|Dropped"),
         ("Drop Date", "|N/A", "2026-09-03"),
         ("Anmeldestatus", "zugelassen|AN", "abgemeldet|Storniert|zurückgetreten"),
     ],
@@ -265,6 +267,14 @@ def test_registrars_mark_dropped_students_in_many_ways(columns: str, enrolled: s
     assert [row.username for row in roster.rows] == [f"in{n}" for n in range(len(cells["in"]))]
     assert [row.username for row in roster.dropped] == [f"out{n}" for n in range(len(cells["out"]))]
     assert find_unknown_status(content, {}) is None
+
+
+def test_numbers_that_classmates_can_read_leave_a_class_to_personal_links() -> None:
+    header, secret = "username,name,sourcedId,email", "al,Al Ito,47110,al@uni.example"
+    assert read(header, secret).has_secret_numbers
+    assert not read(
+        header, secret, "s47111,Bo Li,47111,", "cy,Cy Wu,47112,47112@uni.example"
+    ).has_secret_numbers
 
 
 def test_an_unknown_status_is_asked_about_and_changes_nobody_until_then() -> None:

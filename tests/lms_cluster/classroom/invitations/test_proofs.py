@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lms_cluster.classroom.invitations.guesses import WRONG_GUESSES_MAX
+from lms_cluster.classroom.rules_versions import OWNERS_VERSION
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.invitations.test_joining import (
     approve,
@@ -83,6 +84,14 @@ def test_a_number_needs_the_name_and_opens_no_account_that_was_used(course: Cour
     assert refusal(course, "cleo", take_over=True) == "CONFIRMATION_CODE_NEEDED"
     course.accepted("root", set_disabled={"username": "cleo", "disabled": True})
     assert refusal(course, "cleo", take_over=True, bring_back=True) == "CONFIRMATION_CODE_NEEDED"
+
+
+def test_an_invitation_under_earlier_rules_has_the_response_that_earlier_releases_store(
+    course: Course,
+) -> None:
+    enrol(course)
+    earlier = course.accepted("root", set_invitation={}, version=OWNERS_VERSION - 1).item.invitation
+    assert (earlier.not_arrived, earlier.without_number, invite(course).without_number) == (1, 0, 1)
 
 
 def test_a_student_has_one_guess_at_a_time_and_the_class_few_wrong_ones(course: Course) -> None:
