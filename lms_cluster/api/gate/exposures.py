@@ -6,7 +6,6 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from documents.file_names import Meant
 from documents.formats import Format, format_of
 from documents.screening import (
     AS_ANSWER,
@@ -167,8 +166,8 @@ def _of_sent(kind: str, request: lms.PostRequest) -> Iterable[Exposure]:
         return _of_change(data)
     if kind in ITEMS:
         return _of_new_material(kind, request)
-    if kind == "sync_records":  # a text shows them, whatever they are called
-        return [Exposure(each.file, Use(Meant.SOLUTIONS)) for each in data.embedded_files.embedded]
+    if kind == "sync_records":
+        return [Exposure(each.file, Use()) for each in data.embedded_files.embedded]
     use = AS_FEEDBACK if kind in FEEDBACK else AS_POST if _is_for_class(kind, request) else AS_ANSWER
     return [Exposure(file, use) for file in files_in(data)]
 
@@ -185,7 +184,7 @@ def _of_new_material(kind: str, request: lms.PostRequest) -> list[Exposure]:
     exposure = of_material(data.material)
     for item in current_items([scheduled.scheduled_id or data.material_id]).values():
         old = stored_material(item)
-        if old is not None and old.file.sha256 == exposure.file.sha256:
+        if old is not None and _identity(old.file) == _identity(exposure.file):
             gets_time = scheduled.HasField("at") and not (scheduled.awaited_week_id or scheduled.unpublished)
             return [replace(exposure, item_id=id_of(item))] if gets_time else []
     return [exposure]
@@ -200,8 +199,13 @@ def of_assignment(assignment: lms.NewAssignment) -> list[Exposure]:
 
 
 def _of_change(change: lms.NewAssignmentChange) -> list[Exposure]:
-    kept = {each.file.sha256 for each in of_item(change.assignment_id)}
-    return [each for each in of_assignment(change.assignment) if each.file.sha256 not in kept]
+    kept = {_identity(each.file) for each in of_item(change.assignment_id)}
+    return [each for each in of_assignment(change.assignment) if _identity(each.file) not in kept]
+
+
+def _identity(file: lms.File) -> tuple[str, str | None]:
+    """The format decides which parts are removed, so under another ending students get another file."""
+    return file.sha256, format_of(file.name)
 
 
 def _is_for_class(kind: str, request: lms.PostRequest) -> bool:

@@ -102,6 +102,31 @@ async def test_each_write_with_a_file_needs_a_yes_for_exactly_that_content(api: 
         assert (await api.post(**request)).index == saved.index
 
 
+async def test_a_file_is_checked_again_if_a_new_ending_changes_what_is_removed(api: Api) -> None:
+    file = await api.upload("a.py", b"### BEGIN SOLUTION\nx = 42\n### END SOLUTION\n")
+    task = {"title": "Trains", "points": 5, "due": api.later(9)}
+    await api.post(material={"title": "Speed", "file": file})
+    await api.post(assignment=task | {"files": [file]})
+    renamed = lms.File(name="a.txt", sha256=file.sha256)
+    for request in (
+        {"material_version": {"material_id": "M1", "material": {"title": "Speed", "file": renamed}}},
+        {"assignment_change": {"assignment_id": "A1", "assignment": task | {"files": [renamed]}}},
+    ):
+        assert "BEGIN SOLUTION" in await api.refusal(**request)
+
+
+async def test_an_embedded_file_is_judged_by_its_contents(api: Api) -> None:
+    text = await api.upload("a.md", b"Time")
+    await api.post(material={"title": "Time", "file": text})
+
+    def embedding(file: lms.File) -> dict[str, Any]:
+        embedded = [{"path": file.name, "file": file}]
+        return {"embedded_files": {"item_id": "M1", "sha256": text.sha256, "embedded": embedded}}
+
+    await api.post(sync_records=embedding(await api.upload("clock.svg", b"<svg/>")))
+    assert "Answer key" in await api.refusal(sync_records=embedding(await api.upload("b.md", SOLVED)))
+
+
 async def test_a_yes_holds_until_the_term_ends(api: Api) -> None:
     file = await api.upload("a.md", SOLVED)
     unpublished = {"unpublished": True, "material": {"title": "Speed", "file": file}}
