@@ -20,6 +20,7 @@ from bot.core.i18n import _
 from documents.doubts import Cause, doubts_in
 from documents.doubts import Doubt as InnerDoubt
 from documents.file_names import is_private, is_solution
+from documents.formats import format_of
 
 
 class Doubt(StrEnum):
@@ -77,8 +78,10 @@ class Screening:
         self._stored = {each.path: each for each in stored}
         files = {str(path): file for path, file in folder.files.items() if 0 < file.size <= self.bytes_max}
         self._decisions = _after_moves(self._stored, files) if self._stored else {}
+        self._answered: set[str] = set()
         for verb, path, _item_id in answers:
             if verb in ABOUT_FILES and path in files:
+                self._answered.add(path)
                 self._decisions[path] = FileDecision(
                     path=path, content=files[path].sha256, publish=verb == Verb.PUBLISH
                 )
@@ -150,11 +153,22 @@ class Screening:
             self.lines[path] = Line(section, path, [reason], path, ABOUT_FILES)
         if reason and section is Section.HELD_BACK:
             self.held_back[path] = file.sha256 if file.size <= self.bytes_max else ""
-        if not reason and (path in self._decisions or (is_meant and file.path in self._by_name)):
+        if not reason and self._has_yes(file, is_meant=is_meant):
             self.approved.add(file.sha256)
         if not reason and path in self.ticked:
             self._decisions[path] = FileDecision(path=path, content=file.sha256, publish=True)
         return not reason
+
+    def _has_yes(self, file: FolderFile, *, is_meant: bool) -> bool:
+        """A file that was only ticked has a stored decision too. If the sync has no doubt about it, nobody
+        was asked, so the nodes' own findings still need an answer."""
+        path = str(file.path)
+        is_named_as_solution = is_solution(path) or (file.path in self._by_name and not is_private(path))
+        if path in self._answered or (is_meant and is_named_as_solution):
+            return True
+        if path in self.ticked or path not in self._decisions:
+            return False
+        return not self._is_new(file) or bool(self.doubt_about(file))
 
     def is_decided(self, path: str) -> bool:
         return path in self._decisions
@@ -225,9 +239,9 @@ def _hidden_there(file: FolderFile) -> str:
 
 
 def _after_moves(stored: dict[str, FileDecision], files: dict[str, FolderFile]) -> dict[str, FileDecision]:
-    """A decision follows the content of its file to another path, unless it would publish a file that was
-    moved to a private place. Otherwise it stays with the path. A private path that is still in use stays
-    private, because the other file may be a backup. If two decisions reach one file, it is private."""
+    """A decision follows the content of its file to another path, unless that needs a new yes. Otherwise it
+    stays with the path. A private path that is still in use stays private, because the other file may be a
+    backup. If two decisions reach one file, it is private."""
     in_place = {
         path: each for path, each in stored.items() if path in files and files[path].sha256 == each.content
     }
@@ -239,11 +253,16 @@ def _after_moves(stored: dict[str, FileDecision], files: dict[str, FolderFile]) 
         if each.path in in_place:
             continue
         new_path = paths.get(each.content)
-        if new_path and not (each.publish and is_private(new_path) and not is_private(each.path)):
+        if new_path and not (each.publish and _needs_new_yes(each.path, new_path)):
             moved[new_path] = replace(each, path=new_path)
         if not new_path or (not each.publish and each.path in files):
             stayed[each.path] = each
     return stayed | moved | in_place
+
+
+def _needs_new_yes(old_path: str, new_path: str) -> bool:
+    """The file is now in a private place, or in a format from which other parts are removed."""
+    return (is_private(new_path) and not is_private(old_path)) or format_of(old_path) != format_of(new_path)
 
 
 def names_exactly(pattern: str, path: PurePosixPath) -> bool:

@@ -24,6 +24,7 @@ from bot.client import (
     assignment_change,
     weights_change,
 )
+from bot.content.course_folder.answers import CHOOSE, Answer
 from bot.content.course_folder.plan import carry_out
 from bot.core.bad_values import BadValue
 from tests.bot.client.intercepting import Proceed, intercept
@@ -288,6 +289,36 @@ async def test_a_sync_in_a_new_term_does_not_show_all_again(chat: Chats, clock: 
     assert await titles(grace) == []
     await synced(grace, files, "publish notes.md")
     assert await titles(grace) == ["M2 notes"]
+
+
+async def test_choosing_a_file_is_no_yes_in_a_later_sync(chat: Chats) -> None:
+    """Only the nodes know that the course has the blank sheet."""
+    grace = await chat("grace")
+    blank = await grace.lms.upload("worksheet.md", "", b"Why?")
+    await grace.lms.post(request_id(), NewMaterial(title="Blank", file=blank))
+    files = {"README.md": "Rules.", "worksheet_done.md": "Because of 42."}
+    for given in ([Answer(CHOOSE, "worksheet_done.md")], []):
+        plan = await planned(grace, files, given=given)
+        (refusal,) = await carry_out(plan, plan.changes, request_id())
+        assert "solution of worksheet.md" in refusal
+    assert await titles(grace) == ["M1 Blank"]
+    await synced(grace, files, "publish worksheet_done.md")
+    assert await titles(grace) == ["M1 Blank", "M2 worksheet done"]
+
+
+async def test_naming_an_exam_is_no_yes_to_the_solutions_of_last_term(chat: Chats, clock: Clock) -> None:
+    grace = await chat("grace")
+    files = {
+        "course.toml": f'{START}[[material]]\nfile = "midterm.md"\n',
+        "midterm.md": "<!-- homeroom: show all -->\n\nWhy?\n\n::: solution\n42\n:::",
+    }
+    await synced(grace, files)
+    values = {"term": "Spring", "starts": clock() + timedelta(weeks=9), "began": clock()}
+    shown = await grace.preview("newterm")(values)
+    await grace.run("newterm", **values, basis=shown.prepared)
+    with pytest.raises(AssertionError, match="homeroom: show all"):
+        await synced(grace, files)
+    assert await titles(grace) == []
 
 
 async def test_the_list_names_what_the_nodes_will_refuse_and_what_students_do_not_get(chat: Chats) -> None:
