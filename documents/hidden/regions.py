@@ -14,6 +14,8 @@ from documents.hidden.conditions import SOLUTION
 from documents.hidden.markers import is_gap
 from documents.visible_lines import Line
 
+PLACEHOLDER_WORDS_MAX = 20
+
 _SUBJECT = rf"(?:[a-z]{{2,10}}+[ _-])?(?:{SOLUTION}|sol|ans|hidden[ _-]tests?|instructor|teacher|staff)"
 
 
@@ -25,6 +27,7 @@ def _marker(verbs: str) -> re.Pattern[str]:
 
 
 _BEGIN, _END = _marker("begins?|starts?"), _marker("ends?|stop")
+_RESULT = re.compile(r"(?:[=≈]|\bis) ?-?\d")
 _COMMENT_SIGNS = ("//", "/*", "*", "%", "--")
 """A comment that begins with "#" is read as a heading."""
 
@@ -48,9 +51,16 @@ def _needs_no_end(marker: str) -> bool:
     return bool(found and found["words"].isupper() and not re.search(r"\b(?:YOUR|HERE)\b", marker))
 
 
+def _is_prose_with_answer(line: Line) -> bool:
+    """A solution can say "your" or "here" too. It has a result, or is longer than a placeholder."""
+    if line.level or re.search(r"#|//|/\*", line.text) or line.text.startswith(_COMMENT_SIGNS):
+        return False
+    return bool(_RESULT.search(line.text)) or len(line.text.split()) > PLACEHOLDER_WORDS_MAX
+
+
 def _has_contents(marker: str, lines: Sequence[Line]) -> bool:
     """A region that addresses the student can have hints and a frame around its gap."""
-    gaps = [is_gap(line.text) for line in lines]
+    gaps = [is_gap(line.text) and not _is_prose_with_answer(line) for line in lines]
     if "your" not in marker.lower():
         return not all(gaps)
     return not any(gaps) and not all(line.level or line.text.startswith(_COMMENT_SIGNS) for line in lines)

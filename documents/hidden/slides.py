@@ -30,10 +30,9 @@ class Slide(NamedTuple):
 
 
 def unshown_parts(slides: Sequence[Slide]) -> Iterator[Unseen]:
-    shown = {line for slide in slides if not slide.is_hidden for line in slide.lines}
+    """A hidden copy of a shown slide counts too, because it often has the right choice in bold."""
     for slide in slides:
-        has_own_text = not all(line in shown or _DIVIDER.fullmatch(line) for line in slide.lines)
-        if slide.is_hidden and (slide.has_picture or has_own_text):
+        if slide.is_hidden and (slide.has_picture or not all(map(_DIVIDER.fullmatch, slide.lines))):
             yield Unseen.SLIDES
         if not all(_is_boilerplate(note, slide) for note in slide.notes):
             yield Unseen.NOTES

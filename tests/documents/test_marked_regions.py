@@ -51,6 +51,19 @@ def test_a_visible_region_is_found_in_every_format(ending: str) -> None:
     assert Cause.MARKER in [each.cause for each in doubts_in(f"a.{ending}", content)]
 
 
+@pytest.mark.parametrize(
+    ("text", "asks"),
+    [
+        ("Put your values in: v = 42 km/h.", True),
+        ("The train is faster here, " + "because it does not stop on its way, " * 2, True),
+        ("Write your answer here (2 points).", False),
+    ],
+)
+def test_an_answer_is_no_placeholder_because_it_says_your_or_here(text: str, asks: bool) -> None:
+    content = f"<p>Add.<p>BEGIN ANSWER part b<p>{text}<p>END ANSWER".encode()
+    assert bool(doubts_in("a.html", content)) == asks
+
+
 def test_a_visible_region_is_found_on_slides_and_pages() -> None:
     lines = ["Add.", "BEGIN ANSWER here", "Four.", "END ANSWER"]
     for name, content in (("a.pptx", powerpoint("\n".join(lines))), ("a.pdf", pdf(lines))):

@@ -12,6 +12,8 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bot.client.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes
+from documents.hidden.findings import Unseen
+from documents.hidden.slides import Slide, unshown_parts
 from tests.documents.sample_files import zipped
 from tests.documents.test_invisible_text import SCAN, SENTENCE, add_text, slide_with
 from tests.lms_cluster import drawn_pdf
@@ -58,6 +60,12 @@ DECKS = pytest.mark.parametrize(("ending", "deck"), [("pptx", powerpoint), ("odp
 def test_a_hidden_slide_needs_a_yes_unless_it_is_empty_or_a_divider(ending, deck, text, asks):
     question = doubt_inside(f"lecture.{ending}", deck(text, is_hidden=True))
     assert question == "Students would also get: hidden slides." * asks
+
+
+def test_a_hidden_slide_that_repeats_the_right_choice_needs_a_yes():
+    question = Slide(["Which bird?", "Heron", "Egret"], [], has_picture=False, is_hidden=False)
+    answer = question._replace(lines=["Which bird?", "Egret"], is_hidden=True)
+    assert list(unshown_parts([question, answer])) == [Unseen.SLIDES]
 
 
 @pytest.mark.parametrize("hides_slide", [False, True])
