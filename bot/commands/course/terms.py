@@ -17,6 +17,7 @@ from bot.client import (
     current_term,
     new_term,
 )
+from bot.client.long_work import long_work
 from bot.commands.course import router
 from bot.commands.routing import menu_button
 from bot.core import phrases
@@ -82,7 +83,8 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
         " – ".join(dict.fromkeys((f"{began:%Y-%m}", f"{chat.calendar.now():%Y-%m}"))),
         weeks,
     )
-    receipt = await chat.lms.previewing.start_term(chat.request_id, request)
+    with long_work():  # the nodes read every published file
+        receipt = await chat.lms.previewing.start_term(chat.request_id, request)
     reply = card(
         _("Start the term {name}?", name=values["term"]),
         *unless_zero(
@@ -124,7 +126,8 @@ async def preview_term(chat: Chat, values: NewTermArgs) -> Card:
     title=N_("New term"),
 )
 async def start_term(chat: Chat, values: NewTermArgs) -> Reply:
-    receipt = await chat.lms.start_term(chat.request_id, values[PREPARED])
+    with long_work():
+        receipt = await chat.lms.start_term(chat.request_id, values[PREPARED])
     _show_term(chat, 0, "")
     roster = [menu_button("importusers")] if Role.ADMINISTRATOR in chat.roles else []
     return saved_card(
