@@ -24,6 +24,7 @@ from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.memory.shown_answers import ShownAnswers
 from documents.formats import Format
+from documents.screening import instructions_digest
 from protos import lms_pb2 as lms
 from protos.lms_pb2_grpc import LmsServiceStub
 from protos.tutor_pb2 import ANSWER_MODE_QUOTED, GetLLMAnswerRequest, GetLLMAnswerResponse
@@ -67,6 +68,9 @@ async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
     """Each file becomes a material, an attachment and an included file. The Markdown is also a task, and
     the tutor quotes from the materials into the FAQ."""
     stored = [await grace.lms.upload(name, "", content) for name, content in files.items()]
+    await grace.lms.approve_files(
+        [*(file.sha256 for file in stored), instructions_digest(files["notes.md"].decode())]
+    )
     for number, file in enumerate(stored):
         await grace.lms.post(f"material-{number}", NewMaterial(title=file.name, file=file))
     await grace.lms.record_embedded(

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.api.solution_consent import early_solution
+from lms_cluster.api.gate.early_solution import early_solution
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
