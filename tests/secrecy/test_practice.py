@@ -34,7 +34,8 @@ def allow(course: Course, is_on: bool = True) -> None:
 
 
 def publish(course: Course, *questions, opens=None, closes=0, late=0, attempts=0, **content) -> None:
-    """The times are hours after CLOSES."""
+    """The times are hours after CLOSES. Ann is excused from a graded quiz without a time limit, so she gets
+    its key after the close."""
     new = quiz(*questions, attempts_max=attempts)
     new.quiz.MergeFrom(lms.NewQuiz(**content))
     new.points -= len(new.quiz.groups)
@@ -42,7 +43,10 @@ def publish(course: Course, *questions, opens=None, closes=0, late=0, attempts=0
     new.cutoff.CopyFrom(at(CLOSES + (closes + late) * HOUR))
     if opens is not None:
         new.opens.CopyFrom(at(CLOSES + opens * HOUR))
-    course.accepted("grace", create_assignment=new)
+    id_ = course.accepted("grace", create_assignment=new).item.id
+    if not (new.quiz.practice or new.quiz.settings.limit_minutes):
+        excuse = {"assignment_id": id_, "student": "ann", "excused": True, "release": True}
+        course.accepted("grace", grade=excuse)
 
 
 def offered(course: Course, hours: int | None = None, student: str = "ann") -> list[str]:

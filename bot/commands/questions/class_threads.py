@@ -34,7 +34,7 @@ from bot.commands.questions.corrections import publication_card
 from bot.commands.questions.personal_threads import withdrawal_buttons
 from bot.commands.questions.questions import QUESTION_ID, WHICH_QUESTION
 from bot.commands.questions.suggestions import similar_threads, suggestions
-from bot.commands.questions.thread_lists import MODES, label_of, read_view, view_button
+from bot.commands.questions.thread_lists import MODES, label_of, pause_note, read_view, view_button
 from bot.commands.questions.thread_steps import (
     VOUCHING,
     ThreadStep,
@@ -171,6 +171,8 @@ def _source_line(chat: Chat, citation: Citation) -> str:
 
 
 async def preview_post(chat: Chat, values: PostArgs) -> Card:
+    if chat.role is Role.STUDENT and (paused := await pause_note(chat)):
+        raise BadValue(paused)
     posting = Posting(text=await _text_of_post(chat, values), files=values["files"])
     found = await suggestions(chat, posting["text"]) if chat.role is Role.STUDENT else []
     return await _post_card(chat, _("Post this to the class?"), posting, None, *found)

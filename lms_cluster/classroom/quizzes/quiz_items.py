@@ -134,8 +134,8 @@ def _in_written_order(assignment: Assignment, quiz: lms.NewQuiz, student: str, n
     # The right answers and the points for each answer would tell a hidden score.
     is_hidden = cache(lambda: not quiz.practice and bool(hidden_students(assignment.number, [student])))
     answers, undecided = unfinished_rows(assignment, student)
-    has_taken = attempt > 1 or bool(answers)
-    gets_key = is_over and not is_hidden() and (has_taken or has_grade_from_staff(assignment, student))
+    needs_no_grade = quiz.practice or attempt > 1 or bool(answers)
+    gets_key = is_over and not is_hidden() and (needs_no_grade or has_grade_from_staff(assignment, student))
     data.right_answers = quiz.practice or gets_key
     if shown := (question_at_close if is_closed else open_question)(assignment, student):
         data.open_question.CopyFrom(

@@ -58,12 +58,10 @@ async def test_right_answers_are_shown_after_the_quiz_has_closed(
     assert "Question 1\nWho elects a leader?\nYour answer: the client\n• " in result
     assert "You will see the correct answers" in result
     clock.pass_by(timedelta(hours=3))
-    for student, line in (
-        (ada, "Wrong\nWho elects a leader?\nYour answer: the client"),
-        (linus, "No answer\nWho elects a leader?"),
-    ):
-        shown = await student.run("quiz", assignment="A1")
-        assert f"{line}\nRight answer: a majority" in shown.text.plain
+    taken, missed = [(await each.run("quiz", assignment="A1")).text.plain for each in (ada, linus)]
+    assert "Wrong\nWho elects a leader?\nYour answer: the client\nRight answer: a majority" in taken
+    assert "You have not taken this quiz" in missed
+    assert "a majority" not in missed
 
 
 async def test_a_survey_promises_no_right_answers(chat: Chats) -> None:
