@@ -44,7 +44,7 @@ def notification(event: Event, calendar: Calendar) -> Reply | None:
 
 async def completed(
     reply: Reply, event: Event, lms: LmsClient, roles: frozenset[Role], now: datetime
-) -> Reply:
+) -> Reply | None:
     """Adds the facts that need further reads, and removes the buttons that the reader may not use."""
     if isinstance(event.item, Assignment) and event.kind == lms_pb2.EVENT_KIND_TIME_LOST:
         return await with_losses(reply, lms, event.item, now)
@@ -85,8 +85,9 @@ async def rewritten(
     """Writes a message of a history again, from the current items of its events. Raises LmsError."""
     notices = []
     for event in events:
-        if reply := notification(event, calendar):
-            notices.append((event, await completed(reply, event, lms, session.roles, calendar.now())))
+        reply = notification(event, calendar)
+        if reply := reply and await completed(reply, event, lms, session.roles, calendar.now()):
+            notices.append((event, reply))
     if not notices:
         return None
     return await with_titles(together(notices, lists_materials=True), lms, session.role)
