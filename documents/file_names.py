@@ -211,8 +211,8 @@ def doubt_in_path(path: PurePosixPath, meant: Meant = Meant.NOTHING) -> NameDoub
         is_exam = has_exams and (may_be_exam or has_problems) and not _ABOUT_EXAMS.search(words)
         has_solutions = meant < Meant.SOLUTIONS and names_solution(folder)
         is_project = words[:1].isdigit() and _TASK.fullmatch(words_of(parent).removesuffix("s"))
-        has_records = _RECORDS.search(words) and not is_project
-        is_for_staff = has_records or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words)
+        holds_records = _RECORDS.search(words) and not is_project
+        is_for_staff = holds_records or _PRIVATE.search(words) or _PRIVATE_FOLDER.fullmatch(words)
         if is_exam or has_solutions or is_for_staff:
             return NameDoubt(NameCause.FOLDER, folder)
     return None
