@@ -232,10 +232,13 @@ def _begins_next_task(heading: Line, line: Line) -> bool:
         return False
     if line.place != heading.place and heading.text.endswith(":"):
         return True
+    is_solution = heading.text.lower().startswith("solution")
+    if line.level and not heading.level and not is_solution:
+        return True  # a field for the student's answer ends with its section
     if _is_exercise(line):
         return not re.match(r"\D++1\b(?!\.\d|[b-z])", line.text)
     item = _ITEM.match(line.text)
-    is_question = _REQUEST.search(line.text) and not heading.text.lower().startswith("solution")
+    is_question = _REQUEST.search(line.text) and not is_solution
     return bool(is_question or (item and item[1] not in _FIRST_ITEMS))
 
 

@@ -168,3 +168,10 @@ def test_the_numbered_sheet_of_a_tutorial_is_a_sheet() -> None:
     sheets = ["tut1.md", "Tutorial 2.md", "disc03.md", "recitation-4.md", "ps5.md", "chapter6_problems.md"]
     others = ["python_tutorial.md", "lecture7_hard_problems.md", "maps8.md"]
     assert [name for name in sheets + others if heading_in(name, text)] == sheets
+
+
+@pytest.mark.parametrize("label", ["Answer:", "*Answer:*"])
+def test_an_empty_field_for_an_answer_ends_with_its_section(label: str) -> None:
+    sheet = "## Rivers\n\nName two.\n\n{}\n\n{}\n\n## Lakes\n\nThey have still water."
+    assert heading_in("homework1.md", sheet.format(label, "")) == ""
+    assert "Answer" in heading_in("homework1.md", sheet.format(label, "The Nile and the Elbe."))

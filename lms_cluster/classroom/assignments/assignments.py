@@ -48,7 +48,7 @@ from lms_cluster.classroom.rules_versions import (
     PUBLICATION_VERSION,
 )
 from lms_cluster.classroom.standing.expectations import Expectations
-from lms_cluster.classroom.standing.grade_versions import count_grades, is_newest
+from lms_cluster.classroom.standing.grade_versions import EARNED, count_grades, is_newest
 from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.missing_work import MissingWork
 from lms_cluster.classroom.standing.partly_graded import count_partly_graded
@@ -567,22 +567,23 @@ def reads_task(assignment: Assignment, search: Search) -> bool:
 
 def with_readable_files(assignments: Iterable[Assignment], search: Search) -> list[int]:
     """Returns the numbers of the assignments whose files the reader gets. The files of an exam on paper are
-    its questions, so a student gets them with their grade, unless staff have said when they open."""
+    its questions, so a student gets them with their points, unless staff have said when they open. One with
+    a zero or an excuse may still take the exam."""
     opened = [row for row in assignments if reads_task(row, search)]
     if not search.principal.sees_only_open:
         return [row.number for row in opened]
     exams = [row.number for row in opened if row.on_paper and row.opens_ms is None]
     waiting = set(exams)
     if exams:
-        waiting -= {number for (number,) in _with_released_grade.tuples(exams, search.principal.username)}
+        waiting -= {number for (number,) in _with_released_points.tuples(exams, search.principal.username)}
     return [row.number for row in opened if row.number not in waiting]
 
 
-_with_released_grade = CompiledSelect(
+_with_released_points = CompiledSelect(
     Submission.select(Submission.assignment)
     .join(GradeVersion, on=GradeVersion.submission == Submission.number)
     .where(Submission.assignment.in_(LIST_PARAMETER), Submission.student == PARAMETER)
-    .where(is_newest(released=True))
+    .where(is_newest(released=True), EARNED > 0)
 )
 
 

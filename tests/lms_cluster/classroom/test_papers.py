@@ -14,6 +14,7 @@ from lms_cluster.classroom.queries import file_of
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from storage.state import blobs
+from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow
@@ -245,6 +246,9 @@ def test_the_files_of_an_exam_reach_a_student_with_their_grade(course: Course) -
     assert not has_questions(course, "ann", sha256)
     course.accepted("grace", release={"submission_id": submission})
     assert [has_questions(course, each, sha256) for each in ("ann", "bob")] == [True, False]
+    for absent in ({"points": 0}, {"excused": True}):
+        record(course, "A1", "bob", release=True, **absent)
+        assert not has_questions(course, "bob", sha256)
 
 
 def test_an_opening_date_hands_out_the_files_of_work_on_paper(course: Course) -> None:
