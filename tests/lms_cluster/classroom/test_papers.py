@@ -246,9 +246,13 @@ def test_the_files_of_an_exam_reach_a_student_with_their_grade(course: Course) -
     assert not has_questions(course, "ann", sha256)
     course.accepted("grace", release={"submission_id": submission})
     assert [has_questions(course, each, sha256) for each in ("ann", "bob")] == [True, False]
-    for absent in ({"points": 0}, {"excused": True}):
-        record(course, "A1", "bob", release=True, **absent)
-        assert not has_questions(course, "bob", sha256)
+
+
+@pytest.mark.parametrize("grade", [{"points": 0}, {"excused": True}])
+def test_a_student_who_has_missed_an_exam_does_not_get_its_files(course: Course, grade: dict) -> None:
+    sha256 = exam_with_questions(course, due=at(course.now_ms - 60_000))
+    record(course, "A1", "bob", release=True, **grade)
+    assert not has_questions(course, "bob", sha256)
 
 
 def test_an_opening_date_hands_out_the_files_of_work_on_paper(course: Course) -> None:
