@@ -112,7 +112,7 @@ def personal_or_secret(file: FolderFile, *, is_data_set: bool = False) -> str:
 def _lists_addresses(text: str, count_min: int) -> bool:
     addresses = set(_ADDRESS.findall(text))
     domains = {address.partition("@")[2] for address in addresses}
-    has_column = "mail" in text.partition("\n")[0].lower()
+    has_column = "mail" in text[:CHARACTERS_PER_ADDRESS_MAX].partition("\n")[0].lower()
     is_dense = has_column or len(addresses) >= len(text) / CHARACTERS_PER_ADDRESS_MAX
     return len(addresses) >= count_min and is_dense and len(domains) <= max(DOMAINS_MAX, len(addresses) / 3)
 
