@@ -40,7 +40,7 @@ from bot.client.memory_budget import MemoryBudget
 from bot.client.node_versions import NODES_OUTDATED, NodesOutdated, NodeVersions
 from bot.client.private_threads import thread_in
 from bot.client.read_ahead import READ_AHEAD, ReadAhead
-from bot.client.reads import note_reads
+from bot.client.reads import note_reads, note_write
 from bot.client.types import (
     VALUES,
     ListSlice,
@@ -767,6 +767,7 @@ class Calls:
             )
         ahead.responses = response.read
         if not (request.preview or request.preview_effects):
+            note_write(response.item.id, response.index)
             note_reads([response.item, *response.items], response.index, is_list=False)
         if response.HasField("course_details"):
             self.course_details.note(response.course_details)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import Enum
 
 from protos import lms_pb2
@@ -41,6 +41,18 @@ def note_reads(items: Iterable[lms_pb2.Item], index: int, *, is_list: bool) -> N
             earlier = reads.get((item_id, purpose))
             is_listed = is_list and bool(names) and (earlier is None or bool(earlier.names))
             reads[item_id, purpose] = Read(index, (item_id, *names) if is_listed else ())
+
+
+def note_write(item_id: str, index: int) -> None:
+    """The user's own change of an item does not outdate the reply that reports it."""
+    reads = READS.get() or {}
+    reads.update({key: replace(read, index=index) for key, read in reads.items() if key[0] == item_id})
+
+
+def forget_reads() -> None:
+    """For a reply that shows nothing of what was read so far."""
+    if reads := READS.get():
+        reads.clear()
 
 
 def _contents_of(item: lms_pb2.Item) -> Iterator[tuple[str, Purpose, tuple[str, ...]]]:

@@ -12,6 +12,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, command
+from lms_cluster.classroom.people.accounts import ACCOUNT_EVENTS
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
 from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, reversals_with, stored_changes
 from lms_cluster.classroom.rules_versions import UNDO_VERSION
@@ -43,7 +44,8 @@ def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
         for kind, earlier, _ in changes:
             kind.restore(earlier, context)
         context.takes_back |= entry_has_events(reversal.log_index)
-        if item_ids := items_of_entry(reversal.log_index):
+        # The id of an account is its username, which must not outlast an erasure.
+        if item_ids := items_of_entry(reversal.log_index, without_kinds=ACCOUNT_EVENTS):
             context.take_back(*item_ids)
         drop_events_of_entry(reversal.log_index)
         Reversal.update(is_undone=True).where(Reversal.log_index == reversal.log_index).execute()

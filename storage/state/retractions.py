@@ -24,8 +24,9 @@ def retraction_indexes(item_ids: Sequence[str]) -> dict[str, int]:
     return dict(_indexes.tuples(list(item_ids)))
 
 
-def items_of_entry(log_index: int) -> list[str]:
-    """Returns the ids of the items that the entry has announced or retracted."""
+def items_of_entry(log_index: int, without_kinds: Sequence[int]) -> list[str]:
+    """Returns the ids of the items that the entry has retracted, or announced by other kinds of events."""
     announced = Event.select(Event.item_id).where(Event.log_index == log_index, Event.item_id != "")
+    announced = announced.where(Event.kind.not_in(without_kinds))
     retracted = Retraction.select(Retraction.item_id).where(Retraction.log_index == log_index)
     return [*values(announced.distinct()), *values(retracted)]

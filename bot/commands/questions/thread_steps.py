@@ -20,6 +20,7 @@ from bot.client import (
     ThreadAudience,
     ThreadPost,
 )
+from bot.client.reads import forget_reads
 from bot.core.i18n import _
 from bot.core.messages import Button, Role
 from bot.replies import button
@@ -122,6 +123,7 @@ async def take_step(chat: Chat, thread_id: str, step: ThreadStep, post: int, tex
         case ThreadStep.EDIT:
             return await lms.post(request_id, NewPostEdit(thread_id=thread_id, post=post, text=text))
         case ThreadStep.DELETE:
+            forget_reads()
             return await lms.post(request_id, NewPostDeletion(thread_id=thread_id))
         case ThreadStep.REPORT:
             return await lms.post(request_id, NewPostReport(thread_id=thread_id, post=post, reason=text))

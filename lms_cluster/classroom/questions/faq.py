@@ -18,6 +18,7 @@ from lms_cluster.classroom.questions.faq_copies import (
 )
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.questions.outdated_answers import (
+    mark_replaced,
     reword_citations,
 )
 from lms_cluster.classroom.questions.posts import posts_of
@@ -37,6 +38,7 @@ from lms_cluster.classroom.questions.visibility import (
 )
 from lms_cluster.classroom.rules_versions import (
     PRIVATE_QUESTIONS_VERSION,
+    RETRACTIONS_VERSION,
     SHOWN_FIRST_VERSION,
 )
 from lms_cluster.classroom.text_versions import ITEM, replace_text
@@ -75,6 +77,8 @@ def add_entry(
     """The only way into the FAQ for a new text. The command's author must have seen both texts."""
     context.shows_to_class(FAQ_QUESTION, question)
     context.shows_to_class(FAQ_ANSWER, answer)
+    if KnownAnswer.select().where(KnownAnswer.thread == given.thread_id).exists():
+        context.take_back(ids.QUERY.id(given.thread_id))
     store_known_answer(given.thread_id, question, answer, given.number, published, context.now_ms)
 
 
@@ -113,7 +117,16 @@ def unpublish(thread: Thread, context: ApplyContext) -> None:
     """Removes the answer from the FAQ. The tutor no longer gets it."""
     if not delete_known_answer(thread.number):
         raise lms_error("NOT_PUBLISHED", question=ids.QUERY.id(thread.number))
-    context.take_back(ids.QUERY.id(thread.number))
+    take_back_entry(thread, context)
+
+
+def take_back_entry(thread: Thread, context: ApplyContext) -> None:
+    """Call it when staff remove an entry. Unless the class still reads the thread itself, classmates also
+    lose the tutor's answers that quote it."""
+    id_ = ids.QUERY.id(thread.number)
+    context.take_back(id_)
+    if context.version >= RETRACTIONS_VERSION and (thread.past_term or not thread.for_class):
+        mark_replaced(id_, "")
 
 
 def set_wording(thread: Thread, wording: str, context: ApplyContext) -> None:
@@ -159,7 +172,7 @@ def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResp
     """The thread keeps the original question."""
     thread = faq_question(data.query_id, context.author)
     id_ = ids.QUERY.id(thread.number)
-    if KnownAnswer.select().where(KnownAnswer.thread == thread, KnownAnswer.published).exists():
+    if KnownAnswer.select().where(KnownAnswer.thread == thread).exists():
         context.take_back(id_)
     if data.of_answer:
         return _reword_answer(thread, data.text, context)

@@ -108,6 +108,7 @@ def replace_copies(wordings: Mapping[int, str], context: ApplyContext) -> None:
     update_rows([Post.text], (Post.thread, Post.kind), texts)
     update_rows([AnswerCitation.heading], (AnswerCitation.thread, AnswerCitation.place), headings)
     AnswerPart.update(short_answer="").where(among(AnswerPart.thread, citing)).execute()
+    context.take_back(*map(ids.QUERY.id, citing), readers=())
     _cancel_short_answers(citing, context)
     _refresh_outcomes(citing, context)
     _clear_erased_threads(wordings)

@@ -15,7 +15,7 @@ from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.accounts import user_item
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import endorse_tutor, reply_as_staff
-from lms_cluster.classroom.questions.faq import unpublish
+from lms_cluster.classroom.questions.faq import take_back_entry, unpublish
 from lms_cluster.classroom.questions.posts import HELD, HIDDEN, SHOWN, LoadedThread, change_post, load_thread
 from lms_cluster.classroom.questions.questions import close_private_thread
 from lms_cluster.classroom.questions.visibility import (
@@ -118,8 +118,7 @@ def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostR
         case lms.MODERATION_ENDORSE:
             _endorse(thread, post, context)
         case lms.MODERATION_UNENDORSE:
-            end_endorsements([thread.row.number])
-            Endorsement.delete().where(Endorsement.thread == thread.row).execute()
+            _unendorse(thread, context)
         case lms.MODERATION_PUBLISH | lms.MODERATION_UNPUBLISH if context.version >= FAQ_MODERATION_VERSION:
             return _change_faq(thread.id, data, context)
         case lms.MODERATION_PIN | lms.MODERATION_UNPIN:
@@ -158,6 +157,13 @@ def _endorse(thread: LoadedThread, post: Post, context: ApplyContext) -> None:
     if post != thread.endorsed:
         endorse_reply(thread, post, context)
         _tell_author(thread, post, context)
+
+
+def _unendorse(thread: LoadedThread, context: ApplyContext) -> None:
+    end_endorsements([thread.row.number])
+    Endorsement.delete().where(Endorsement.thread == thread.row).execute()
+    if thread.entry is not None:
+        take_back_entry(thread.row, context)
 
 
 def _close(thread: LoadedThread) -> None:

@@ -157,6 +157,18 @@ async def private_answer(stage: Stage) -> None:
     await written_by("grace", reply={"thread_id": "Q1", "text": f"It is the {SECRET}."})(stage)
 
 
+async def faq_entry(stage: Stage) -> None:
+    question = {"text": f"When do birds boom, asks {SECRET}?", "audience": "THREAD_AUDIENCE_STAFF"}
+    await written_by("linus", thread={**question, "publishable": True})(stage)
+    await by_staff("/answer Q1 Birds boom at night.", "/publish Q1")(stage)
+
+
+async def tutors_faq_entry(stage: Stage) -> None:
+    await quoted_material(stage)
+    await carry_out(stage.ada, "/ask tutor What booms at night?")
+    await by_staff("/endorse Q1", "/publish Q1")(stage)
+
+
 def _request(**data) -> lms.PostRequest:
     return lms.PostRequest(request_id=uuid4().hex, **data)
 
@@ -166,6 +178,7 @@ _OF_MATERIAL = ("/materials", "/materials M1", "/materials colonies")
 _OF_ASSIGNMENT = ("/assignments", "/assignments A1")
 _OF_GRADE = ("/grades A1",)
 _OF_THREAD = ("/questions Q1",)
+_OF_ENTRY = ("/questions Q1", "/ask tutor When do birds boom?")
 _EDIT = {"thread_id": "Q1", "post": 1, "text": "I do not know."}
 
 SCENES = {
@@ -213,6 +226,11 @@ SCENES = {
     "delete a post": Scene(
         [], classmates_post, written_by("linus", post_deletion={"thread_id": "Q1"}), _OF_THREAD
     ),
+    "remove an entry from the FAQ": Scene(
+        [], faq_entry, written_by("grace", withdrawal={"query_id": "Q1"}), _OF_ENTRY, False
+    ),
+    "unendorse an entry": Scene([], faq_entry, by_staff("/thread Q1 unendorse"), _OF_ENTRY, False),
+    "reword an entry": Scene([], faq_entry, by_staff("/rephrase Q1 When do birds boom?"), _OF_ENTRY, False),
     "edit an answer silently": Scene(
         [lms.KIND_QUERY], private_answer, written_by("grace", post_edit={**_EDIT, "silent": True}), _OF_THREAD
     ),

@@ -19,10 +19,12 @@ from tests.bot.web.retractions import (
     announcement,
     by_staff,
     carry_out,
+    classmates_post,
     grade,
     material,
     move_into_scheduled_week,
     quiz,
+    tutors_faq_entry,
     week,
     written_by,
 )
@@ -212,3 +214,33 @@ async def test_reordering_a_scheduled_week_hides_only_what_comes_from_elsewhere(
     await stage.grace.say('/publishweek 2 "2037-01-05 9:00"')
     assert "result" in await stage.grace.act("put_in_week", {"week": 2, "items": ["M2", "M1"]})
     assert [each.title for each in await (await course.of("ada")).get_all(Material)] == ["Week 2 notes"]
+
+
+async def test_a_corrected_entry_of_the_faq_leaves_a_classmates_open_page(room: Room) -> None:
+    stage, linus = await staged(room), await room.open("linus")
+    await tutors_faq_entry(stage)
+    assert SECRET in json.dumps(await linus.say("/questions Q1"))
+    await carry_out(stage.grace, "/correct Q1 Nothing does.")
+    await linus.until(lambda: not shows(linus))
+
+
+@pytest.mark.parametrize("step", ["edit Which bird sings?", "delete"])
+async def test_the_result_of_a_students_own_change_stays(room: Room, step: str) -> None:
+    stage = await staged(room)
+    await classmates_post(stage)
+    await carry_out(stage.ada, f"/thread Q1 {step}")
+    if step == "delete":
+        await stage.ada.press("Delete")
+    result = stage.ada.last
+    await stage.ada.load()
+    assert stage.ada.messages[result["id"]]["kind"] == "saved"
+
+
+async def test_a_corrected_grade_takes_neither_a_draft_nor_a_receipt(room: Room) -> None:
+    stage = await staged(room)
+    await grade(stage)
+    await carry_out(stage.ada, "/submit A1 They nest in trees.")
+    kept = [stage.ada.last, await stage.ada.say("/submit A1 They nest in reeds.")]
+    await carry_out(stage.grace, "/hidegrades A1")
+    await stage.ada.load()
+    assert [text_of(stage.ada.messages[each["id"]]) for each in kept] == [*map(text_of, kept)]
