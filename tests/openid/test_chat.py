@@ -359,6 +359,14 @@ async def test_one_command_reconnects_the_class_and_no_namesake(
     assert "Connected" in await come_back(root, await leave(root, provider, new_root, connect=True))
 
 
+async def test_where_staff_can_have_no_password_the_main_button_after_a_link_connects(room: Room) -> None:
+    await room.restart(ways=replace(WAYS, passwords=False))
+    root, laptop = await room.open("root"), await room.open()
+    code = re.findall(r"#start=(\S+)", text_of(await root.say("/linkcode grace")))[0]
+    first, *_ = buttons_of(await laptop.say(f"/start {code}"))
+    assert (first["data"], first["weight"]) == ("start:connect", "primary")
+
+
 async def test_a_guest_without_a_password_adds_a_device(room: Room) -> None:
     await room.restart(ways=replace(WAYS, passwords=False))
     root, laptop, phone = await room.open("root"), await room.open(), await room.open()

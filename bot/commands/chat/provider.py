@@ -54,7 +54,9 @@ def account_buttons(chat: Chat, user: User) -> list[Button]:
     if not (chat.ways.provider and chat.has_history):
         return device
     if not user.connected:
-        return [Button(_("Connect {provider}", provider=chat.ways.provider), CONNECT), *device]
+        connect = Button(_("Connect {provider}", provider=chat.ways.provider), CONNECT)
+        # Staff who cannot have a password have no other way back in after closing the browser.
+        return [connect.primary if is_guest and user.role != "student" else connect, *device]
     return [Button(_("Link Telegram"), TELEGRAM)] if chat.ways.telegram_bot else []
 
 

@@ -72,7 +72,7 @@ def _verdict(request: JoinRequest) -> str:
     students = name_list(map(user_label, request.candidates))
     return {
         JoinMatch.EXACT: students,
-        JoinMatch.UNPROVED: _("{student}, not proved by a student number", student=students),
+        JoinMatch.UNPROVED: _("{student}, needs the confirmation code", student=students),
         JoinMatch.NEW: _("a new account"),
         JoinMatch.CONTESTED: _(
             "{student}, also claimed by {ids}", student=students, ids=", ".join(request.rivals)
@@ -162,7 +162,13 @@ def one_request(chat: Chat, request: JoinRequest) -> Reply:
         hints.append(_("For another student, type /approve {id} and their name.", id=request.id))
     # An assistant would take the only button, and so give a student on the roster a second account.
     needs_instructor = chat.roles & ASSISTANTS and request.candidates and request.match is not JoinMatch.NEW
-    if request.name and not needs_instructor:
+    # A second account would bring a dropped student back into the class.
+    is_disabled = request.match is not JoinMatch.NEW and any(each.disabled for each in request.candidates)
+    if request.name and is_disabled and not needs_instructor:
+        hints.append(
+            _("If this is another person with that name, type /approve {id} new=yes.", id=request.id)
+        )
+    elif request.name and not needs_instructor:
         buttons.append(button(_("Add as a new student"), "approve", request.id, "new=yes"))
     return card(
         f"{_typed(request)} → {_verdict(request)}",

@@ -65,10 +65,13 @@ def find_join_requests(search: Search) -> list[lms.Item]:
     students = {item.id: item.user for item in user_items(records(User.select().where(named)))}
     # Nobody can approve a revoked request, so it stays as it was before the restore.
     expected = _usernames(is_expected())
+    with_link = _usernames(named & has_unused_link(search.now_ms))
     items = []
     for row in rows:
         match, others = matches[row.number], guesses.rivals(row.number)
-        if guesses.owner(row.number):
+        if guesses.owner(row.number) in with_link:
+            verdict = lms.JOIN_MATCH_UNPROVED
+        elif guesses.owner(row.number):
             verdict = lms.JOIN_MATCH_CONTESTED if others else lms.JOIN_MATCH_EXACT
         else:
             verdict = _verdict_without_proof(match, expected if row.is_revoked else unused.keys(), has_roster)
@@ -82,7 +85,10 @@ def find_join_requests(search: Search) -> list[lms.Item]:
             revoked=row.is_revoked,
             from_provider=bool(row.issuer),
         )
-        if row.issuer and verdict == lms.JOIN_MATCH_NEW and _may_have_account(match, row.issuer):
+        if verdict == lms.JOIN_MATCH_NEW and (
+            any(each.disabled for each in request.candidates)
+            or (row.issuer and _may_have_account(match, row.issuer))
+        ):
             request.match = lms.JOIN_MATCH_UNCLEAR
         items.append(lms.Item(id=JOIN_REQUEST.id(row.number), join_request=request))
     return items
@@ -196,7 +202,7 @@ def _approve(approvals: Sequence[lms.JoinApproval], context: ApplyContext) -> li
     usernames = [username for _, username in admitted]
     _require_right_to_accounts([name for name in usernames if name not in new.names], context)
     if context.version >= OWNERS_VERSION:
-        _require_proofs(claims)
+        _require_proofs(claims, context.now_ms)
     revoke_access(revoked, context.version)
     before_enrolment_changes([name for name in usernames if name in former], context)
     User.update(arrived=True, disabled=False, left_term=0).where(among(User.username, usernames)).execute()
@@ -224,10 +230,10 @@ def _require_right_to_accounts(usernames: Sequence[str], context: ApplyContext) 
         raise lms_error("APPROVAL_NOT_ALLOWED")
 
 
-def _require_proofs(claims: Sequence[tuple[JoinRequest, lms.JoinApproval]]) -> None:
-    """A student number opens only an unused account. Raises LmsError CONFIRMATION_CODE_NEEDED,
-    CONFIRMATION_CODE_WRONG."""
-    unused = {each.username: each for each in students_with(is_unused())}
+def _require_proofs(claims: Sequence[tuple[JoinRequest, lms.JoinApproval]], now_ms: int) -> None:
+    """A student number opens only an unused account without a valid personal link. Raises LmsError
+    CONFIRMATION_CODE_NEEDED, CONFIRMATION_CODE_WRONG."""
+    unused = {each.username: each for each in students_with(is_unused() & ~has_unused_link(now_ms))}
     for row, approval in claims:
         student = unused.pop(approval.username, None)
         if approval.code:

@@ -28,7 +28,7 @@ export function hasSignIn({ blocks = [] }) {
  * Waits until the bot has answered. The chat is then up to date, because these requests can change its owner.
  * @param {() => void} send
  */
-function answered(send) {
+export function answered(send) {
   send();
   const item = outbox.state.items.at(-1);
   return new Promise((resolve) => {

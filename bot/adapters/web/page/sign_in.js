@@ -2,7 +2,7 @@
 
 import { RequestError, request } from "./api.js";
 import { chat } from "./chat.js";
-import { hasSignIn } from "./credentials.js";
+import { answered, hasSignIn } from "./credentials.js";
 import { draft } from "./draft.js";
 import { keepAddress, rewriteAddress } from "./navigation.js";
 import { outbox, press, sendLinkCode, sendProviderResponse } from "./outbox.js";
@@ -70,7 +70,7 @@ export function begin() {
     if (response) sendProviderResponse(response);
     response = "";
     // Any other link signs its owner in, and somebody else may have sent it.
-    if (code.startsWith("join-") || code === founderCode) return sendCode();
+    if (code.startsWith("join-") || code === founderCode) return void sendCode();
     // A session can end without a change of the owner.
     const reader = `${owner} ${user}`;
     if (code || greeted === reader || document.hidden) return;
@@ -98,9 +98,18 @@ function takeFounderCode() {
   }
 }
 
-function sendCode() {
-  sendLinkCode(link.state.code);
+async function sendCode() {
+  const { code } = link.state;
   link.set({ code: "" });
+  await answered(() => sendLinkCode(code));
+  if (needsPassword()) press("password");
+}
+
+/** Whether closing the browser would lock the user out. The bot's welcome then proposes a password. */
+function needsPassword() {
+  const { endsWithBrowser, messages } = chat.state;
+  const buttons = messages.findLast(({ kind }) => kind !== "notification")?.buttons.flat() ?? [];
+  return endsWithBrowser && buttons.some(({ data, weight }) => data === "password" && weight === "primary");
 }
 
 export function LinkCard() {

@@ -81,3 +81,18 @@ async def test_a_student_who_was_disabled_by_mistake_can_go_on(site) -> None:
     await barbara.press("Try again", "Welcome, Barbara Liskov")
     await expect(barbara.box).to_have_value("A long answer")
     await ada.sign_in("ada")
+
+
+@pytest.mark.parametrize(("role", "screen"), [("instructor", "computer"), ("assistant", "phone")])
+async def test_staff_who_come_by_a_link_first_choose_a_password(site, role, screen) -> None:
+    root = await site.other("root")
+    await root.say(f"/adduser frances {role} Frances Allen")
+    code = re.search(r"#start=([\w-]+)", text_of(await root.press("A sign-in link")))[1]
+    tab = await site.open(fragment=f"#start={code}", **(PHONE if screen == "phone" else {}))
+    await tab.page.get_by_role("button", name="Sign in with this link").click()
+    await tab.page.get_by_label("New password", exact=True).fill("correct horse frances")
+    await tab.press("Save password", "Password changed")
+    await close_and_open_the_browser(tab)
+    await expect(tab.page.get_by_label("Password")).to_be_visible()
+    await tab.sign_in("frances", "correct horse frances")
+    await expect(tab.page.locator(".titles")).to_contain_text("frances")

@@ -227,6 +227,7 @@ async def test_the_tab_that_has_created_the_course_needs_no_tap_for_its_link(sit
     await tab.page.evaluate(leave_setup_page, code)
     await tab.page.reload()
     await tab.shows("Welcome, Frances Allen")
+    await expect(tab.page.get_by_label("New password", exact=True)).to_be_focused()
     assert code not in await kept_by(tab)
 
 

@@ -86,6 +86,15 @@ def test_a_number_needs_the_name_and_opens_no_account_that_was_used(course: Cour
     assert refusal(course, "cleo", take_over=True, bring_back=True) == "CONFIRMATION_CODE_NEEDED"
 
 
+@pytest.mark.parametrize("typed", ["Noor Khan", "Noor Kahn", "Noor Khan noor@private.example"])
+def test_a_dropped_student_is_not_new_when_nobody_else_is_expected(course: Course, typed: str) -> None:
+    enrol(course, "nk7")
+    course.accepted("root", set_disabled={"username": "nk7", "disabled": True})
+    invite(course)
+    ask(course, "phone", typed)
+    assert verdicts(course)["J1"] in {"TAKEN", "UNCLEAR"}
+
+
 def test_an_invitation_under_earlier_rules_has_the_response_that_earlier_releases_store(
     course: Course,
 ) -> None:

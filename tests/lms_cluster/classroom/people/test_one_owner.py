@@ -68,8 +68,20 @@ def test_under_earlier_rules_a_valid_link_reserves_its_account(course: Course) -
     make_link(course)
     decisions = {"approvals": [{"id": "J1", "username": "cleo"}]}
     assert course.refused("grace", version=15, decide_join_requests=decisions).reason == "ACCOUNT_HAS_LINK"
+
+
+def test_while_a_link_is_valid_the_student_number_is_no_proof(course: Course) -> None:
+    import_roster(course)
+    invite(course)
+    ask(course, "phone", "Cleo Park 47110")
     assert verdicts(course) == {"J1": "EXACT"}
-    assert approve(course, "grace", "J1", "cleo") == 1
+    make_link(course)
+    assert verdicts(course) == {"J1": "UNPROVED"}
+    decisions = {"approvals": [{"id": "J1", "username": "cleo"}]}
+    for staff in ("grace", "root"):
+        assert course.refused(staff, decide_join_requests=decisions).reason == "CONFIRMATION_CODE_NEEDED"
+    assert approve(course, "grace", "J1", "cleo", code=code_of("phone")) == 1
+    assert not open_link(course, "somebody else")
 
 
 def test_a_repeated_sign_in_keeps_the_password_that_was_chosen_since(course: Course) -> None:
