@@ -340,7 +340,7 @@ def _drawn(page: PdfPage) -> tuple[Image.Image, Callable[[Box], Box]]:
 
     def to_pixels(box: Box) -> Box:
         left, top, right, bottom = _around([to_bitmap(*box[:2]), to_bitmap(*box[2:])])
-        return _common((left, top, right + 1, bottom + 1), (0, 0, *picture.size))
+        return _common((left, top, right + 1, bottom + 1), (0, 0, picture.width, picture.height))
 
     return picture, to_pixels
 
