@@ -41,7 +41,8 @@ from protos.limits import EMBEDDED_FILES_MAX, FILE_BYTES_MAX
 
 _NAME = re.compile(r"[\w.+-]+")
 _INCLUDING = re.compile(
-    r"include(?:_relative)?\}? |:load:|\bchild ?[=:]|include_?graphics|!\[|\{(?:figure|image)\}"
+    r"""include(?:_relative)?\}? ++(?:\\?["']|\S{0,200}\.\w)"""  # before a file's name, unlike the verb
+    r"|:load:|\bchild ?[=:]|include_?graphics|!\[|\{(?:figure|image)\}"
 )
 _LINK = re.compile(r"(?<!!)\[([^\[\]]*+)\]\(([^()\s#]++)\)")
 _INPUT = re.compile(r"\\(?:input|include|subfile)\{([^{}]*+)\}")

@@ -135,6 +135,7 @@ async def test_a_page_has_its_pictures_includes_and_links_also_after_an_export(c
         ),
         ("![](solution.png) ![](../week3/a.png)", {"week1/solution.png": "SECRET", "week3/a.png": "SECRET"}),
         ("Text.", {"week1/solution.md": "![](a.png)", "week1/a.png": "SECRET"}),
+        ("Text.", {"week1/solution.md": '{% include "my b.py" %}', "week1/my b.py": "SECRET"}),
         ('```{r, include=FALSE}\ninclude_graphics("a.png")\n```', {"week1/a.png": "SECRET"}),
         ('```{r}\n#| eval: false\ninclude_graphics("a.png")\n```', {"week1/a.png": "SECRET"}),
         ('```{r, echo=F}\nif (key) {\ninclude_graphics("a.png")\n}\n```', {"week1/a.png": "SECRET"}),
@@ -168,6 +169,13 @@ async def test_no_picture_or_include_reveals_anything(chat: Chats, page: str, ot
     assert "SECRET" not in shown
     assert await can_download(grace, "A1", "of the task")
     assert not await can_download(ada, "A1", "of the task")
+
+
+async def test_the_verb_include_in_a_hidden_part_holds_back_no_file(chat: Chats) -> None:
+    page = "Hello.\n\n<!-- We include self-loops, as helpers.py shows. -->"
+    listed = await synced(await chat("grace"), {"week1/lab.md": page, "week1/helpers.py": "SIZE = 4\n"})
+    assert "week1/helpers.py" in listed
+    assert "Held back" not in listed
 
 
 async def test_latex_html_and_chunks_without_echo_have_their_figures(chat: Chats) -> None:
