@@ -1,6 +1,7 @@
 """What a first sync does with each file of a course's folder, if every folder is ticked and no single file.
 
 Prints the path, then "published", "held" or "left out", then the reason, with tabs between them.
+With --uploads, each file is judged alone and without its folder, as the nodes judge an upload.
 """
 
 from __future__ import annotations
@@ -18,6 +19,7 @@ from bot.content.course_folder.lines import Section
 from bot.content.reading.reading import WITH_PICTURES
 from bot.core.dates import Calendar
 from documents.formats import format_of
+from documents.screening import as_material, screen
 
 
 def with_every_folder(folder: Folder, calendar: Calendar) -> Contents:
@@ -48,10 +50,20 @@ def outcomes(folder: Folder) -> Iterator[tuple[str, str, str]]:
             yield path, "left out", ""
 
 
+def outcomes_as_uploads(folder: Folder) -> Iterator[tuple[str, str, str]]:
+    for path, file in folder.files.items():
+        doubts = screen(path.name, file.read(), as_material(path.name, path.name))
+        causes = [each.cause.name for each in doubts if not each.is_note]
+        yield str(path), "held" if causes else "published", " ".join(causes)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("folder", type=Path)
-    for path, outcome, reason in outcomes(read_directory(parser.parse_args().folder)):
+    parser.add_argument("--uploads", action="store_true")
+    options = parser.parse_args()
+    judge = outcomes_as_uploads if options.uploads else outcomes
+    for path, outcome, reason in judge(read_directory(options.folder)):
         print(path, outcome, " ".join(reason.split()), sep="\t")
 
 
