@@ -266,7 +266,9 @@ def correct(story: Story) -> None:
     else:
         story.send("reply_in_thread", author, thread_id=question.id, **new, corrects_tutor=True)
     question.answers.append(given)
-    question.in_faq = None
+    # An entry with the staff's own answer is not the corrected one.
+    if question.in_faq and question.in_faq.by_tutor:
+        question.in_faq = None
 
 
 @move(5)
