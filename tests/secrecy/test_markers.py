@@ -37,6 +37,7 @@ NO_TEXT = re.compile(
     r"|.*\.(number|tolerance|percent|rejections)|NewClaim\.(add|remove|forget)|DeleteUploads\.files|MoveFiles\.to_bucket"
     r"|RecordModelServer\.host|CourseDetails\.(title|time_zone)"  # from cluster.toml
     r"|NewCourseDetails\.time_zone"  # a name of the tz database
+    r"|Command\.approved_files|NewTerm\.solutions"  # digests
     r"|Draft(Change|Entry)\.(key|removed|order)"
     r"|BucketMark\.(name|gone)"  # random digits that the leader chooses
     r"|NewTeamMembership\.resolved_names|RecordMail\.cause|NewAnnouncement\.without_work|HoldLease\.name"
