@@ -243,15 +243,16 @@ async def test_the_export_of_any_course_syncs_back_with_no_change(
                     text="Which?", points=1, choices=("a", "b"), right=(1,), hundredths=pick([0, 50])
                 )
             ]
-            receipt = await lms.add_quiz(*task, due, handed_in, questions, practice=pick([False, True]))
+            adding = lms.add_quiz(*task, due, handed_in, questions, practice=pick([False, True]))
         else:
             on_paper = replace(
                 rules,
                 on_paper=True,
                 rubric=(RubricLine(criterion="the proof", points=7), RubricLine(criterion="style", points=3)),
             )
-            receipt = await lms.add_assignment(*task, 10, due, pick([rules, handed_in, on_paper]))
-        ids.append(receipt.item.id)
+            adding = lms.add_assignment(*task, 10, due, pick([rules, handed_in, on_paper]))
+        with approving([each.sha256 for each in rules.files]):  # one can be named like a solution
+            ids.append((await adding).item.id)
         material = pick(TITLES), pick(["", *TITLES]), files[0], pick([False, True]), pick([False, True])
         new = dict(zip(("title", "topic", "file", "silent", "unquotable"), material, strict=True))
         if random.random() < 0.5:
