@@ -4,8 +4,6 @@ The tests are the demo's five pytest tests. They are short, so our share of the 
 "Bare" is the same pytest without cluster, runner and sandbox.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

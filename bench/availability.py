@@ -6,8 +6,6 @@ python -m bench.availability join [--entries 200000] [--megabytes 500]
                                                        a node with an empty disk joins a full cluster
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """The browser for measurements and tests of the live view."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

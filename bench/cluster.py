@@ -1,8 +1,6 @@
 """What the measurements share: a local cluster of real processes, clients that write continuously,
 percentiles."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import tempfile

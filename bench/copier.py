@@ -1,7 +1,5 @@
 """Makes up the scans of an exam: scribbles, skew, a shift and noise on each page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache
 from io import BytesIO

@@ -8,8 +8,6 @@ With --against, the second round is that of a CHECKOUT of 0.6.0 or later, instal
 this file with its own nodes and page, so the imports below must exist there too.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -4,8 +4,6 @@ An instructor publishes each file. One student downloads it through the web chat
 seconds. It prints the most memory that the processes have had so far. Only on Linux.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import hashlib

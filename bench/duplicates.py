@@ -4,8 +4,6 @@ Each line of a file is a thread, {"id": 7, "text": "..."}, or a new question tha
 {"text": "...", "duplicate_of": [7]}. The node's search and the tutor's model run in this process.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 from collections import Counter

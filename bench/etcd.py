@@ -1,7 +1,5 @@
 """A local etcd cluster with three members, and a client for it. etcd must be installed."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import tempfile

@@ -5,8 +5,6 @@ a daily backup after a day's work. Then an instructor uploads a video, alone and
 Linux. The temporary folder must be on a disk, with room for four times the size and six videos.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import itertools

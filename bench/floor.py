@@ -5,8 +5,6 @@ same, and answers when one of them has confirmed. Values that arrive meanwhile f
 is the same without the files: the leader only asks whether a follower still answers.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -8,8 +8,6 @@ A CHECKOUT has 0.5.0 or later, installed in its `.venv`. It runs this file with 
 turns, so the imports below must exist there too.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

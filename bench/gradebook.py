@@ -5,8 +5,6 @@ in a newly loaded page, from the press in the bar until the frame in which every
 An edit lasts from Enter until the new total is drawn, and a sort until the rows have their new order.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import tempfile

@@ -6,8 +6,6 @@ and the CPU time of the bot and the node, sorted by growth. The overviews and th
 chat are among them.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

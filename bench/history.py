@@ -3,8 +3,6 @@
 Posting as many entries would take hours. Applying them takes a minute and gives the same rows.
 """
 
-from __future__ import annotations
-
 import hashlib
 import random
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Creates the state of a class of any size without a cluster, for `bench.growth`."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Kills the leader again and again, and compares when it ended, when another node 
 node was elected with the times at which a browser shows this.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

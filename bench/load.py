@@ -4,8 +4,6 @@ Each client is a student or an instructor with its own connections. Prints throu
 second, then a table. Exits with 1 if an acknowledged submission is missing at the end.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import itertools

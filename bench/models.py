@@ -5,8 +5,6 @@ and units as for one question; GPT-2 drafts short answers. Times are processor t
 little.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -1,7 +1,5 @@
 """How much more CPU time each parser takes for ten times the input: 10 is linear, 100 is quadratic."""
 
-from __future__ import annotations
-
 import argparse
 import gc
 import sys

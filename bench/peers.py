@@ -12,8 +12,6 @@ of the turns. The machine's speed changes within seconds, so each ratio is taken
 and printed with its spread over the rounds. The last line is JSON.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """Gives a local cluster a prepared state."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

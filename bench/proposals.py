@@ -4,8 +4,6 @@ Three nodes in one process with durable logs, connected by gRPC on the loopback 
 spread over all nodes, so two thirds of the proposals are forwarded to the leader. Prints a line of JSON.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -3,8 +3,6 @@
 The node reads the file twice, for its text and in the gate. A further publication of it needs neither.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Prints what the code check reports for programs, attached as files and pasted below a question."""
 
-from __future__ import annotations
-
 import argparse
 from collections import Counter
 from pathlib import Path

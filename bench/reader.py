@@ -9,8 +9,6 @@ for its nodes and its page, so the imports below must exist there too.
 (Linux only).
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

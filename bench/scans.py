@@ -4,8 +4,6 @@ The stack goes through the web chat to three nodes, and lacks one page. The time
 chat has the file. The bare split writes every eight pages to a file with pdfium, and looks at none.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import hashlib

@@ -4,8 +4,6 @@ Prints the path, then "published", "held" or "left out", then the reason, with t
 With --uploads, each file is judged alone and without its folder, as the nodes judge an upload.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator
 from datetime import UTC, datetime

@@ -5,8 +5,6 @@ about 100 words. Unless it has materials `--alone`, the course also has 12 assig
 30 announcements and 100 threads. It fails if many materials cost more than twice as much as few.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

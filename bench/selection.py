@@ -4,8 +4,6 @@ CHECKOUT has 0.8.0 or later. It writes a class with a course total, of which thi
 two take turns to read selections with all their rows.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

@@ -3,8 +3,6 @@
 500 students are added, 2,000 texts and 150 MB of files are handed in, up to 32 at once.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

@@ -5,8 +5,6 @@ it is long enough; with `--entries 0` only the first. The least that any node ne
 has imported gRPC. Prints a table and a line of JSON.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

@@ -4,8 +4,6 @@ It measures a node's CPU time for one read, without the network. Each thread has
 newest twenty. One in five is for the staff, and one in ten has an endorsed answer.
 """
 
-from __future__ import annotations
-
 import argparse
 import time
 from collections import Counter

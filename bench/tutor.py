@@ -5,8 +5,6 @@ for that with GPT-2's line, as the bot does. Every round has new students and a 
 is cached. Downloads the tutor's models, unless HOMEROOM_QUOTES_ONLY=1. The last line of the output is JSON.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -4,8 +4,6 @@ Runs three nodes and the tutor with the demo course, and publishes pages of 400 
 sentences. Students ask one after the other until the index is complete. Downloads the tutor's models.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -4,8 +4,6 @@ Clients write through the leader all the time. The streams of the live view are 
 turns are short, so that other programs on the machine disturb both kinds alike.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 from collections import defaultdict

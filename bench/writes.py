@@ -5,8 +5,6 @@ One client process calls both, with 1, 32 and 128 concurrent calls. Prints the r
 (CPU time, Raft messages sent, commits, wake-ups of threads), and a line of JSON. Only on Linux.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -1,7 +1,5 @@
 """The command line of the bot: `python -m bot console | script FILE… | telegram | web | sync FOLDER`."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import io

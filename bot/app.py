@@ -1,7 +1,5 @@
 """The composition root: connects the adapters, the core, the commands, the client and the store."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import shutil

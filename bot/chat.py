@@ -1,7 +1,5 @@
 """The core's chat, joined with the classroom's client."""
 
-from __future__ import annotations
-
 from bot.client import LmsClient
 from bot.core.declarations.running_chat import RunningChat
 from bot.core.registry import Registry

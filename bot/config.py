@@ -1,8 +1,6 @@
 """The bot's configuration: the nodes, from cluster.toml or a list of addresses, and Telegram's environment
 variables."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The command `homeroom`, and cluster.sh: classrooms on this machine."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

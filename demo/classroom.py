@@ -4,8 +4,6 @@ The folder is loaded as by `homeroom sync`, and `demo/fifth_week/` adds what has
 the course again after an interruption duplicates nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import csv
 import json

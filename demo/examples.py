@@ -1,7 +1,5 @@
 """The three things that the demo's first screen offers each role, in the browser and in the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

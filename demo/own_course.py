@@ -1,7 +1,5 @@
 """`homeroom new`: begins one's own course, with the user as its administrator and instructor."""
 
-from __future__ import annotations
-
 import getpass
 import os
 import sys

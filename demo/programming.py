@@ -1,7 +1,5 @@
 """The demo's programming assignment. It exists only where the runner's sandbox works."""
 
-from __future__ import annotations
-
 import secrets
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`homeroom watch`: the live view of the current classroom's nodes, with buttons that disturb them."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import time

@@ -1,7 +1,5 @@
 """Which file of a course the address in a link, a picture or an include means."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import unicodedata

@@ -5,8 +5,6 @@ judged by the cells below it. Outputs alone say nothing: lectures have them, and
 starter gives.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ An archive declares the sizes of its files, and `zipfile` trusts them: it unpack
 that declares one kilobyte. So a lint rule bans it elsewhere, with the libraries that use it.
 """
 
-from __future__ import annotations
-
 import copy
 import gzip
 import io

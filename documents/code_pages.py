@@ -1,7 +1,5 @@
 """Guesses the code page of bytes that are not UTF-8. Whoever shows the result says that it is a guess."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

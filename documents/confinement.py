@@ -4,8 +4,6 @@ Landlock and seccomp need no privileges, so unlike bubblewrap they also work in 
 5 ms of CPU time to a job.
 """
 
-from __future__ import annotations
-
 import ctypes
 import errno
 import os

@@ -4,8 +4,6 @@ The functions run in the worker, and only that loads their libraries. A box has 
 bottom edge as shares of the page as a viewer shows it. Without the number of a page, every page is covered.
 """
 
-from __future__ import annotations
-
 import io
 from collections.abc import Sequence
 

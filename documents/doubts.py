@@ -1,7 +1,5 @@
 """Finds evidence of a secret in a file, which needs an instructor's yes, and parts that deserve a note."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Finds data that a zipped office file carries without showing it, such as the grades behind a chart."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

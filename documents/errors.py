@@ -1,7 +1,5 @@
 """Why a file cannot be read."""
 
-from __future__ import annotations
-
 from protos.errors import FIELD_ERRORS
 
 CRASHED, TOO_SLOW, TOO_BIG = "EXTRACTION_FAILED", "EXTRACTION_TOO_SLOW", "EXTRACTION_TOO_BIG"

@@ -1,7 +1,5 @@
 """The text of a course file, as the nodes store it for the search, the tutor and the chat."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Says whether the name of a file, its folder or a sibling marks it as a solution, an exam or private."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Collection, Mapping

@@ -1,7 +1,5 @@
 """Removes everything but the picture from a JPEG, without decoding it."""
 
-from __future__ import annotations
-
 import re
 import struct
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Files that are too large for a server's memory. A worker asks its caller for the parts that it needs."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

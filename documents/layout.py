@@ -4,8 +4,6 @@ A blank line separates paragraphs. A list item or table row is one line. A list 
 directly. Long lists and tables are divided, because a passage of the search consists of whole paragraphs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from unicodedata import east_asian_width

@@ -3,8 +3,6 @@
 DESIGN.md lists the kinds of elements with their values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from typing import Any

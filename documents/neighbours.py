@@ -3,8 +3,6 @@
 The nodes filter each file alone, so students would get these parts.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

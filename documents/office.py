@@ -1,7 +1,5 @@
 """What the zipped formats share: their limits, their XML, and the signs of hidden parts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import prod

@@ -1,7 +1,5 @@
 """Writes blocks as sections of plain text, which the tutor searches and quotes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
 

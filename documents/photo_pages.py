@@ -4,8 +4,6 @@ a worker.
 All results are deterministic, so that a repeated hand-in is the same request.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from io import BytesIO

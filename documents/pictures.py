@@ -1,7 +1,5 @@
 """Photos and other pictures, as a reader sees them."""
 
-from __future__ import annotations
-
 import io
 import struct
 from typing import cast

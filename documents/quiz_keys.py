@@ -3,8 +3,6 @@
 It reads the markup itself, because the readers drop colours and most other formats.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections import Counter

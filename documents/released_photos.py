@@ -1,7 +1,5 @@
 """Joins photos as 0.6.0 did, byte for byte. The nodes know a press of that release by this PDF's digest."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 from PIL import ImageOps

@@ -4,8 +4,6 @@ The hand-in card names these files, and the nodes give reviewers the original of
 name and the size alone, so neither depends on the time that a server has.
 """
 
-from __future__ import annotations
-
 from pathlib import PurePath
 
 from documents import tar_archives

@@ -1,7 +1,5 @@
 """Judges one file that staff give to students, by its contents and its name."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

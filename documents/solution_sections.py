@@ -4,8 +4,6 @@ PDFs and many Word files do not mark their headings, so a heading is recognised 
 solve their own examples, so the words that count depend on the kind of document.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from enum import Enum, auto

@@ -4,8 +4,6 @@ Nodes store originals, and remove these parts whenever a student or the tutor re
 functions to tell instructors in advance.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

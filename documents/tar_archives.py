@@ -1,7 +1,5 @@
 """Reads and writes tar archives. Call it in a worker: `tarfile` has no limits for extended headers."""
 
-from __future__ import annotations
-
 import bz2
 import gzip  # noqa: TID251 -- `read` limits it
 import lzma

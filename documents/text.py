@@ -1,7 +1,5 @@
 """The characters and lines of every format."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

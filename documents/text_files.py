@@ -1,7 +1,5 @@
 """Text files as programs save them. Nodes and bot read every file alike."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from contextlib import suppress

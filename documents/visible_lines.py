@@ -1,7 +1,5 @@
 """The lines of a document in any format, each with its place and its level as a heading."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

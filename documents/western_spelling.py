@@ -4,8 +4,6 @@ Statistics take a list of names from several Western languages for Polish or Tur
 word alone.
 """
 
-from __future__ import annotations
-
 import re
 
 _ALPHABETS = [

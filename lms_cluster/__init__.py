@@ -1,7 +1,5 @@
 """The LMS node: gRPC services in front of a replicated classroom."""
 
-from __future__ import annotations
-
 import os
 
 # Otherwise gRPC prints a line for every failed attempt to connect. It reads this when it is imported.

@@ -1,7 +1,5 @@
 """`homeroom-node`: runs one node until it is stopped."""
 
-from __future__ import annotations
-
 import gc
 
 GARBAGE_OBJECTS = 20_000

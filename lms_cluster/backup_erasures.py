@@ -1,7 +1,5 @@
 """Finds the backups that still have the data of people who were erased later."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterable
 from pathlib import Path

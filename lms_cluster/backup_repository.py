@@ -1,8 +1,6 @@
 """The address of the repository for remote backups, in restic's notation. `install` reads it before any
 package is installed, so this module needs only the standard library."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final

@@ -38,8 +38,6 @@ Relative paths start at the file's folder. No library checks the file: with one,
 the plain error messages would need nearly as many lines.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Errors and other texts, for programs and for people. protos/errors/ and protos/texts.py list them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,8 +1,6 @@
 """`python -m lms_cluster.generate` writes the files that are derived from the declared operations:
 docs/permissions.md, and protos/phrases.py for clients, which cannot import the nodes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path

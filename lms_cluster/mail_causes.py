@@ -1,7 +1,5 @@
 """Why a mail was refused. Outside `classroom`, which `lmsctl check` would take long to load."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Final
 

@@ -4,8 +4,6 @@ Calls block. Calls for the leader follow it to its address, and are retried thro
 since all of them are idempotent.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

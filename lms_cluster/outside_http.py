@@ -1,8 +1,6 @@
 """Requests to servers outside the cluster: with the system's authorities, the proxy of the environment, a
 deadline and a limit on the size. No redirect is followed."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import ssl

@@ -1,7 +1,5 @@
 """Opens the web chat's public address as a student's browser does. The nodes and `lmsctl check` do that."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Nodes report their problems in their status, and the leader also those of the wh
 what only a client can see: nodes that do not answer it, and that there is no majority.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 It contains what a node needs to verify it: the submission, its log entry, and the start of its digest.
 """
 
-from __future__ import annotations
-
 import re
 
 DIGITS = 64

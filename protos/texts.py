@@ -3,8 +3,6 @@
 The names in braces are the keys of Text.metadata.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

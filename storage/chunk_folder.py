@@ -1,7 +1,5 @@
 """The contents of files on a node's disk: each chunk is `files/ab/abcd…`, named by its SHA-256."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

@@ -4,8 +4,6 @@ If the log entry caused an error, every node gets the same error for it, and the
 node's disk or memory caused it, this node must stop writing.
 """
 
-from __future__ import annotations
-
 import errno
 import sqlite3
 from collections.abc import Iterator

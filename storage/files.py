@@ -1,7 +1,5 @@
 """The files in a node's data folder, and how they are created, replaced and removed."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """Read-only reports on the files of a stopped node. They skip corrupted parts and repair nothing."""
 
-from __future__ import annotations
-
 import sqlite3
 import struct
 from collections.abc import Iterator

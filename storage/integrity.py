@@ -9,8 +9,6 @@ the end of a long text, and a page that fell back to an older version without co
 The hashes leave out the full-text indexes, where a misplaced page can go unnoticed and spoil a search.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager

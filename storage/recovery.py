@@ -1,8 +1,6 @@
 """What operators do with the files of a stopped node: quarantine them, restore a backup, recover without a
 quorum."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Callable, Sequence

@@ -10,8 +10,6 @@ Installing takes two renames, because SQLite applies any write-ahead log that ha
 2. The write-ahead log of the old file is deleted, and the new file is renamed to `classroom.db`.
 """
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import time

@@ -1,8 +1,6 @@
 """Shortcuts for Peewee's translation of queries to SQL, which takes longer than SQLite needs to run most of
 them. The SQL is the same as Peewee's own."""
 
-from __future__ import annotations
-
 from typing import Any, Final, Self
 
 from peewee import (

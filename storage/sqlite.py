@@ -1,7 +1,5 @@
 """What both databases share: how connections are made, and the version of a file's schema."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 `python -m tests.areas` records the areas as they are now. Run it after all their tests have passed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass

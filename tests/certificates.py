@@ -1,7 +1,5 @@
 """Certificates with other lifetimes than those of `lmsctl certificates`."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 from unittest.mock import patch

@@ -1,7 +1,5 @@
 """Turns LibreOffice on for one test. All others run without it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

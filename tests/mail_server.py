@@ -1,7 +1,5 @@
 """A real SMTP server on loopback, with TLS and a password, that keeps what it accepts."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 from collections.abc import AsyncIterator

@@ -1,8 +1,6 @@
 """Searches files for the marker strings with which tests of erasures fill a person's data: "zqx" and at
 least four more letters. Shorter words are not found, because random bytes contain them too often."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """A token endpoint and an SMTP server on loopback, after Microsoft's "Authenticate an IMAP, POP or SMTP
 connection using OAuth"."""
 
-from __future__ import annotations
-
 import secrets
 import ssl
 from collections.abc import AsyncIterator

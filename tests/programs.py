@@ -4,8 +4,6 @@ Importing takes a second, and most programs of a test need a tenth of that. Use 
 itself, or a variable that Python reads when it starts.
 """
 
-from __future__ import annotations
-
 import asyncio
 import multiprocessing
 import os

@@ -1,8 +1,6 @@
 """A push service on loopback, with the browsers behind it. It checks VAPID by RFC 8292, and decrypts by
 RFC 8291, without the libraries that sign and encrypt."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """The calls for questions that only programs for earlier releases make. The nodes still answer them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A real S3 server for tests: SeaweedFS, on loopback and without telemetry."""
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

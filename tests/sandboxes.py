@@ -1,7 +1,5 @@
 """For tests that use the runner's sandbox: whether it works here, and finding a process in it."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import shutil

@@ -1,7 +1,5 @@
 """How many workers a run has, which of them runs which tests, and in which order."""
 
-from __future__ import annotations
-
 import os
 import zlib
 from itertools import chain

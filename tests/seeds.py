@@ -1,7 +1,5 @@
 """Seeds as parameters of a test."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

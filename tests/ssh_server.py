@@ -1,7 +1,5 @@
 """A real sshd for tests, on loopback and without privileges."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil

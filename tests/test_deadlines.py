@@ -1,7 +1,5 @@
 """A deadline is a whole minute, and only one module compares a time with it."""
 
-from __future__ import annotations
-
 import ast
 import re
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """The one parser for Markdown's fences."""
 
-from __future__ import annotations
-
 import ast
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """protos.shared.fixed_unicode gives the results of Python 3.11 on every Python."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """A connection that forwards nothing is noticed long before the deadline of its call. A slow one stays."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """The log of our programs."""
 
-from __future__ import annotations
-
 import io
 import logging
 import sys

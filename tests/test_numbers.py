@@ -1,7 +1,5 @@
 """The parser of typed numbers."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos.shared.numbers import AmbiguousNumber, TooManyDecimals, parse_hundredths, parse_percent

@@ -1,8 +1,6 @@
 """No program uses an unencrypted connection beyond loopback, unless the operator has turned encryption off.
 The addresses are only read; nothing connects to them."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """protos/README.md describes the whole API."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

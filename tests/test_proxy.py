@@ -1,7 +1,5 @@
 """Calls within the cluster ignore https_proxy, and calls to the web use it."""
 
-from __future__ import annotations
-
 import asyncio
 import ssl
 import sys

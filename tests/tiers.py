@@ -1,7 +1,5 @@
 """Which tests a run has: the quick tier, the slow tier, and the slices of a commit."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Mapping

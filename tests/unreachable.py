@@ -1,7 +1,5 @@
 """An address that refuses every connection: this process holds the port and never listens on it."""
 
-from __future__ import annotations
-
 import atexit
 import socket
 

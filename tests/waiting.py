@@ -1,7 +1,5 @@
 """Waits for a condition that has no event. A test that has an event, a queue or a stream waits on that."""
 
-from __future__ import annotations
-
 import asyncio
 import inspect
 import time

@@ -1,7 +1,5 @@
 """An HTTP proxy on loopback. It opens tunnels only to one port on loopback, whatever host is named."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """The classroom that tests begin with: one administrator, two instructors, three students."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """The tutor's command line: serves answers, trains the models, calibrates and evaluates them."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import ctypes

@@ -1,7 +1,5 @@
 """Selects the quotes for a comparison: the sentence that tells two things apart, and what each of them is."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """Moves the ends of quotes to where a text can be cut: not within numbered steps, a listing or a sentence
 around a formula, and not after an introduction. These often cross the border between two passages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

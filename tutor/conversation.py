@@ -1,7 +1,5 @@
 """Where a conversation stands: its subject, the place that was quoted last, and what the student has read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Decides whether a draft of a short answer is shown: a logistic model over measures of the draft."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

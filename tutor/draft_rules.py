@@ -1,7 +1,5 @@
 """The rules that every draft of a short answer must follow, before the check rates it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """GPT-2's drafts of a short answer: their prompt, their vocabulary, and their completion from the quotes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from difflib import SequenceMatcher

@@ -4,8 +4,6 @@ They are found by their form and their place. The models rank them low, because 
 words of the idea that it shows.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 The answer often stands beside the sentence that the models like best. That sentence is marked in the quote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, cached_property
 from itertools import groupby, islice

@@ -1,7 +1,5 @@
 """Recognises exercises. One that asks the student's question matches it well, and does not answer it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence, Set
 from itertools import groupby

@@ -3,8 +3,6 @@
 `training.follow_ups` fits the weights.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,8 +1,6 @@
 """Weighs a unit of lecture notes by its form. The reranker reads each unit below its heading, so it rates
 code, captions and remarks in the right section like the sentence that explains."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

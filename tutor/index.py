@@ -7,8 +7,6 @@ A text has a vector from each embedding model that can read it. The English mode
 the multilingual one is used only if the question, or the passage closest to it, is not English.
 """
 
-from __future__ import annotations
-
 import threading
 import uuid
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Selects the quotes for a later turn of a conversation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

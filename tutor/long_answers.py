@@ -1,8 +1,6 @@
 """Selects the quotes for questions that ask for more than a sentence: to explain, list, give an
 example or show code."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence

@@ -4,8 +4,6 @@ The message is compared with the examples in moves.toml: by meaning, and by word
 loaded. A request that names an example, code or a formula is recognised by `requests`.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the units that have the words of a question and do not answer it. They are never quoted."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Reads a message of a student who is looking at an assignment, a material or their feedback."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

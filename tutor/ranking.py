@@ -13,8 +13,6 @@ The answer finder is the costliest model, so it reads only rules and doubtful an
 unanswerable questions get a sure answer, and more true premises a correction.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Mapping, Sequence

@@ -4,8 +4,6 @@ of the question, so the reranker reads each paragraph whole, and a follow-up wit
 One linear model chooses the paragraphs to read, and another orders these. `calibrate --notes` fits both.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Mapping, Sequence

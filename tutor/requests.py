@@ -1,7 +1,5 @@
 """Tells "any code for that?" from "may we share code?", by naive Bayes on the messages in requests.toml."""
 
-from __future__ import annotations
-
 import math
 import tomllib
 from collections import Counter

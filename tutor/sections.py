@@ -1,7 +1,5 @@
 """Groups passages into the sections of their materials, and finds the sections that fit a text."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

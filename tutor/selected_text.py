@@ -1,8 +1,6 @@
 """Reads a message with a text that the student has selected in the reader. That text has all words of the
 message, so it would always be its own best answer."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Selects what to quote for a ranked question: the answer, or else passages that may help."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace

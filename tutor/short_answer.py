@@ -4,8 +4,6 @@ A question-answering model marks the words that answer, and GPT-2 writes a draft
 competes in a version that is completed from the quotes. The quotes never depend on the short answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from operator import itemgetter
 from typing import Protocol

@@ -5,8 +5,6 @@ can also be quoted as a whole. A window is a run of units of about 55 words: eno
 is about. Everything has character offsets, and all scans take linear time.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

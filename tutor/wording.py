@@ -1,7 +1,5 @@
 """Questions as students type them in a chat: shorthand, greetings, background, and several in one message."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ reach their limits in the largest one. `reads` sends the largest requests to thr
 long a small read waits beside each.
 """
 
-from __future__ import annotations
-
 import argparse
 import tempfile
 from collections.abc import Iterable, Sequence

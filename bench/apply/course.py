@@ -1,7 +1,5 @@
 """Where the cases are sent: what they need of a course, and a course in this process."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections import Counter

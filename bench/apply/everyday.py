@@ -1,7 +1,5 @@
 """The commands about one person or item, and those of the cluster itself."""
 
-from __future__ import annotations
-
 import hashlib
 
 from bench.apply.course import CLUSTER, LocalCourse, day_ms, on_day

@@ -1,7 +1,5 @@
 """The first days of a course of any size, with late days, sections, grades, a quiz and questions."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from dataclasses import dataclass

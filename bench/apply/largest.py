@@ -1,7 +1,5 @@
 """The requests about the whole class, or about as much as the limits allow. Clients can send all of them."""
 
-from __future__ import annotations
-
 from itertools import product
 
 from google.protobuf.message import Message

@@ -1,7 +1,5 @@
 """A course on three real nodes, in which somebody reads continuously while the cases are sent."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 import uuid

@@ -1,7 +1,5 @@
 """Photos as a phone's camera makes them: 12 megapixels of a written page, with sensor noise and EXIF."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from io import BytesIO

@@ -1,7 +1,5 @@
 """The scenes in which the hall hands in."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import time

@@ -3,8 +3,6 @@
 The speed of a shared machine varies more than these differ. So both halls play at once, each in a process.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import sys

@@ -1,7 +1,5 @@
 """The processes of the benchmark, the demo course, and the people in it."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 import uuid

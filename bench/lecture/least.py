@@ -1,7 +1,5 @@
 """The waits that Telegram's limits force, even on a bot that needs no time."""
 
-from __future__ import annotations
-
 import heapq
 from collections import defaultdict, deque
 

@@ -1,7 +1,5 @@
 """The scene in which the hall votes in a live poll, on its pages."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from typing import cast

@@ -1,8 +1,6 @@
 """Keeps a page's overview current, as `followOverview` in bot/adapters/web/page/overview.js does on a wide
 screen. There the overview is always in view, so the page asks most often."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

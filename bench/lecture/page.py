@@ -1,7 +1,5 @@
 """A page of the web chat, without a browser. It makes the requests of bot/adapters/web/PROTOCOL.md."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import math

@@ -1,7 +1,5 @@
 """The results of a scene, and the targets for them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from statistics import median

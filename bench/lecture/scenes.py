@@ -1,7 +1,5 @@
 """The scenes. Each is played by a few students alone, then by the whole hall, and checked in the nodes."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time

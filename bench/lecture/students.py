@@ -1,7 +1,5 @@
 """Students in their apps or browsers: what they do, and how long they wait for each reply."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """The hall in Telegram: the bot's process, and the tests' stand-in with its rate limits."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import AsyncIterator, Sequence

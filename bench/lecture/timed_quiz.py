@@ -1,7 +1,5 @@
 """The scene in which the hall takes a quiz with a time limit, on its pages."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -3,8 +3,6 @@
 All pages come from one IP address, as they do behind a university's router.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import re

@@ -1,7 +1,5 @@
 """What students hand in. No two files are alike, so the nodes store each of them."""
 
-from __future__ import annotations
-
 import math
 import zipfile
 from io import BytesIO

@@ -1,8 +1,6 @@
 """Keeps console scripts and transcripts of earlier releases working. They answer questions that are gone,
 and leave newer ones unanswered. Where a line has had two meanings, the next lines tell which."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Container, Sequence

@@ -1,7 +1,5 @@
 """Which buttons of a reply wait behind *More*. The page, the console and Telegram rank them alike."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from bot.adapters.local import is_notification

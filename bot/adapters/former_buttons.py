@@ -2,8 +2,6 @@
 
 These labels are what the releases showed, so they do not follow the catalog."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Reversible
 

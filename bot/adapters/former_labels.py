@@ -1,7 +1,5 @@
 """The labels of released buttons that have been reworded. Scripts can still press them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

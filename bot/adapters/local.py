@@ -1,8 +1,6 @@
 """Files and messages of the console and of transcripts: local paths, and buttons that are pressed by
 number."""
 
-from __future__ import annotations
-
 import asyncio
 import mimetypes
 import os

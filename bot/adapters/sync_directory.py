@@ -1,7 +1,5 @@
 """`homeroom sync FOLDER`: makes the course match a directory, or exports it to one."""
 
-from __future__ import annotations
-
 import argparse
 import getpass
 import secrets

@@ -19,8 +19,6 @@ A reply is compared as its text, `[Label]` for each button and `(name)` for each
 skips notifications.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field

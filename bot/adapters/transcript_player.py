@@ -1,7 +1,5 @@
 """Plays transcripts: sends their messages, and compares the replies."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The value with which /missing and /release take all assignments, and the buttons that send it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from bot.core.declarations.args import Choice

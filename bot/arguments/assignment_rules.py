@@ -1,7 +1,5 @@
 """The rules of an assignment: dates, attempts, late policy and rubric. Parses and describes them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

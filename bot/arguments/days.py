@@ -1,7 +1,5 @@
 """Days as people name them, in the time zone of the chat: "this week", "by Friday", "today at 13:03"."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import date, datetime
 

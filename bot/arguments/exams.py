@@ -1,7 +1,5 @@
 """The exams to which the minimums of the course total admit."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import GradeWeights, RuleWork, TotalRule
 

@@ -1,7 +1,5 @@
 """The option by which a sentence gives a command values for more than one assignment, for one answer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from urllib.parse import parse_qsl, urlencode
 

@@ -1,7 +1,5 @@
 """Reads the course total that a student aims for: a letter, a percentage, or "pass"."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The groups of the course total, as typed and as the rows of a form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace

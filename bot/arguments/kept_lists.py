@@ -3,8 +3,6 @@
 The lists are in memory. A press copies the usernames into its dialog, which survives a restart.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from hashlib import sha256

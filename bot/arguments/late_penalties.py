@@ -1,7 +1,5 @@
 """A late penalty as it is typed, edited in a form, and explained. It is a rate or a list of steps."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Reads a scale of letter grades as syllabi write it, and describes it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

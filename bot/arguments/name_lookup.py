@@ -1,7 +1,5 @@
 """Replaces the names and titles in the value of an argument by usernames and ids, or asks about them."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Typed lists whose items begin with a name. In quotes, a name can have any characters."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

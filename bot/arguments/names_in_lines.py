@@ -1,7 +1,5 @@
 """Finds where a name or a title without quotes ends in a command line: `/extend Five logs Anna May May 5`."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

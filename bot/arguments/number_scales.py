@@ -1,7 +1,5 @@
 """Reads and describes final grades that are numbers: "1 to 7 step 0.1 pass 4"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Assignments that are pass or fail: their setting, and their results as people type and read them."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.client import Assignment
 from bot.core.bad_values import BadValue

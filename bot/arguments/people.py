@@ -1,7 +1,5 @@
 """Arguments for people, and users by their user names. `name_lookup` has replaced typed names before."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Literal
 

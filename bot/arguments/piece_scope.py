@@ -3,8 +3,6 @@
 A part has a number, which is its position in the rubric or that of its question.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ A page can have a point or a box, as in `page 2@1000,2500,300,400`. A file is na
 and a file within an archive by `archive/path`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

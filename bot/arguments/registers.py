@@ -1,7 +1,5 @@
 """The argument `register=`, which chooses a register of attendance."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Register

@@ -1,7 +1,5 @@
 """The rules of the course total as the rows of a form. A row shows only the columns of its kind."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The argument `section=`, which limits a command to some sections."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Awaitable, Callable, Collection, Sequence
 from dataclasses import replace

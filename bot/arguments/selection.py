@@ -1,7 +1,5 @@
 """The conditions by which staff select students. Commands, filters and sentences fill the same options."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any, NamedTuple, TypedDict, cast

@@ -1,7 +1,5 @@
 """Spelling correction of questions and searches, with a button that undoes it."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """The argument for the students on whom one card acts."""
 
-from __future__ import annotations
-
 from bot.arguments import people
 from bot.chat import Chat
 from bot.core.bad_values import BadValue

@@ -1,7 +1,5 @@
 """The names of time zones."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from functools import cache

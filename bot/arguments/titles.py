@@ -1,7 +1,5 @@
 """Titles instead of ids: reads those that a reply refers to, and finds items by them."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterable, Sequence

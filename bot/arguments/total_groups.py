@@ -1,7 +1,5 @@
 """An assignment's group in the course total: which one the user names, and which one is likely."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

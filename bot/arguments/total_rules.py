@@ -1,7 +1,5 @@
 """The rules of the course total, as they are typed in the chat and in a course file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace

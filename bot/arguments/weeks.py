@@ -1,7 +1,5 @@
 """Dates that count from the start of the term, such as "week 3 fri 18:00", and weeks in names of files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The tests of assignments, and their runs."""
 
-from __future__ import annotations
-
 from bot.client.connection import Calls, post_request, receipt
 from bot.client.types import Receipt
 from bot.client.values import (

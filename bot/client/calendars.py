@@ -1,7 +1,5 @@
 """The subscription to the calendar of due dates."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.client.connection import READ_SECONDS, Calls, item_of

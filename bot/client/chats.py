@@ -1,7 +1,5 @@
 """What a bot keeps in the cluster: the records of its chats, drafts, and its lease."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ The nodes do not say whom they have erased. So a history remembers whose items e
 The authors of posts and reviews are hidden from the bot too, so these can be anybody's.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextvars import ContextVar
 

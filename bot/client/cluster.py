@@ -1,7 +1,5 @@
 """The state of the nodes, and operations on the cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping

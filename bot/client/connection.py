@@ -5,8 +5,6 @@ ways: answered, refused, certainly not processed (no connection or no quorum), o
 answered). If the outcome of one attempt is unknown, so is that of the call, whatever a later attempt returns.
 """
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import hmac

@@ -1,7 +1,5 @@
 """The place of each generated class in the contract: its field in PostRequest, or its Kind."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

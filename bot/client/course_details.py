@@ -4,8 +4,6 @@ They come with each status of a node, which every bot reads regularly, and with 
 can change them.
 """
 
-from __future__ import annotations
-
 from zoneinfo import ZoneInfo
 
 from protos import lms_pb2

@@ -1,7 +1,5 @@
 """The course total of each student, and its definition."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Sequence
 

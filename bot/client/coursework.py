@@ -1,7 +1,5 @@
 """Assignments and their changes, submissions, and questions about a student's total."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Says why a file needs a yes before students get it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.core.i18n import N_, _, ngettext

@@ -1,8 +1,6 @@
 """Downloads of files. A large one takes many short calls: so any node can continue it, a slow reader holds
 nothing on a node, and other calls do not wait behind its content."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections.abc import AsyncGenerator, Sequence

@@ -1,7 +1,5 @@
 """Converts between a chat's draft and the entries of its attempt in the nodes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 from dataclasses import replace

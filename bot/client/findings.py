@@ -1,7 +1,5 @@
 """Puts the findings of the nodes into words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Grades, their import and release, and the statistics of an assignment."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Grading in a row: the division among graders, claimed pieces, and comments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

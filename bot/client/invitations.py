@@ -1,7 +1,5 @@
 """The invitation of the class, requests to join, and their approval."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,8 +1,6 @@
 """Work with many calls, such as a sync, waits for slow nodes. A single request gives up after seconds,
 because its user can simply repeat it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager

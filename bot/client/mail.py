@@ -1,7 +1,5 @@
 """E-mail: invitations, sign-in links, and unsubscribing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Limits the memory for files that are on their way to the nodes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager

@@ -1,7 +1,5 @@
 """The oldest release of the nodes that the bot works with. An older node gets no call but for its status."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.core.errors import LmsError

@@ -1,7 +1,5 @@
 """Scanned exams."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client.connection import Calls, post_request

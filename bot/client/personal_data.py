@@ -1,7 +1,5 @@
 """The export and the erasure of a person's data."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Decisions on requests for more time, and the contact for students in distress."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The lists of polls and meetings that need an order of their own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client.connection import Calls, item_of

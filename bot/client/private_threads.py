@@ -3,8 +3,6 @@
 The nodes send a Query inside each private Thread, and without a Thread in events, receipts and `tutor_turn`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Signing in at the cluster's OpenID provider."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The session's subscription to Web Push. Keys are in base64url, as browsers write them."""
 
-from __future__ import annotations
-
 from base64 import urlsafe_b64decode, urlsafe_b64encode
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Questions to the tutor, the search in the FAQ, the gaps, and the correction of spelling."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Quizzes: assignments with questions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

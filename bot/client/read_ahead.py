@@ -1,7 +1,5 @@
 """Reads that travel with a post, so that each needs no call and no round of Raft of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass

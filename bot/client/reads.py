@@ -1,7 +1,5 @@
 """Notes which items the bot reads for a reply, so that a history can check them later."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextvars import ContextVar
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Changes of the course's rules, such as late days and letter grades."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.client.connection import Calls, item_of, post_request, receipt

@@ -1,7 +1,5 @@
 """What the course remembers of the folder that it is synced with."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Collection, Sequence
 from itertools import batched

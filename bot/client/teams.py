@@ -1,7 +1,5 @@
 """Teams: students who hand in an assignment together."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Sequence
 

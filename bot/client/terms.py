@@ -1,7 +1,5 @@
 """The terms of the course."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import dataclass
 from datetime import datetime

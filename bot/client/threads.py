@@ -1,7 +1,5 @@
 """The lists of threads that need an order, a page size or a timeout of their own."""
 
-from __future__ import annotations
-
 from bot.client.connection import PAGE_SIZE, Calls, item_of
 from bot.client.derived import Thread
 from bot.client.types import message_with

@@ -1,7 +1,5 @@
 """Parts of lists, receipts, and the conversion between protobuf messages and values."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Callable, Mapping

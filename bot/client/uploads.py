@@ -1,7 +1,5 @@
 """Sends files to the nodes in pieces, and continues on any node after an interruption."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Iterator

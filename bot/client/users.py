@@ -1,7 +1,5 @@
 """Sessions, the import of a roster, and sign-in links."""
 
-from __future__ import annotations
-
 import base64
 import hmac
 import secrets

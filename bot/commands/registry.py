@@ -1,7 +1,5 @@
 """Collects the commands of all packages, in the order of the help and the menus."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import replace
 

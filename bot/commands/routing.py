@@ -1,7 +1,5 @@
 """How a package of `bot.commands` declares its commands and notifications, and how they are found."""
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace

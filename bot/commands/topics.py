@@ -1,7 +1,5 @@
 """The pages of the help, and the order of the commands on them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.core.i18n import N_, LazyText

@@ -1,7 +1,5 @@
 """A live poll as text, and as the data that a page draws."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta

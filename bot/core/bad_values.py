@@ -1,7 +1,5 @@
 """The errors for input that a command cannot use. The core shows the message, and asks again."""
 
-from __future__ import annotations
-
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 

@@ -5,8 +5,6 @@ A new kind of block is a dataclass, and a component that `page/blocks.js` or `pa
 are in `bot.replies.figures`. A reply has at most one primary button.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from enum import Enum

@@ -1,8 +1,6 @@
 """The state of a chat: who is signed in, the open dialog, and the settings. It survives a restart of the
 bot."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The declaration of a command. `declarations/` has its parts: arguments, roles and confirmation."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from typing import Any

@@ -1,7 +1,5 @@
 """The chat's calendar, which reads and formats dates in the user's time zone and language."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The interface by which the core stores drafts in the nodes. `bot.state.attempts` implements it."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from bot.core.chat_state import (

@@ -5,8 +5,6 @@ before that, the message is delivered again and handled from the same state. Its
 id, so the classroom returns the first result. If the bot stops later, the message is ignored as a duplicate.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Errors of the classroom, which the core explains to the user."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Iterator, Mapping
 from contextlib import contextmanager

@@ -5,8 +5,6 @@ a command's summary; `str()` translates it. Language and time zone are those of 
 notification is being handled; tasks started meanwhile inherit them.
 """
 
-from __future__ import annotations
-
 import gettext
 from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress

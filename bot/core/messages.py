@@ -1,7 +1,5 @@
 """Messages between the core and the chat services, and the interface of an adapter."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Texts that several modules use: labels, sizes, points, and errors in arguments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

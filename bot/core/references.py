@@ -5,8 +5,6 @@ each reference by its title, and adds the id only where two items of the reply w
 reference is valid only in this process, so it must not be stored, or written into a file.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The registry is the source of the help, Telegram's menus, the console's completion and docs/commands.md."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol

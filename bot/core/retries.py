@@ -1,7 +1,5 @@
 """Repeats a call to a chat service while the service is down."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable

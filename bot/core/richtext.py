@@ -3,8 +3,6 @@
 Each adapter renders them in its own way, so text from users can never become markup.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from abc import ABC, abstractmethod

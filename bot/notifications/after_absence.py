@@ -1,7 +1,5 @@
 """Finds the chats that may have lost a press of a button while the bot was away, and has them asked again."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import NoReturn
 

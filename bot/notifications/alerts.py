@@ -4,8 +4,6 @@ The bot asks the nodes instead of waiting for events, which need a majority. It 
 told, and sends the difference.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Container, Sequence

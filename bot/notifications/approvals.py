@@ -4,8 +4,6 @@ They have no session, and so no event stream. One call asks for all of them. The
 state of its chat until the message is sent, so a restart loses nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Container
 from dataclasses import replace

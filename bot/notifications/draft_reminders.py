@@ -1,7 +1,5 @@
 """Reminds students once of work that they have collected and not handed in before it is due."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from datetime import UTC, datetime

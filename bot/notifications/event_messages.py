@@ -1,7 +1,5 @@
 """Turns events into messages. The texts are in the `notifications` modules of `bot.commands`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """The notices for a group that is linked to the course. They contain only what everybody may read."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import Announcement, Assignment, Event, Material, Thread, Week

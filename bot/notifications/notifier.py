@@ -6,8 +6,6 @@ between repeats one. An event that is sent out of order, because it is due withi
 is stored next to the cursor.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

@@ -1,7 +1,5 @@
 """Tells the nodes for how long this bot was down during attempts with a time limit, which they cannot see."""
 
-from __future__ import annotations
-
 import asyncio
 from secrets import token_hex
 from time import time

@@ -1,7 +1,5 @@
 """Adds the tutor's short answers to the messages that already show its quotes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import Thread

@@ -3,8 +3,6 @@
 Nothing is stored. The nodes are asked before each warning, since the attempt may have ended or got longer.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from contextvars import Context

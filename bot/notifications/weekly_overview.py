@@ -1,7 +1,5 @@
 """The weekly overview: on Mondays, what is due within a week. Each chat can switch it on with /settings."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from datetime import datetime, time, timedelta

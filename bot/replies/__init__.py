@@ -1,7 +1,5 @@
 """The parts of a reply: cards, buttons, pages of a list, and attached files."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress

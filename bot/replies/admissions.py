@@ -1,7 +1,5 @@
 """A student's admission to an exam, for the replies about that exam."""
 
-from __future__ import annotations
-
 from bot.arguments.exams import exams_of
 from bot.chat import Chat
 from bot.client import Progress

@@ -1,7 +1,5 @@
 """What a change of an assignment changes, as lines for cards, notifications and the audit log."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import (

@@ -3,8 +3,6 @@
 One worker thread draws them and loads matplotlib for the first one. A chart that fails is left out.
 """
 
-from __future__ import annotations
-
 import asyncio
 import contextvars
 import io

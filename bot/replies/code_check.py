@@ -1,7 +1,5 @@
 """Checks the Python code of a question or a submission, unless the instructors have turned that off."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass

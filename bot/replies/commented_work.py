@@ -1,7 +1,5 @@
 """The ways from a grade to the work with its comments, and what the panel and the PDF both say about it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import Grade, Mark

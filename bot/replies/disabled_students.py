@@ -1,7 +1,5 @@
 """Tells staff that a disabled student will not read what they write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.client import User

@@ -1,7 +1,5 @@
 """The lines and buttons that show a draft of a submission."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client.drafts import COMMAND, assignment_id_of

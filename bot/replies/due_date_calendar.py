@@ -1,7 +1,5 @@
 """Due dates for other calendars: a file in the iCalendar format (RFC 5545), and links."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta
 from urllib.parse import quote, urlencode

@@ -1,7 +1,5 @@
 """The files of earlier versions of materials and assignments, for instructors."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, Material

@@ -1,7 +1,5 @@
 """Tells instructors that the dates of an assignment let students read its solution or its questions early."""
 
-from __future__ import annotations
-
 from bot.client import Assignment, AssignmentContent, Autograder, LmsClient, Material
 from bot.core import phrases
 from bot.core.errors import unless_failed

@@ -1,7 +1,5 @@
 """Blocks that a page draws as charts. Other services show their text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

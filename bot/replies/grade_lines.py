@@ -1,7 +1,5 @@
 """A grade as lines and buttons for cards and lists."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from bot.arguments import EXCUSED

@@ -1,7 +1,5 @@
 """Free late days, as lines for cards and notifications."""
 
-from __future__ import annotations
-
 from bot.client import Assignment, LateDayBudget, LateDays
 from bot.core.i18n import _, ngettext, unless_zero
 

@@ -1,7 +1,5 @@
 """Shows the links that open the chat with a code, each with its QR code."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass
 from urllib.parse import urlsplit

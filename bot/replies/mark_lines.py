@@ -1,7 +1,5 @@
 """The words for a comment, its points, and its places in the work."""
 
-from __future__ import annotations
-
 from bot.arguments.places import PHOTOS
 from bot.client import Comment, Mark, MarkPlace
 from bot.core import phrases

@@ -1,7 +1,5 @@
 """Whether a student has met the minimums of the course, and what they still need."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What instructors and students read about the model server."""
 
-from __future__ import annotations
-
 from bot.client import ModelServer
 from bot.core.dates import Calendar
 from bot.core.i18n import N_, _

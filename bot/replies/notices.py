@@ -1,7 +1,5 @@
 """The parts of a notification: what the event was about, an excerpt, and a button."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Where a passage is in its file. The nodes say it in English: "page 2", "slide 4", "second 70"."""
 
-from __future__ import annotations
-
 from bot.core.i18n import _
 
 

@@ -1,7 +1,5 @@
 """Lists of people that the bot has read whole: their order, their search, and their beginning on a card."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from bot.client import User

@@ -1,7 +1,5 @@
 """How an item shows staff whether students see it, and its button for the other state."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """What the settings of a quiz mean for other commands."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import Assignment, LmsError, Quiz, Tutoring
 from bot.core import phrases

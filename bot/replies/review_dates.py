@@ -1,7 +1,5 @@
 """What a new due date does to the peer reviews of an assignment."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 

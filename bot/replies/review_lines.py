@@ -1,7 +1,5 @@
 """What other cards say about peer review, and their ways to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

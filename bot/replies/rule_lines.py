@@ -1,7 +1,5 @@
 """The rules of the course total in sentences, and what they have done for a student."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from bot.arguments.letter_scales import exact_percent

@@ -1,7 +1,5 @@
 """Words for an item that waits for its time or its week."""
 
-from __future__ import annotations
-
 from bot.client import NewAnnouncement, NewMaterial, Scheduled
 from bot.core import phrases
 from bot.core.i18n import _

@@ -1,7 +1,5 @@
 """The buttons that change a setting of the course."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.core.declarations.arg_kinds import CHANGE
 from bot.core.i18n import AnyText, _

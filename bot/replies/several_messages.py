@@ -1,7 +1,5 @@
 """Sends the messages of a command that replies with several."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,8 +1,6 @@
 """The spot at which a button opens a file. It is written as in the page's addresses: "p46" is a page, "t90" a
 second, "s420" thousandths of the text, and "f2" before them the second attached file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

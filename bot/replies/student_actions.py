@@ -1,7 +1,5 @@
 """What staff can do with the students of a list: the buttons below it, and the names on their cards."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

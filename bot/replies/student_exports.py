@@ -1,7 +1,5 @@
 """The button that exports a list of students. It keeps their order, and what decides the list's columns."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

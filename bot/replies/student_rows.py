@@ -1,7 +1,5 @@
 """The figures of selected students in words."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.arguments.letter_scales import exact_percent

@@ -1,7 +1,5 @@
 """Corrected texts: how a correction is typed, and how it is shown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from difflib import SequenceMatcher

@@ -1,7 +1,5 @@
 """Who would gain and lose by other weights, rules or letters, and how many students would get each letter."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 New work gets the group that fits, which a card shows before it is saved. If none does, the bot asks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, replace
 from typing import Any, TypedDict

@@ -1,7 +1,5 @@
 """Shows indented code and tracebacks as code, although their author typed no fences."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import groupby

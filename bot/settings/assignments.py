@@ -1,7 +1,5 @@
 """The settings of an assignment. Their record is an AssignmentContent."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments import assignment_rules

@@ -1,7 +1,5 @@
 """All tables of settings. The manual's reference and the test of every setting follow this list."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.settings.assignments import ASSIGNMENT_SETTINGS

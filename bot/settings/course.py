@@ -1,7 +1,5 @@
 """The settings of the course as a whole. The weights are not here, because they refer to assignments."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from bot.client import (

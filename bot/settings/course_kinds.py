@@ -1,7 +1,5 @@
 """The kinds of values that only the course's settings have."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot import arguments

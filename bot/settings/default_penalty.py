@@ -3,8 +3,6 @@
 The nodes give it to a request that names no penalty. The bot names it, so that its card shows what is stored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A group of the course's settings: one command changes them, with one form and one write."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial

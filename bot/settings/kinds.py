@@ -1,7 +1,5 @@
 """The kinds of values that settings have. Each says how a value is typed, shown, edited and exported."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The settings of a material. Their record is a Publication."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, fields, replace
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """The settings that only a quiz has. Their record is a Quiz."""
 
-from __future__ import annotations
-
 from bot.client import Quiz, QuizSettings
 from bot.core.dates import Calendar
 from bot.core.i18n import N_

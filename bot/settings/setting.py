@@ -1,7 +1,5 @@
 """The declaration of one setting, and what follows from it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import KW_ONLY, dataclass, replace
 from typing import Any

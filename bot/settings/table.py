@@ -3,8 +3,6 @@
 A handler's TypedDict names only the settings that it reads itself, so a new setting changes no command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from typing import Any
 

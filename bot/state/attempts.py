@@ -10,8 +10,6 @@ request (DraftCard). So after a crash, a repeated message only shows the card, a
 receipt.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Container, Iterable
 from contextlib import suppress

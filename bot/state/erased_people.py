@@ -5,8 +5,6 @@ in its state still exist. That needs the session of an instructor or an administ
 everybody who is not signed in, unless it has a proof of their account.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import sqlite3

@@ -4,8 +4,6 @@ An ordinary commit stops the event loop until the disk has it, and with it all c
 made `without_sync`, and whoever acknowledges one first waits for `GroupCommit.sync`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import os

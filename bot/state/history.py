@@ -3,8 +3,6 @@
 Each message belongs to a chat and to the user for whom it was written, or to nobody if that was a visitor.
 """
 
-from __future__ import annotations
-
 import json
 import sqlite3
 from collections.abc import Collection, Mapping, Sequence

@@ -3,8 +3,6 @@
 The database has a row for each, and the content is in a folder beside it. A file without a row is garbage.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import secrets

@@ -3,8 +3,6 @@
 It reads the text, because the replies of earlier releases have no other mark.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from bot.core.i18n import LANGUAGES, _, using_language

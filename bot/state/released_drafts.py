@@ -1,7 +1,5 @@
 """Continues the drafts of 0.6.0, whose bots kept one document for each student in the cluster."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Container
 from dataclasses import fields, replace

@@ -4,8 +4,6 @@ The restored cluster gives the lost ids, user names and positions in the notific
 nothing in the store can be trusted, and the bot continues as after the loss of its disk.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Lets only one bot of a kind use a state folder."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

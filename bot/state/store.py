@@ -5,8 +5,6 @@ event stream has a table of its own, because the notifier writes it. The cluster
 settings and positions (bot.state.standby).
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import os

@@ -3,8 +3,6 @@
 Texts without a translation are shown in English.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections import Counter

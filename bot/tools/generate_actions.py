@@ -1,7 +1,5 @@
 """`python -m bot.tools.generate_actions` writes the page's types for all actions and queries."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Sequence
 from dataclasses import is_dataclass

@@ -6,8 +6,6 @@ A class goes into the module that is named after the heading above its message i
 `// --- peer review ---`. A heading can occur several times.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
@@ -125,7 +123,7 @@ def _module(classes: Mapping[str, str], homes: Mapping[str, str]) -> str:
         hinted = f"\nif TYPE_CHECKING:\n{hinted}"
         used.add("TYPE_CHECKING")
     imports = _imports(used, _IMPORTED_FROM) + hinted
-    return f"{_DOCSTRING}\n\nfrom __future__ import annotations\n\n{imports}\n\n{body}"
+    return f"{_DOCSTRING}\n\n{imports}\n\n{body}"
 
 
 def _imports(used: set[str], homes: Mapping[str, str], indent: str = "") -> str:

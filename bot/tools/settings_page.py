@@ -1,7 +1,5 @@
 """Writes the manual's reference of all settings from their declarations."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import tomli_w

@@ -1,7 +1,5 @@
 """`python -m bot.understanding` trains the tagger. It needs the extra `torch`, and downloads the encoder."""
 
-from __future__ import annotations
-
 import argparse
 import gc
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The card for a command that has none of its own, when a plain message began it."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import Any
 

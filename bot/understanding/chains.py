@@ -1,7 +1,5 @@
 """Reads the requests of a message in turn. A later one can refer to the one before: "… and remind them"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

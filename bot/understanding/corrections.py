@@ -1,7 +1,5 @@
 """Reads a message as an answer to the open dialog, or as a change of the last request: "and for Lab B?"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Reads the names of a course from the classroom."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

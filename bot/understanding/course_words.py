@@ -1,7 +1,5 @@
 """Marks the words of a message that may be names of the course. So the tagger need not have seen them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from enum import IntEnum

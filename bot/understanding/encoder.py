@@ -1,7 +1,5 @@
 """A small BERT that NumPy runs in the bot's own process."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

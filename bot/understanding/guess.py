@@ -1,7 +1,5 @@
 """What the tagger makes of a request, and whether that is sure enough to start a command."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.understanding.intents import NONE, QUESTION, Intent, family, intents

@@ -4,8 +4,6 @@ The tagger takes such a clause for a part of the request around it, whose comman
 if words are left unused, the clauses are read once more, each alone.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Intents, as the `*.examples.txt` beside the commands declare them. examples/README.md has the format."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

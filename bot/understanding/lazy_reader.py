@@ -1,7 +1,5 @@
 """Loads NumPy and each model for the first message that needs it, so that the bot starts without them."""
 
-from __future__ import annotations
-
 import asyncio
 
 from bot.chat import Chat

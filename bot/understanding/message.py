@@ -1,7 +1,5 @@
 """A tagged message, and the reading that one of its requests has with a given intent."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

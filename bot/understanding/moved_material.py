@@ -1,8 +1,6 @@
 """Reads "move the slides to week 2". The tagger has no such intent, and takes it for a request about the
 week or its materials, for an upload, or for a correction of the last upload."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

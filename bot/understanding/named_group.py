@@ -3,8 +3,6 @@
 The course's own names mark these words, so the tagger gets the request without them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from dataclasses import replace

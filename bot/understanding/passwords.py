@@ -1,7 +1,5 @@
 """Guesses whether a message is a password, so that it is not stored as a question."""
 
-from __future__ import annotations
-
 import re
 
 from bot.arguments import spelling

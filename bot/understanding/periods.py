@@ -1,7 +1,5 @@
 """Counts "two more days" from the date of an item that the user has named only afterwards."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

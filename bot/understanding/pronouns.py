@@ -1,7 +1,5 @@
 """Checks that "her" or "these three" fits the number of people who were shown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

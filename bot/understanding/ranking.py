@@ -1,8 +1,6 @@
 """Lets the course choose among the tagger's likeliest commands. The tagger knows neither which items exist,
 nor what state they are in."""
 
-from __future__ import annotations
-
 from bot.client import Grade
 from bot.core.declarations.meanings import Sort
 from bot.core.declarations.understanding import Reading, Sense

@@ -1,7 +1,5 @@
 """Reads a plain message with the tagger, and decides what to start and what to offer."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterable, Sequence, Set

@@ -3,8 +3,6 @@
 The bot rewords nothing. It asks for the text, and suggests the words as they were typed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

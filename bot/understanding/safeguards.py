@@ -1,7 +1,5 @@
 """Steps in where a wrong tag would cost points or a part of the work, or widen an audience."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

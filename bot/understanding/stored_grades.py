@@ -1,7 +1,5 @@
 """The grade from which a request such as "two more points for Ada" counts."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from bot.chat import Chat

@@ -1,8 +1,6 @@
 """Decides between the two models where a message may ask to study: the one for commands reads "I got 8,
 right?" as a question on grades."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments.assignment_rules import corrections_to_offer

@@ -1,7 +1,5 @@
 """What the tagger says about a message: its requests, and which words are which value."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

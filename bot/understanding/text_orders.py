@@ -1,7 +1,5 @@
 """How the examples lead to a text, as in "tell everybody that", and how their texts begin."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

@@ -3,8 +3,6 @@
 This checks the tagger, so it uses no model. It decides only what the user is told.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads "give Ada the extension" as the answer to her request. The tagger cannot know that one waits."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

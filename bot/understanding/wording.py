@@ -3,8 +3,6 @@
 They are those of the last training, so that editing an example changes no reading before the next one.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import re

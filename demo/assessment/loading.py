@@ -1,7 +1,5 @@
 """Adds further ways to assess to the demo's fifth week. They are optional, because they change its totals."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """An assignment in the middle of its peer review. Amara has yet to write her reviews."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import datetime, timedelta

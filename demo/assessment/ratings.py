@@ -1,7 +1,5 @@
 """A graded team project whose members rate each other. Amara has not rated yet, and one team disagrees."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 from typing import Final

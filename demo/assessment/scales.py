@@ -1,7 +1,5 @@
 """Grades from 1 to 10, an assignment that is pass or fail, an admission and a resit."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 from typing import NamedTuple

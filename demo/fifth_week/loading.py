@@ -6,8 +6,6 @@ work that was done in class or has an extension, and the pile to grade is due a 
 Every write has a fixed request id, so a repetition stores nothing twice and overwrites nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import tomllib
 from collections.abc import Awaitable, Callable, Mapping

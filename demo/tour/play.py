@@ -1,7 +1,5 @@
 """The tour: plays `transcript.txt` with the real bot on a real cluster, and kills the leader in between."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

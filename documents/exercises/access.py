@@ -1,7 +1,5 @@
 """Says which of the instructor's files a student's program can read. The runner and the card use it."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

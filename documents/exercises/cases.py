@@ -1,7 +1,5 @@
 """Finds tests that start a program and compare what it prints."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """Finds the files of tests in Python that a command or the repository's configuration chooses."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from typing import Final

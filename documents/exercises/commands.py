@@ -1,7 +1,5 @@
 """Proposes the command that starts the student's program, or the author's own tests."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Finds the tests for Jest and Catch2 in a repository."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

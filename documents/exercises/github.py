@@ -1,7 +1,5 @@
 """Reads the tests of GitHub Classroom, from autograding.json or from the steps of a workflow."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, Final

@@ -1,7 +1,5 @@
 """Separates tests by their visibility, so that a run has no test that is shown later than its output."""
 
-from __future__ import annotations
-
 import ast
 import re
 import warnings

@@ -1,7 +1,5 @@
 """Finds points and visibilities in Java that are not written at the test itself, where they are read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Final

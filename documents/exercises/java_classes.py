@@ -1,7 +1,5 @@
 """Reads from jars what compiled annotations and base classes say about tests, and writes it as source."""
 
-from __future__ import annotations
-
 import io
 import re
 import struct

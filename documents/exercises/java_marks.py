@@ -1,7 +1,5 @@
 """Reads the annotations of tests from Java's source, and removes tests with what only they use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the files that some tests are known to need. Any other file may be a secret of later tests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Finds the notebooks of nbgrader and Otter in a repository."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

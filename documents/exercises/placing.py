@@ -1,7 +1,5 @@
 """Finds the student's files in what was handed in. The card for handing in and the runner both use it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Proposes how a repository is tested: the kind of its tests, the student's files and the command."""
 
-from __future__ import annotations
-
 import re
 from itertools import takewhile
 from typing import Final

@@ -1,7 +1,5 @@
 """Reads the visibility of tests from Python's source, and removes tests with what only they use."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Says what a file of a repository is: a test, a file of the student, a solution, or something they use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase

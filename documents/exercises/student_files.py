@@ -1,7 +1,5 @@
 """Proposes the files that students hand in. The instructor confirms them; no run guesses."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Collection, Iterable

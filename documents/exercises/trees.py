@@ -1,7 +1,5 @@
 """Unpacks archives into files by path, and converts files that were saved on Windows."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE

@@ -4,8 +4,6 @@ Every process imports these modules to learn the endings of files, so they load 
 `lazy import`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """EPUB: the chapters of a book in reading order."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """HTML. Some other formats are first converted to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

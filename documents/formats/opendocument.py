@@ -1,7 +1,5 @@
 """ODT (a section for each heading) and ODP (a section for each slide, with its notes)."""
 
-from __future__ import annotations
-
 import re
 from collections import ChainMap
 from collections.abc import Iterator, Mapping, Sequence

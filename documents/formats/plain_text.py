@@ -1,7 +1,5 @@
 """Plain text."""
 
-from __future__ import annotations
-
 from documents.formats import Format, Reader
 from documents.layout import unwrapped
 from documents.model import Section

@@ -1,7 +1,5 @@
 """reStructuredText."""
 
-from __future__ import annotations
-
 import re
 
 lazy from docutils.core import publish_string

@@ -1,7 +1,5 @@
 """RTF."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

@@ -1,7 +1,5 @@
 """Source code: a section for each definition, with the comment above it, and lines as written."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Captions: SRT and WebVTT, also where Zoom, Teams and YouTube depart from the standards."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Iterator, Sequence

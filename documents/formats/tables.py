@@ -1,7 +1,5 @@
 """CSV files and Excel workbooks: each row is a line, and each section starts with the column names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from documents.formats import ZIP_SIGNATURE, Format, Reader

@@ -1,7 +1,5 @@
 """ZIP archives of course files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Formulas as one line of text."""
 
-from __future__ import annotations
-
 import re
 
 _WORDS = r"[^$\\\n]{0,2000}?[A-Za-z]{3}[,.;:]? [A-Za-z]{3}|[\d.,]++ (?:or|and|to) "

@@ -4,8 +4,6 @@ Only the commands in this module's tables, and those that stand for one sign, ar
 any other command stays as it is written, so its meaning never changes.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from functools import cache

@@ -1,7 +1,5 @@
 """Formulas as one line of text: Office's markup (OMML) and MathML become "(a+b)/2", "x_1" and "√(n)"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from itertools import islice

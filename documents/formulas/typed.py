@@ -1,7 +1,5 @@
 """Tells formulas from code and prices in what people type, so that the page and the PDF agree."""
 
-from __future__ import annotations
-
 import re
 
 from documents.formulas import FORMULA

@@ -1,8 +1,6 @@
 """Code and the cells that contain it: the markers of nbgrader and Otter, and the options of knitr, Quarto and
 MyST."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

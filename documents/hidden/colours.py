@@ -1,7 +1,5 @@
 """When text cannot be read, because it has the colour of its background or is too small."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from tinycss2.color4 import parse_color

@@ -4,8 +4,6 @@ A condition is understood only if it tests one switch with a known name. Every o
 solutions, answers, tests or instructors is unclear, and students get none of its branches.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Which elements of a page its attributes and style sheets hide."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

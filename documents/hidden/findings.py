@@ -1,7 +1,5 @@
 """What the filters have found in a file."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 from enum import Enum, auto

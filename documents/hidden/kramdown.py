@@ -1,7 +1,5 @@
 """Blocks that kramdown hides by a line of attributes below or above them, such as `{: .solution}`."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterator

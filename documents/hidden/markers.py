@@ -4,8 +4,6 @@ The filters know a few tools. Other tools and the author's own scripts have mark
 so nothing is removed here: the bot asks before it publishes such a file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

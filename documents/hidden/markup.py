@@ -1,7 +1,5 @@
 """Hidden parts of HTML and of Markdown, with the additions of Jekyll, Quarto, R Markdown and MyST."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tells from its words whether a text that is out of sight can be a secret."""
 
-from __future__ import annotations
-
 import re
 
 from documents.hidden.conditions import SOLUTION

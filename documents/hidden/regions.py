@@ -4,8 +4,6 @@ The first words of its line make a marker, whatever follows them. A sentence can
 so a marker must be in capitals or have its end. A region with only a placeholder is for the student's answer.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """A text from which the filters cut hidden parts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

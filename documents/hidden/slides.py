@@ -1,7 +1,5 @@
 """Judges the hidden slides and the speaker notes of a presentation in any format."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

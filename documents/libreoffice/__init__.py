@@ -1,7 +1,5 @@
 """Converts an office file to a PDF with LibreOffice, if this machine has it."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

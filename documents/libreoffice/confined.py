@@ -3,8 +3,6 @@
 It runs as a script in the folder of the file.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import resource

@@ -1,7 +1,5 @@
 """Decides which files become pages, and makes the copy that LibreOffice gets. Read files only in a worker."""
 
-from __future__ import annotations
-
 import re
 from pathlib import PurePosixPath
 

@@ -3,8 +3,6 @@
 Only an archive changes its size. Everything else in the file stays as it is.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from contextlib import suppress

@@ -4,8 +4,6 @@ Nothing is decoded or moved. So the picture keeps its pixels, its orientation an
 search works in every format that stores EXIF and XMP uncompressed, also in a PDF.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 import zlib

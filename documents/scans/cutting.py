@@ -3,8 +3,6 @@
 The pages of a copier's file can share one dictionary with the pictures of all, which pdfium copies whole.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Sequence

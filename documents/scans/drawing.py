@@ -1,7 +1,5 @@
 """Draws scanned pages: sketches to recognise them, and pictures for people. It runs in a worker."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The pages of a paper, and the job that makes a PDF of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum, auto

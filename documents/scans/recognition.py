@@ -4,8 +4,6 @@ A page's likeness is its correlation with a page of the exam, at the best shift.
 medians of several papers, which have no handwriting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the fewest feeding mistakes that explain a stack, as a spelling checker does for a word."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

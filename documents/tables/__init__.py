@@ -1,7 +1,5 @@
 """The only readers of tables: `delimited.read_rows` for CSV files, `workbook.read_workbook` for xlsx."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

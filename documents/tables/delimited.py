@@ -1,7 +1,5 @@
 """CSV files, with commas, semicolons or tabs."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -4,8 +4,6 @@ openpyxl reads the list of sheets. The rows and texts are read here, because its
 neither what is hidden or struck nor which formulas lack a result. It is imported late: it loads slowly.
 """
 
-from __future__ import annotations
-
 import re
 import warnings
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Files without metadata, such as an author, a device or a location. Call these in a worker."""
 
-from __future__ import annotations
-
 import re
 import struct
 from contextlib import suppress

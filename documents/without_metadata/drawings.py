@@ -1,7 +1,5 @@
 """The vector drawings in office files, with nothing but what they draw."""
 
-from __future__ import annotations
-
 import struct
 from base64 import b64decode, b64encode
 

@@ -1,7 +1,5 @@
 """A notebook with only its cells and their outputs. Colab, for example, notes who has run each cell."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode, b64encode

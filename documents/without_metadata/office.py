@@ -1,7 +1,5 @@
 """Word, Excel and PowerPoint files without properties, authors of comments and changes, and local paths."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from io import BytesIO

@@ -1,7 +1,5 @@
 """OpenDocument files without properties, settings, authors of comments and changes, and local paths."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from io import BytesIO

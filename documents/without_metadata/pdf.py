@@ -1,7 +1,5 @@
 """A new PDF with the pages and comments of another: no properties, links, attachments or earlier versions."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Sequence
 from io import BytesIO

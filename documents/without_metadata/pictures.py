@@ -1,7 +1,5 @@
 """Pictures with nothing but their pixels."""
 
-from __future__ import annotations
-
 from io import BytesIO
 
 from PIL import Image

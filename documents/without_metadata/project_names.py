@@ -1,7 +1,5 @@
 """Neutral names for the folders and files of a project, and for the places where its code refers to them."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence

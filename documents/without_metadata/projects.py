@@ -3,8 +3,6 @@
 The archive is written anew, so it has no comment, owners, dates or extended attributes.
 """
 
-from __future__ import annotations
-
 import re
 import stat
 from collections.abc import Sequence

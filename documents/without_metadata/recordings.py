@@ -1,7 +1,5 @@
 """Recordings without their tags: Ogg, MP4, WAV and MP3. Sound and pictures are not encoded again."""
 
-from __future__ import annotations
-
 import zlib
 
 _MP4_CONTAINERS = (b"moov", b"trak", b"mdia", b"minf", b"moof", b"traf")

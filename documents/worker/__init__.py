@@ -5,8 +5,6 @@ A worker has an empty environment, and ends after a minute without a job. Caller
 many jobs they run at once.
 """
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

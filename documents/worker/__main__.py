@@ -1,8 +1,6 @@
 """The worker. It loads libraries once, and forks for each job: so every file is read in a sandbox and under
 limits of its own, and leaves nothing behind for the next one."""
 
-from __future__ import annotations
-
 import gc
 import mimetypes
 import os

@@ -1,7 +1,5 @@
 """Limits the process that reads a file."""
 
-from __future__ import annotations
-
 import os
 import resource
 import sys

@@ -1,7 +1,5 @@
 """Posts about accounts, for which the accepting node hashes a password or creates one-time codes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import KW_ONLY, dataclass
 from functools import partial

@@ -4,8 +4,6 @@ Operators show the cluster's secret. Administrators can transfer leadership and 
 signed in, but not change the membership: a role in the classroom must not control the machines.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from contextlib import aclosing

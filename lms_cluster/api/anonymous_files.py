@@ -5,8 +5,6 @@ another post. The padding follows from the request and the cluster's secret: a r
 any node, and the padding shows nothing about the author.
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Sequence

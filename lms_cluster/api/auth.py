@@ -1,7 +1,5 @@
 """Passwords, session tokens, signing in and out."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import hmac

@@ -1,7 +1,5 @@
 """Finds out what an archive of tests contains, so that apply need not open it."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from documents.archives import Archive, ArchiveError

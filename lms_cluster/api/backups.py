@@ -1,7 +1,5 @@
 """Backups: a verified copy of the applied state, streamed to the caller or kept on the node's disk."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import secrets

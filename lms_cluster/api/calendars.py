@@ -4,8 +4,6 @@ neither the log nor the database has it.
 So the nodes can show the address again, and refuse a guess without a read. A new secret changes all codes.
 """
 
-from __future__ import annotations
-
 import hmac
 
 from lms_cluster.api.limits import Deadline, HourlyUse

@@ -3,8 +3,6 @@
 Of chats and leases, only what changes a row reaches the log.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import partial

@@ -4,8 +4,6 @@ Classes watch this on a projector. So labels have no private content, and a name
 may know it: nobody learns who asked a question, or who was graded.
 """
 
-from __future__ import annotations
-
 from string import Formatter
 
 from google.protobuf.message import DecodeError, Message

@@ -1,7 +1,5 @@
 """Decorators for gRPC methods: they check requests and turn exceptions into google.rpc.Status."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence

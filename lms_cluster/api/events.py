@@ -1,7 +1,5 @@
 """Watch and Recheck. One task reads the applied state for all streams of events."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncGenerator, Awaitable, Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 A job continues after the request's deadline. Its result is kept for a while, so that a retry finds it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress

@@ -8,8 +8,6 @@ A limit that other code needs too is the name of a constant: "GRADES_MAX" in pro
 explain their limit themselves.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from google.protobuf.descriptor import FieldDescriptor

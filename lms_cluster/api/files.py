@@ -4,8 +4,6 @@ Writing an entry to the log costs more than applying it. So without a bucket, a 
 the command that completes the file.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager

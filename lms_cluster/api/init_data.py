@@ -3,8 +3,6 @@
 The format is at https://core.telegram.org/bots/webapps#validating-data-for-third-party-use.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import urlsafe_b64decode
 from urllib.parse import parse_qsl

@@ -4,8 +4,6 @@ Only a request with the right code, and within the limits, reaches the log. The 
 wide, because a whole class comes through one bot.
 """
 
-from __future__ import annotations
-
 import secrets
 from functools import partial
 

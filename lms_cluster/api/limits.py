@@ -1,7 +1,5 @@
 """Deadlines and limits: requests beyond a limit are refused with a time to retry, never queued."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter, OrderedDict, deque

@@ -1,7 +1,5 @@
 """CutLinks: cuts connections between nodes, to show in the live view what Raft does then."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncGenerator, Callable, Collection

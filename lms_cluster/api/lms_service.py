@@ -1,7 +1,5 @@
 """LmsService: the calls of the bot and other clients."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterable
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """MailSignInLink and Unsubscribe: the calls about e-mail that need no session."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Pages of PDF materials as pictures. They are drawn on request, with the limits of text extraction."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Awaitable, Callable

@@ -4,8 +4,6 @@ Releases have added three fields that ask for a preview: `dry_run` in some messa
 `preview_effects` in PostRequest. `Writes` knows only the mode that they mean together.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from lms_cluster.api.account_writes import ACCOUNT_POSTS

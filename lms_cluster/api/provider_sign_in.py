@@ -1,8 +1,6 @@
 """BeginProviderSignIn and FinishProviderSignIn. The node exchanges the code and verifies the ID token, so a
 client can sign in only as the person whom the provider has confirmed. Nothing else reaches the log."""
 
-from __future__ import annotations
-
 import hmac
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """GetPush, and the check of a new subscription, which depends on this node's configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """WatchRaft: streams what this node does in Raft, for the live view."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import AsyncGenerator

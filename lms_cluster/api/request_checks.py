@@ -1,7 +1,5 @@
 """Refuses requests that are too large or have unknown fields, before any other code sees them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from itertools import islice

@@ -1,7 +1,5 @@
 """RunnerService: the leader hands out test runs to runners, and proposes their results."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Callable

@@ -7,8 +7,6 @@ Of 23,115 correct questions, GPT-2 changes 2, and it corrects 88 % of 1,913 typi
 clear cases are corrected.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

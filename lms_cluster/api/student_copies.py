@@ -5,8 +5,6 @@ Copies are derived when they are needed, so they also exist for the files of ear
 in a temporary file without a name, which is gone after an erasure, and when the node stops.
 """
 
-from __future__ import annotations
-
 import asyncio
 import weakref
 from collections.abc import AsyncGenerator, Awaitable, Callable

@@ -7,8 +7,6 @@ Each node caches the digests of the copies, and none replicates them. A client c
 download it from another, so all nodes must make the same copy.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """How many chunks of an upload are under way in the log, where every other write waits behind them."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable

@@ -3,8 +3,6 @@
 The accepting node adds what apply must not compute: time, password hashes, one-time codes, extracted text.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A node's calls of the bucket, with their deadline and their alarms."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import secrets

@@ -4,8 +4,6 @@ They are in one file without a name, which the system deletes when the node ends
 copy that an erasure would miss. Each chunk has a slot of its own in that file. Every read verifies the hash.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

@@ -1,7 +1,5 @@
 """The S3 calls that a course needs. They block, and several threads can share a client."""
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

@@ -7,8 +7,6 @@ After writes, the leader replaces all markers by a new one. Before it deletes ob
 copy to see that marker and store its own. DESIGN.md explains the problem.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

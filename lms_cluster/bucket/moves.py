@@ -1,7 +1,5 @@
 """Carries chunks into the bucket and out of it. All functions raise LmsError."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Restores the files of a backup into the bucket, so that they need no room on a node."""
 
-from __future__ import annotations
-
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Background work on the bucket: every node watches it, and the leader moves chunks and deletes objects."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from contextlib import suppress

@@ -1,8 +1,6 @@
 """Begins attempts, and saves their entries: the parts of a draft, and votes. The last entry with a key
 counts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The audit log: which actions were taken, by whom, and where they are in the log."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The context of a command that is applied, and of a query."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 A feature declares its effects with `@effects_of`, beside the command or in the `effects.py` of its domain.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable, Sequence
 from datetime import datetime

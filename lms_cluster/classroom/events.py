@@ -3,8 +3,6 @@
 The event's topic is in protos/lms.proto, because clients need it too.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Stores the yes of staff to files that the class may get despite their findings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from storage.state.models.file_approvals import FileApproval

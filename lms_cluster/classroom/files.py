@@ -1,7 +1,5 @@
 """Uploaded files: chunks become a file, which items such as submissions and materials refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 from hashlib import sha256

@@ -3,8 +3,6 @@
 The kinds here are used by several domains. A new kind can be defined beside its collection.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from peewee import Model

@@ -1,7 +1,5 @@
 """What the tutor has found by meaning, for a query of the classroom."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

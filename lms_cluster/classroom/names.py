@@ -1,7 +1,5 @@
 """The names of people: how they are shown, and who is named in a text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextvars import ContextVar
 

@@ -4,8 +4,6 @@ Post, apply, Get, Watch, the audit log and the live view look operations up here
 declaration, run `python -m lms_cluster.generate`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, field
 from enum import Enum

@@ -1,7 +1,5 @@
 """What students who have left the class still read of the materials and the FAQ."""
 
-from __future__ import annotations
-
 from peewee import Expression, fn
 
 from lms_cluster.classroom.context import ApplyContext

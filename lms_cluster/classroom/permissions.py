@@ -4,8 +4,6 @@ A command's author is the owner of its session token. Commands of the cluster it
 propose them after checks of their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cache

@@ -3,8 +3,6 @@
 An embedded file has no id. It is read through its item, so it opens and is withdrawn with that.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Points in requests: whole points with hundredths, bonus points, and the scores of a rubric."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.validation import Fields

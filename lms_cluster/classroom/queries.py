@@ -1,7 +1,5 @@
 """Get, Download and Watch: the items, files and events that a user may read."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from bisect import bisect_right

@@ -1,7 +1,5 @@
 """Records what is taken back, and tells a client which of its copies it may no longer show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The state machine reads these values before and after the write, and stores those that differ.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Declares the commands that the leader proposes when their time has come. `node/scheduler.py` runs them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from enum import IntEnum, auto
 from typing import NamedTuple

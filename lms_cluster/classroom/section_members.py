@@ -1,7 +1,5 @@
 """The names of sections, and who is in which."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from peewee import ModelSelect

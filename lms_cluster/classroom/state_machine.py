@@ -1,7 +1,5 @@
 """Applies commands: checks the session and the role, runs the command once, and stores its outcome."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Earlier texts of announcements, of instructors' answers and of questions in the FAQ."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final

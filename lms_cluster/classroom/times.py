@@ -1,7 +1,5 @@
 """Times: Unix milliseconds in the database, Timestamps in messages, UTC in English sentences."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from contextvars import ContextVar

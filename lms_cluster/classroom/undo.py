@@ -1,7 +1,5 @@
 """Undoes recent writes of the author, unless somebody has changed one of their values since."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Validation of request fields. All invalid fields are reported together."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Which week an item is in. The item stays there when it gets another id."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from peewee import ModelSelect, Value, fn

@@ -3,8 +3,6 @@
 Apply finds the facts. The accepting node adds the sentences, so that their wording is in no history hash.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from google.protobuf.message import Message

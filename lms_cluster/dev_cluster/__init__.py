@@ -1,3 +1,1 @@
 """A cluster on this machine, for cluster.sh and the tests."""
-
-from __future__ import annotations

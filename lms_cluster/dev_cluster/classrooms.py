@@ -1,8 +1,6 @@
 """The classrooms of a folder: the demo, and one's own course. The commands refer to the one that was opened
 last."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

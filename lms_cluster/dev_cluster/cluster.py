@@ -1,7 +1,5 @@
 """A cluster on this machine: a tutor and N nodes, described by one cluster.toml, and its web chat."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import time

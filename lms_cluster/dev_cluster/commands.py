@@ -1,7 +1,5 @@
 """The commands that run the nodes, the tutor and the web chat of the current classroom on this machine."""
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The runner of a cluster on this machine."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Background processes with pid files, and free ports for them."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

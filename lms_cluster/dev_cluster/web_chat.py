@@ -1,7 +1,5 @@
 """The web chat of a classroom on this machine: its process and its address."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from dataclasses import asdict, dataclass, replace

@@ -1,7 +1,5 @@
 """`lmsctl`: the operator's command line."""
 
-from __future__ import annotations
-
 import sys
 
 

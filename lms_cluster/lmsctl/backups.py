@@ -1,8 +1,6 @@
 """`lmsctl backup` and `verify`. The node sends its database, and then the chunks that the backup lacks. So it
 needs no room for a copy of the files."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import os

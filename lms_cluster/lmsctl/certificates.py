@@ -1,7 +1,5 @@
 """`lmsctl certificates`: the cluster's own authority, and a certificate for each of its processes."""
 
-from __future__ import annotations
-
 import argparse
 import secrets
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """`lmsctl check`: one line and an exit status, as monitoring plugins give them."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import sys

@@ -3,8 +3,6 @@
 Each belief goes through the tutor, with the prompt and the limits of a student's explanation.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import re

@@ -1,7 +1,5 @@
 """`lmsctl bootstrap`, `administrator`, `reset-time` and `receipt`: the classroom of a running cluster."""
 
-from __future__ import annotations
-
 import argparse
 import getpass
 import os

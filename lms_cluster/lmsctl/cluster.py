@@ -1,7 +1,5 @@
 """`lmsctl cluster`: status, membership and leadership."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator, Mapping, Sequence
 

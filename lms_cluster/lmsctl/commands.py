@@ -1,7 +1,5 @@
 """Reads the command line, runs the command, and prints its error."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`lmsctl move-files`: into the S3 bucket, or back to the nodes' folders. The leader does the work."""
 
-from __future__ import annotations
-
 import argparse
 import math
 import time

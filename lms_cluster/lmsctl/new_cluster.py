@@ -1,7 +1,5 @@
 """`lmsctl prepare`: writes the files that the machines of a new cluster need."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import posixpath

@@ -1,8 +1,6 @@
 """The settings of nginx. A web chat listens only on loopback. With two machines, a request reaches it through
 a relay in the nginx of its machine, with mutual TLS and the cluster's certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 from urllib.parse import urlsplit

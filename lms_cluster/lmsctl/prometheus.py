@@ -1,7 +1,5 @@
 """The files for Prometheus that `lmsctl prepare` writes."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from typing import Final

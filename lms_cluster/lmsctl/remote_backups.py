@@ -3,8 +3,6 @@
 Each snapshot has tags for its cluster and for its last erasure, so no snapshot has to be downloaded.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Final
 

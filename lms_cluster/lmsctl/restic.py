@@ -1,8 +1,6 @@
 """Runs restic, which encrypts the remote backups and transfers them. It uses only what restic 0.14 has,
 the version of Debian 12. Secrets reach restic in files and in its environment, never in its arguments."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

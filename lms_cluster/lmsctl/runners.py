@@ -1,7 +1,5 @@
 """`lmsctl runners`: the tokens of the runners that test programs."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

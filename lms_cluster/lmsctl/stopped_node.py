@@ -3,8 +3,6 @@
 `inspect` also reads damaged files. It hides secrets and cuts long texts.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Iterator, Mapping

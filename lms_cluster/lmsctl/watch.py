@@ -1,7 +1,5 @@
 """`lmsctl watch`: the live view of any cluster, without buttons."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

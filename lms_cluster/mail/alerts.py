@@ -3,8 +3,6 @@
 These mails are not in the log, so that a full disk cannot stop them. A new leader sends them once more.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

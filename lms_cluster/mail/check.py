@@ -1,7 +1,5 @@
 """The part of `lmsctl check` that tries the mail server. It sends no mail."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Writes an owed mail from the classroom as it is now."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 from datetime import UTC, datetime

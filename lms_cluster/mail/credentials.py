@@ -1,7 +1,5 @@
 """The secret for the SMTP server: a password, or an access token for client credentials (RFC 6749, 4.4)."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

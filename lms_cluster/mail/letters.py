@@ -1,7 +1,5 @@
 """The words of each kind of mail. This module gets no item of the classroom, so it cannot quote one."""
 
-from __future__ import annotations
-
 import tomllib
 from collections import Counter
 from collections.abc import Sequence

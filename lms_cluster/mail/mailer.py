@@ -4,8 +4,6 @@ A mail is recorded after the server has accepted it. So none is lost, and only a
 repeats one. A mail that the server is slow to answer keeps its connection, and the others get a new one.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import secrets

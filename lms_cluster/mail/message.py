@@ -1,7 +1,5 @@
 """Turns a letter into the bytes of a mail."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What operators are told when mail does not go out. A node's status is public, so it names no recipient."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Final
 

@@ -8,8 +8,6 @@ An administrator would change an address that is blamed. So the recipient is the
 what is wrong with the mailbox, and nothing in it points to us.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final, Literal

@@ -1,7 +1,5 @@
 """A connection to the SMTP server, always with TLS and a verified certificate. All calls block."""
 
-from __future__ import annotations
-
 import base64
 import smtplib
 import socket

@@ -1,7 +1,5 @@
 """Finds the people whose unseen notifications are to be mailed now."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Final
 from zoneinfo import ZoneInfo

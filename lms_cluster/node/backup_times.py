@@ -4,8 +4,6 @@ A backup is made from any node, also without a majority, so this is not in the l
 in a file, and learns later times from the status of the others.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from contextlib import suppress

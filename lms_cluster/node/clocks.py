@@ -4,8 +4,6 @@ The node that accepts a request sets the time of its command, and the classroom'
 Without this check, one wrong clock would make everybody's work late.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping

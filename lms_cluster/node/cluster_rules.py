@@ -4,8 +4,6 @@ The version in use is that of the newest rules by which a command was applied. I
 state, so it never falls. It rises when every member has reported that it knows a newer one.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable, Mapping

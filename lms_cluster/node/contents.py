@@ -1,7 +1,5 @@
 """Reads the contents of files, and gets from other nodes what this one lacks."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import time

@@ -1,7 +1,5 @@
 """A node's data folder: its lock, creating the databases, and opening them."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

@@ -1,8 +1,6 @@
 """Measures how fast a node's disk fills, whoever writes to it. A course grows in bursts at its due dates, so
 the forecast is no daily rate: the next two weeks will need as much as the last two."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from pathlib import Path

@@ -5,8 +5,6 @@ cluster reports the ids that it replaces, and a node that finds its own id there
 cannot ask is told, by any node or bot that reaches it. The ids are public, so that takes a proof.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 import time

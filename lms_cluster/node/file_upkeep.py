@@ -1,7 +1,5 @@
 """A node's background work on its folder of files: the conversion, deleting, and the slow check."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

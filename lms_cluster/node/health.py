@@ -1,7 +1,5 @@
 """Health of a node: alarms, free disk space, the gRPC health service, Prometheus metrics."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import time

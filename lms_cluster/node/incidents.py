@@ -4,8 +4,6 @@ Each event is a line of JSON. A separate thread appends it at once: so the recor
 killed, and a slow disk delays nothing. When a file is full, it replaces the file before it.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """How a node joins a running cluster, and notices that it was removed or has the data of another cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping

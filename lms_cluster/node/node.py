@@ -1,7 +1,5 @@
 """The composition root: databases, Raft node, services and background tasks of one node."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Coroutine, Mapping

@@ -1,8 +1,6 @@
 """Previews and dry runs. The node that accepts one runs it alone: it changes nothing, so it needs no entry in
 the log."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial

@@ -4,8 +4,6 @@ A node reports a problem at once. The bot and Prometheus wait before they alert,
 timers of the old one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ An erasure only changes rows. Their old content is still in the folder of files,
 and write-ahead logs of both databases, in snapshots, in quarantined files and in the copies of /backup.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import KW_ONLY, dataclass

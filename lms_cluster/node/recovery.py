@@ -4,8 +4,6 @@ The whole state is verified in the background. Nodes also compare a hash of thei
 index: apply is a pure function of the log, so a difference means a bug, or a bad disk or memory.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Reads the files of stored materials again, after a release has improved the text extraction."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from functools import partial

@@ -4,8 +4,6 @@ The proposer repeats the same bytes until the deadline. That is safe even if an 
 commands are idempotent, by their request id or by their nature.
 """
 
-from __future__ import annotations
-
 import asyncio
 import random
 import secrets

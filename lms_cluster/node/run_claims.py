@@ -3,8 +3,6 @@
 Losing it is harmless: the runs are handed out again, and apply accepts one result for each.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections import Counter
 from collections.abc import Callable, Collection, Sequence

@@ -4,8 +4,6 @@ leader does.
 Apply decides whether it is still due, so that two leaders cannot do it twice.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Reads the files of assignments for the search: new ones, and after an upgrade the stored ones."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Extracts the text of a stored file for work in the background."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from documents.errors import TOO_SLOW, ExtractionError

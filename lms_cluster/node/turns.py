@@ -1,7 +1,5 @@
 """Lets the nodes take turns with work during which a node answers nobody."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping

@@ -1,7 +1,5 @@
 """Deletes uploaded files that no item contains, chunks of unfinished uploads, and expired drafts."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,8 +1,6 @@
 """One sign-in. Its values all follow from a secret in the browser's cookie, so no process stores a sign-in
 that has only begun, and any node can finish it."""
 
-from __future__ import annotations
-
 import hmac
 import re
 from base64 import urlsafe_b64encode

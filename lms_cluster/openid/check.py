@@ -1,7 +1,5 @@
 """What `lmsctl check` finds out about the provider, without a user."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from http import HTTPStatus

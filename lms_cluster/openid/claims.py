@@ -1,7 +1,5 @@
 """Reads from verified claims what the classroom gets to know of a person."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Validates an ID token, as section 3.1.3.7 of OpenID Connect Core requires."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Requests to the provider: discovery, its keys, the exchange of a code, and UserInfo."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """Finds the subscriptions whose unseen notifications are to be pushed now."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import UTC, datetime

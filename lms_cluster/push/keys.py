@@ -1,7 +1,5 @@
 """The course's VAPID key (RFC 8292), and the check of a browser's keys (RFC 8291)."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from cryptography.hazmat.primitives.asymmetric import ec

@@ -1,7 +1,5 @@
 """What the service worker gets. A lock screen shows it, so it says no more than a mail."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from typing import Final

@@ -1,7 +1,5 @@
 """The place that a notification opens. `page/addresses.js` of the web chat defines these addresses."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from protos import lms_pb2 as lms

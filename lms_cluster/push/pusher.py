@@ -4,8 +4,6 @@ Like a mail, a message is recorded after the service has accepted it. So only a 
 repeats one, and the browser then replaces the first.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

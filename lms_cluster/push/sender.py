@@ -1,7 +1,5 @@
 """Encrypts and signs a message with pywebpush, and posts it to the push service (RFC 8030)."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from base64 import urlsafe_b64encode

@@ -3,8 +3,6 @@
 The list is configuration, so the accepting node and the leader check it, and apply does not.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """The command `homeroom-runner`."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -1,7 +1,5 @@
 """Tells whether the submission or the tests have caused a failure, where the results do not say it."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Collection, Mapping

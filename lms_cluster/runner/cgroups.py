@@ -1,8 +1,6 @@
 """A cgroup (version 2) for each run, below the runner's own. The kernel then bounds memory that the meter
 does not see, and gives each run the same share of the CPUs."""
 
-from __future__ import annotations
-
 import os
 import secrets
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The runner's calls to the cluster. Only the leader answers them."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable, Sequence

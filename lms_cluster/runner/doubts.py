@@ -1,7 +1,5 @@
 """Withholds the score of an exercise if the choice of files may have caused it. All raise BrokenTests."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Collection

@@ -1,7 +1,5 @@
 """What a run sees of the machine: the system's programs, and the folders of its environment."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Iterator, Mapping, Sequence

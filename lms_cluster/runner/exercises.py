@@ -4,8 +4,6 @@ The tree loses its own versions of these files and the solution first, so neithe
 run once for each visibility, without those that are shown later.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from typing import Final

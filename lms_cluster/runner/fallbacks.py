@@ -1,7 +1,5 @@
 """Finds the instructor's files on which tests may fall back for one function. A control run then decides."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Iterator

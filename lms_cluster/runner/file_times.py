@@ -1,7 +1,5 @@
 """The times of a run's files, which tell make what to compile, and the runner what the run has read."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Gradescope's layout: `run_autograder` writes results/results.json."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

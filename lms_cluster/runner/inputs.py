@@ -1,7 +1,5 @@
 """Unpacks the tests and the submission where the settings do not say which files are the student's."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Tells Java the limits of a run. It would otherwise size its heap and its threads by the machine."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterable
 from typing import Final

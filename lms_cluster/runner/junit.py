@@ -1,7 +1,5 @@
 """The layout with a command that writes JUnit XML."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Set
 from pathlib import PurePosixPath

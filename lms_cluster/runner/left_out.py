@@ -3,8 +3,6 @@
 The last run has the whole tree and repeats all tests, so it shows what the earlier runs should have given.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from typing import Final

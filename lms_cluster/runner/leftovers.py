@@ -1,7 +1,5 @@
 """Reads files that a run has left. Its processes have ended, but any path may be a link or a pipe."""
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterator, Sequence

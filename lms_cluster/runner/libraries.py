@@ -1,7 +1,5 @@
 """Tells a student which of their own imports are not installed."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

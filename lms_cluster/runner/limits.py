@@ -1,7 +1,5 @@
 """The limits of a run, and the meter that adds up what all its processes use."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

@@ -1,7 +1,5 @@
 """The layout with pytest files and no configuration."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """What the layouts share: making a report of plain text that fits the limits of the nodes."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Makes the report of one run: unpacks its files, runs its layout in the sandbox, and reads the results."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from functools import partial

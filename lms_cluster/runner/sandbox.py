@@ -4,8 +4,6 @@ All that a run can write is one tmpfs, which never appears among the machine's f
 before the command starts, and reads the results from it when every process has ended.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import platform

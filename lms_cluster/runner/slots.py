@@ -1,7 +1,5 @@
 """The runner's work: each slot claims a run, tests it, and reports the result."""
 
-from __future__ import annotations
-
 import asyncio
 import traceback
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """The seccomp filter of the sandbox: it refuses system calls that the namespaces and limits do not cover."""
 
-from __future__ import annotations
-
 import errno
 import struct
 from typing import Final

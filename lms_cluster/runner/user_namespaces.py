@@ -1,7 +1,5 @@
 """Finds the setting of the kernel that denies bubblewrap its user namespace."""
 
-from __future__ import annotations
-
 import shlex
 from pathlib import Path
 from typing import Final

@@ -1,7 +1,5 @@
 """Asks the tutor one pending question, with its passages and the asker's conversation."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.meaning import Meaning
 from lms_cluster.classroom.questions.conversations import conversation_for

@@ -1,7 +1,5 @@
 """The client for the tutor servers. A call that one of them does not answer goes to the next."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import time

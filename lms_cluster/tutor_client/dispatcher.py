@@ -4,8 +4,6 @@ The replicated state is the queue: a question is pending until an answer is appl
 hand-over. Two leaders may both ask the tutor; apply records the first answer and refuses the second.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Sequence
 from contextlib import suppress

@@ -1,8 +1,6 @@
 """Has the tutor write the requested explanations, and records them. Only the leader does, and a new leader
 finds the pending ones in the replicated state."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from functools import partial

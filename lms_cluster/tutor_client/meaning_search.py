@@ -4,8 +4,6 @@ The index is in the tutor's memory, and can be lost at any time. A search names 
 old vectors do no harm. If the tutor fails or is slow, the result is empty, and the search by words remains.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Sequence

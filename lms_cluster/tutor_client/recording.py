@@ -1,7 +1,5 @@
 """Proposes the commands with which the leader records the tutor's work."""
 
-from __future__ import annotations
-
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer
 from protos.command_pb2 import Command

@@ -1,7 +1,5 @@
 """The connections to the tutor servers, and the order in which a call tries them."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections import Counter

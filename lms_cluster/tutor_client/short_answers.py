@@ -1,7 +1,5 @@
 """Asks the tutor for the short answers that its quotes lack, and records them. Only the leader does."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass

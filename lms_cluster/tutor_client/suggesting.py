@@ -1,8 +1,6 @@
 """Asks the tutor about a question that is not posted yet. Nothing is stored, and a failure costs only the
 suggestion."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

@@ -2,5 +2,3 @@
 
 The page has no build step and no library, so an exported recording is the same page with the events in it.
 """
-
-from __future__ import annotations

@@ -1,7 +1,5 @@
 """The buttons of the live view: they disturb a cluster on this machine, to show how it recovers."""
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable
 from contextlib import suppress

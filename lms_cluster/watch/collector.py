@@ -1,7 +1,5 @@
 """Reads the WatchRaft streams of all nodes, and publishes what they say as events."""
 
-from __future__ import annotations
-
 import re
 import sys
 import time

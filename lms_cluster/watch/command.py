@@ -1,7 +1,5 @@
 """Runs the live view: as a page in the browser, as text, or for a time in the past."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal

@@ -1,7 +1,5 @@
 """ "What happened at 10:42?": the records of all nodes around a time, and a summary in a few sentences."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor

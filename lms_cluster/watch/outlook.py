@@ -1,7 +1,5 @@
 """What a cluster will do next, by the rules of Raft."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import Self

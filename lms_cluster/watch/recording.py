@@ -4,8 +4,6 @@ Every event is a JSON object with `at`, in Unix seconds, and `kind`. A `baseline
 replay can start from any of them.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections import deque

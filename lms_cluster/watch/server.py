@@ -4,8 +4,6 @@ Any web page that the user visits can send requests to this machine, and so can 
 address has a key, which becomes a cookie, and actions need a token that only our own page contains.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import math

@@ -1,7 +1,5 @@
 """The live view as lines of text, for a terminal or a log."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Final

@@ -3,8 +3,6 @@
 Each module of this package has the sentences of one domain, in tables with the names below.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from protos.shared.discovery import merged_table

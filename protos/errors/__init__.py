@@ -13,8 +13,6 @@ metadata, the values of the first violation have the suffix "-0", as in "max-0" 
 The tutor answers only to nodes. Its reasons are in tutor/service/server.py, and have no metadata.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from protos.shared.discovery import merged_table

@@ -1,8 +1,6 @@
 """Whether a number or a short text is the right answer, in a quiz and in practice. Numbers are compared
 exactly, as fractions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """What a user has set with /settings. The bot and the nodes follow it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime, time, timedelta
 from zoneinfo import ZoneInfo

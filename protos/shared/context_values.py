@@ -1,7 +1,5 @@
 """Sets a context variable for the duration of a `with` block."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Moves dates by the time on the clock, so that 18:00 stays 18:00 when summer time begins or ends."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

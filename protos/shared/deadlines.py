@@ -4,8 +4,6 @@ The nodes compare a time with a due date or a cut-off only through this module.
 `tests/test_deadlines.py` finds code that compares them itself.
 """
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Finds the modules of a package, so that a new module needs no entry in a list."""
 
-from __future__ import annotations
-
 from importlib import import_module
 from pkgutil import iter_modules
 from types import ModuleType

@@ -7,8 +7,6 @@ In a message, a fence can be anywhere in a line, as in chat apps.
 A scanner with other tokens includes OPENING, BLOCK or TYPED_BLOCK in its pattern, with re.MULTILINE.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ guarantees that the case folding and the normal forms of an assigned character n
 properties come from fixed_unicode.json. Changing that file would change how stored entries are applied.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -1,8 +1,6 @@
 """Broken connections: the gRPC options with which both ends notice within eight seconds that a connection
 forwards nothing, and the codes with which a call then fails."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from grpc import StatusCode

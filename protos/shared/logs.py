@@ -4,8 +4,6 @@ Lines go to the standard library's loggers. So a program that uses `raft` as a l
 written, and ours call `log_to_stderr`.
 """
 
-from __future__ import annotations
-
 import json
 import logging  # noqa: TID251
 import sys

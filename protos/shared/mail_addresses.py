@@ -1,7 +1,5 @@
 """Which e-mail addresses can get mail. A roster stores them unchecked."""
 
-from __future__ import annotations
-
 import re
 
 _ATOM = r"[A-Za-z0-9!#$%&'*+/=?^_`{|}~-]+"

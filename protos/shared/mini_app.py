@@ -4,8 +4,6 @@ Anybody with a session can save a chat's record, and claim any Telegram user in 
 label of its bot too, which follows from a key that only this bot has.
 """
 
-from __future__ import annotations
-
 import hmac
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """The table [model_server] of cluster.toml, which both the nodes and the tutor read."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, fields
 from hashlib import sha256

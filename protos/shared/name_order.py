@@ -1,8 +1,6 @@
 """The order of people in lists: by family name. An account has only a full name, so the family name is
 inferred from how that is written. A comma always settles it: "García Márquez, Gabriel"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Case, accents, punctuation and spaces do not matter. Arguments, sentences, lists
 and differ only in how good a fit they need. Apply must not use these rules, so that they can change.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ The bot and the nodes both read names with these rules. A name has all items tha
 or several. The caller then asks, says that there is none, or answers for all of them.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Sequence

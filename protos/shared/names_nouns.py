@@ -1,7 +1,5 @@
 """The nouns for kinds of work and of materials, in English and German. All words are folded."""
 
-from __future__ import annotations
-
 from protos.shared.words import words_of
 
 _GENERAL = """

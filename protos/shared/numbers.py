@@ -3,8 +3,6 @@
 "1,500" and "1.500" each mean 1500 in some countries and 1.5 in others. Such a number is never guessed.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from decimal import Decimal

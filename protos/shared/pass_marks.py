@@ -1,7 +1,5 @@
 """Whether a score passes an assignment that is pass or fail."""
 
-from __future__ import annotations
-
 DEFAULT_PASS_PERCENT = 50
 
 

@@ -1,7 +1,5 @@
 """Unencrypted connections stay on loopback, unless the operator has turned encryption off."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

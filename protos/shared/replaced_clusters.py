@@ -1,8 +1,6 @@
 """How a caller of GetClusterStatus tells a node that `lmsctl recover` has replaced its cluster. It uses
 metadata, because earlier releases refuse a request with an unknown field."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Converts the settings of a chat to and from their message."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict
 from functools import cache

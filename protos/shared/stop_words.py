@@ -1,7 +1,5 @@
 """The common words that the search ignores, and that name nobody."""
 
-from __future__ import annotations
-
 from protos.shared.words import words_of
 
 # Apply depends on this list.

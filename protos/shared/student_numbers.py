@@ -1,8 +1,6 @@
 """Which student numbers are secret enough to open an account. Apply uses this, so a change needs a new
 version of the rules."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

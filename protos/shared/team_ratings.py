@@ -1,7 +1,5 @@
 """What the nodes and their clients both know about the ratings of teammates."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from protos.limits import TEAM_SIZE_MAX

@@ -1,8 +1,6 @@
 """Caches whose keys or results have words that people wrote. Nodes, bots and the tutor clear them all after
 an erasure."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import lru_cache
 from threading import Lock

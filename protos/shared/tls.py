@@ -1,8 +1,6 @@
 """Connections with mutual TLS: every process of a cluster has a certificate of the cluster's own authority,
 and accepts only others that have one."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass

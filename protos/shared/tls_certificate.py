@@ -1,7 +1,5 @@
 """The certificate of a process, which follows its files: a renewed one is used without a restart."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from dataclasses import dataclass, field

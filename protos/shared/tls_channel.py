@@ -4,8 +4,6 @@ gRPC fixes a channel's certificate when it is created. Certificates are checked 
 made, so a channel that is connected stays as it is, and a renewal interrupts no call.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Keeps a runner's certificate from every service but its own. Its machine runs the code of students."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import aclosing
 from inspect import isasyncgenfunction

@@ -4,8 +4,6 @@ The first byte tells them apart: a TLS connection begins with 0x16, an unencrypt
 preface. Each connection is forwarded to one of two ports of the gRPC server that only this machine can reach.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import closing, suppress
 

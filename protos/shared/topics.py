@@ -1,7 +1,5 @@
 """The topics of notifications, which users can mute. Each EventKind in lms.proto names its `topic`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

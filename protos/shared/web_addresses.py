@@ -1,7 +1,5 @@
 """The public address of the web chat, in the one form that the nodes and the bots compare."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import lru_cache

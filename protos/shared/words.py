@@ -1,7 +1,5 @@
 """The words of a message: their places in it, their stems, typos, and numbers in words."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator, Sequence

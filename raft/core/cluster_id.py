@@ -1,7 +1,5 @@
 """The id of a cluster, by which nodes of different clusters refuse each other."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from dataclasses import dataclass

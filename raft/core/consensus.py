@@ -1,8 +1,6 @@
 """The consensus state of one node and the rules common to all roles: terms, role changes, dispatch of
 messages, and the invariants."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from random import Random

@@ -21,8 +21,6 @@ paused and still leads a later term, or it runs release 0.4.0 or older and count
 are kept then too.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Final
 
 from raft.core.evidence import CommittedEntry, TermSpan

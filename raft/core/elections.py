@@ -4,8 +4,6 @@ A candidate first asks in a pre-vote whether it could win (thesis §9.6), and on
 a node that was cut off from the majority does not disturb the cluster when it returns.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from raft.core.divergence import is_of_another_history, lacks, last_committed

@@ -1,7 +1,5 @@
 """What a node remembers in order to notice that a disk was rolled back: a peer's, or its own."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Final, Protocol
 

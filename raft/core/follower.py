@@ -1,8 +1,6 @@
 """A follower: appends the leader's entries, acknowledges them when they are durable, forwards requests to the
 leader, and starts a campaign when the leader is silent."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ Everything collected between two Readies is sent together: one AppendEntries per
 batch of proposals, the commit index and the read round.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

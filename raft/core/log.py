@@ -10,8 +10,6 @@ read.
        compacted   | store only                     | window: also stored | window: not yet durable
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@ of the old and a majority of the new voters must agree (paper §6, thesis §4.3)
 node with every majority of either.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left, bisect_right
 from collections.abc import Container, Iterable, Mapping

@@ -6,8 +6,6 @@ previous one has finished and an entry of this term is committed, because overla
 disjoint majorities.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from raft.core.membership import Membership, MembershipChange, quorum_of

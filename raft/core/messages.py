@@ -7,8 +7,6 @@ Fields that are not compared only serve to detect a disk that was rolled back (s
 `divergence`). A sender may leave them out, as earlier releases do.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from raft.core.evidence import Acknowledgement, CommittedEntry, TermSpan

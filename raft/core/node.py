@@ -16,8 +16,6 @@ The node accepts input between `ready` and `persisted`, so that a batch collects
 one Ready at a time may be waiting for `persisted`. Readies are applied in order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from random import Random

@@ -1,7 +1,5 @@
 """Replication of the leader's log to its peers: entries, heartbeats and snapshots."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 from enum import Enum

@@ -1,7 +1,5 @@
 """The base class of the roles, and the replies to requests that a node cannot serve."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, ClassVar
 

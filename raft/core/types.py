@@ -1,8 +1,6 @@
 """The basic values and errors of consensus, and the two interfaces that a node needs: a log store and a state
 machine."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum

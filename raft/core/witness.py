@@ -18,8 +18,6 @@ Nodes of release 0.2.0 ignore the records and send none. An older copy of theirs
 leaders they detect none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,8 +1,6 @@
 """Applies committed entries, in a separate thread, so that a long replay delays neither heartbeats nor log
 writes."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import Future
 from collections import deque

@@ -1,8 +1,6 @@
 """Conversion of messages to and from protobuf. Input is not trusted: decoding raises Malformed, also for
 numbers that the log cannot store."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Final, overload
 

@@ -1,8 +1,6 @@
 """Log compaction: entries that the state contains durably are removed, except for a tail, from which a
 follower that is slightly behind catches up faster than from a snapshot."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable

@@ -1,8 +1,6 @@
 """Protects the node from a disk that is slow or hangs: a thread for blocking work, and a watchdog for commits
 to the log."""
 
-from __future__ import annotations
-
 from asyncio import Future, get_running_loop
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

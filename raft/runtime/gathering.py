@@ -7,8 +7,6 @@ after not many more turns. So without a wait it would hold only a few calls, how
 Most of the leader's time for each call is spent in gRPC and asyncio. uvloop does not reduce it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import Final

@@ -1,8 +1,6 @@
 """The gRPC implementation of Transport: a client for each peer, and the routes for replies to calls from
 peers."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import Future, Task
 from collections import Counter, deque

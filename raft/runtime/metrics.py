@@ -1,8 +1,6 @@
 """Prometheus metrics of a node. Events are counted when they happen, everything else is read from the node's
 status on each scrape."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Iterable, Iterator
 from itertools import accumulate

@@ -5,8 +5,6 @@ commit), in a separate thread. Then the dependent messages are sent, and committ
 applier.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable, Sequence

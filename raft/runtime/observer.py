@@ -5,8 +5,6 @@ does not depend on how often `take` is called. A few writes are kept completely,
 step by step. Of many, only the newest are.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

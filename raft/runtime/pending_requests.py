@@ -1,7 +1,5 @@
 """Callers that wait for a result: of proposals, reads, membership changes and leadership transfers."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import Future
 from collections.abc import Sequence

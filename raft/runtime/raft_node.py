@@ -1,7 +1,5 @@
 """The interface of a running Raft node: start, propose, read, change the membership, stop."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 import traceback

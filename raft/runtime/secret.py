@@ -4,8 +4,6 @@ It protects against callers who can reach the port, but not against those who ca
 That would take mutual TLS.
 """
 
-from __future__ import annotations
-
 import hmac
 from collections.abc import Iterable
 from typing import Final

@@ -1,8 +1,6 @@
 """The gRPC server for calls from peers. Requests become messages to the node; its replies are sent on the
 same calls."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import aclosing, suppress

@@ -1,7 +1,5 @@
 """Receives snapshots from the leader into a file, verifies them, and passes them to the node."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

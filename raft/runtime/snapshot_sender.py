@@ -1,7 +1,5 @@
 """Sends snapshots to peers that need compacted entries, at a limited rate."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from asyncio import Task, TimerHandle

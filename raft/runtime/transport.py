@@ -6,8 +6,6 @@
 Any error ends the stream. The next one resumes where it stopped.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Mapping
 from dataclasses import dataclass
 from typing import Final, Protocol

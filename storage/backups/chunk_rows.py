@@ -1,8 +1,6 @@
 """The chunks that a snapshot names. The queries use no models and migrate nothing: a backup keeps the schema
 of its node, so that the node's release can restore it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import SqliteDatabase

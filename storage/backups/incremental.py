@@ -4,8 +4,6 @@ A backup has only its own chunks: a pack with a deleted chunk is replaced. So an
 with the last backup that needs it, however that one is deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

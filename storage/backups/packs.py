@@ -7,8 +7,6 @@ packs.jsonl    a line for each pack, with its entries and when it was last read
 An entry is a chunk's SHA-256 and its size in four bytes. NAME is the SHA-256 of a pack's entries.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

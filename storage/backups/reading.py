@@ -1,7 +1,5 @@
 """Reads and verifies a backup of either kind, without a cluster."""
 
-from __future__ import annotations
-
 import hashlib
 import sqlite3
 from collections.abc import Collection, Iterator

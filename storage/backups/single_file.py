@@ -1,7 +1,5 @@
 """Writes a backup as one file: a snapshot with all contents inline."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from functools import partial
 from pathlib import Path

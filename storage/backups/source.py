@@ -1,7 +1,5 @@
 """What a backup needs from a running node."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The folder in which a backup is written. It disappears however its process ends."""
 
-from __future__ import annotations
-
 import fcntl
 import shutil
 import subprocess

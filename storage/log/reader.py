@@ -1,7 +1,5 @@
 """Verified reads from raft.db, and what the store keeps of the log in memory."""
 
-from __future__ import annotations
-
 import struct
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator, Sequence

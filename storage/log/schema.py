@@ -9,8 +9,6 @@ head      A single row: the hard state, the base, the end of the log, and the id
 evidence  At most one row, with a `raft.Evidence`.
 """
 
-from __future__ import annotations
-
 import json
 import struct
 from dataclasses import astuple

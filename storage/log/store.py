@@ -4,8 +4,6 @@ Every write is one transaction that is on disk when the method returns (`synchro
 use separate connections, so that the event loop can read while another thread waits for an fsync.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager

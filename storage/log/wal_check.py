@@ -9,8 +9,6 @@ commit was durable.
 SQLite documents the file format (fileformat2, section 4).
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The rows are in classroom.db, and the contents in the folder of the enclosing `c
 are inline.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 from contextvars import ContextVar

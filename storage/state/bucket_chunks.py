@@ -1,7 +1,5 @@
 """Which chunks are in the course's S3 bucket. Nothing here calls it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Final, NamedTuple

@@ -1,7 +1,5 @@
 """classroom.db: the state to which the committed log entries are applied."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace

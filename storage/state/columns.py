@@ -1,7 +1,5 @@
 """What a model can declare about a column, so that other code finds the column without a list."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from peewee import BigIntegerField, Field, Model, TextField

@@ -6,8 +6,6 @@ and several threads read each of them. So the models are bound to a proxy that f
 context variable; every thread and asyncio task has its own.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

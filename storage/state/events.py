@@ -1,7 +1,5 @@
 """The event feed, in log order. Clients continue it from a cursor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The history hash covers every applied entry and its response. Nodes that differ 
 if their rows become equal again. The state hash covers the rows.
 """
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Makes requests idempotent: their outcomes are stored, and a repeated request gets the stored outcome."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

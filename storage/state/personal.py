@@ -5,8 +5,6 @@ Every text or blob column is wrapped in one of the functions here, unless it is 
 `undeclared` finds the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from enum import Enum, auto

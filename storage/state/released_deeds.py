@@ -1,7 +1,5 @@
 """Up to schema 7, the audit log stored an English phrase instead of the name of a command."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from peewee import Database

@@ -1,7 +1,5 @@
 """Versions 6 and 7 of the schema of classroom.db, as SQL. They are released, and never change."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from peewee import Database

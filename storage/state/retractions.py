@@ -1,7 +1,5 @@
 """When each item was last taken back."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

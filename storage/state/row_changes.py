@@ -4,8 +4,6 @@ SQLite counts every written row, even one that gets the same values. So temporar
 the tables that commands overwrite without looking. They are in no file and change no row.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from contextvars import ContextVar, Token
 from typing import Final, Self

@@ -5,8 +5,6 @@ Every table has an index, even where no query needs one. SQLite's pages have no 
 replaced by another one is detected because the table and its index no longer match.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import Final

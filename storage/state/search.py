@@ -1,7 +1,5 @@
 """Full-text search over course materials and known answers, and the similarity of questions."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Collection, Iterator, Sequence

@@ -6,8 +6,6 @@ writes each table once. Values pass without the conversion of their fields: a fo
 boolean is read as 0 or 1.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict, namedtuple
 from collections.abc import Iterable, Sequence

@@ -4,8 +4,6 @@ They are apart from those of materials, so that the tutor's search can neither q
 opened nor rank by its words.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import Database, ModelSelect, fn

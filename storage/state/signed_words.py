@@ -1,7 +1,5 @@
 """Tells C, C++ and C# apart. The indexes have only letters and digits, so their matches are checked."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final

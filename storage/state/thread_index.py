@@ -4,8 +4,6 @@ Triggers mark a thread whose posts change, by any version of the rules. The inde
 readers of the thread see, so a held or hidden reply changes neither a list nor a search.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from typing import Final

@@ -4,8 +4,6 @@ Temporary triggers on the writing connection watch every table that a late penal
 They are in no file and change no row.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from contextvars import ContextVar
 from dataclasses import dataclass, field

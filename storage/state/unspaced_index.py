@@ -4,8 +4,6 @@ SQLite takes a whole clause of such a script for one word. This index has each l
 finds any part of a clause. Apply writes the index, but never reads it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from peewee import Database

@@ -1,7 +1,5 @@
 """Matches the words of a search in indexed passages and in other texts, by the same rules."""
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3

@@ -4,8 +4,6 @@ It is told what was shown and what the classroom has accepted, and never reads t
 A restore does not make it forget who has used or lost an account.
 """
 
-from __future__ import annotations
-
 from copy import deepcopy
 from dataclasses import dataclass, field
 from itertools import count

@@ -1,7 +1,5 @@
 """A classroom that an operator can back up, restore and recover, without a running node."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import suppress
 from pathlib import Path

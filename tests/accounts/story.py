@@ -1,7 +1,5 @@
 """Random steps of a class and its operator. People keep every secret, and try it again at any time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """The classroom's sessions, compared with an oracle after each random step. `-s` shows the steps."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a restore and a recovery do with each kind of secret."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Everything that somebody can reach of a classroom: each list with each filter, each item by its id, each
 file, each event, and what they are told who try what they may not."""
 
-from __future__ import annotations
-
 from itertools import product
 
 from google.protobuf.message import Message

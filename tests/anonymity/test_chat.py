@@ -1,8 +1,6 @@
 """What instructors, classmates and administrators read in their chats is the same whoever asked, and no log
 says who did."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Sequence
 from pathlib import Path

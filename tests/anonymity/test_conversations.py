@@ -1,7 +1,5 @@
 """Nobody learns from a conversation with the tutor which questions have the same asker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 

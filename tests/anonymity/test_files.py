@@ -1,7 +1,5 @@
 """One file goes every way, in any order. Nothing that describes it under a pseudonym is seen elsewhere."""
 
-from __future__ import annotations
-
 import csv
 import gzip
 from collections import Counter

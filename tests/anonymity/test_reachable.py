@@ -4,8 +4,6 @@ Whatever the one shows and the other does not would tell something about who ask
 know it from. New kinds of items, filters and commands are tried without being named here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path

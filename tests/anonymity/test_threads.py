@@ -1,8 +1,6 @@
 """Two courses differ only in who wrote under a pseudonym, and who reported a post. Nothing that the others
 read may differ: no list, order, count, search, event, cursor, mail, file name, export or audit record."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """Reads the translation catalogs."""
 
-from __future__ import annotations
-
 import string
 
 from babel.messages.catalog import Message

@@ -1,7 +1,5 @@
 """A bot and a classroom in one process, with a chat for each person."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager

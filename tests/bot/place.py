@@ -1,7 +1,5 @@
 """A place to chat in that only records, and a small classroom of commands to say there."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import count

@@ -1,7 +1,5 @@
 """What a terminal's screen shows after what was written to it: as much of ECMA-48 as a prompt needs."""
 
-from __future__ import annotations
-
 import re
 
 from prompt_toolkit.utils import get_cwidth

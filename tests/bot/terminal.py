@@ -1,7 +1,5 @@
 """A terminal with a process in it: what its owner types, and what its screen shows."""
 
-from __future__ import annotations
-
 import asyncio
 import codecs
 import fcntl

@@ -1,7 +1,5 @@
 """Administrators are notified once when a problem begins, and once when it ends."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import UTC, datetime

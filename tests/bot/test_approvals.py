@@ -1,7 +1,5 @@
 """Those who wait for approval, when the bot stops in between, and when they get in by another way."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """A reply's blocks say the same in a page and as text."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """Charts are PNG files whatever the data; a chart that fails is left out."""
 
-from __future__ import annotations
-
 import struct
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The PDF with comments, read back as a viewer without annotations shows it."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """How a line may go on: from the registry, with values from the classroom, never for long."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from dataclasses import replace

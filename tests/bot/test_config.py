@@ -1,7 +1,5 @@
 """The configuration of the nodes and of Telegram."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

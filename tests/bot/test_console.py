@@ -1,7 +1,5 @@
 """The console: a pipe and a person at a terminal chat with the same core."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import os

@@ -1,7 +1,5 @@
 """`--json`: one object a reply, the same members in each, for a program to read."""
 
-from __future__ import annotations
-
 import io
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The cache of converted files."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

@@ -1,7 +1,5 @@
 """A command is completed by asking only for what is missing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.errors import LmsError

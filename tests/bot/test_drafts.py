@@ -1,7 +1,5 @@
 """What a command collects has one card, and stays as a draft until it is confirmed or cancelled."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Scripts that were written for earlier releases, as the console reads them from a file."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

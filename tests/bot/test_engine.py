@@ -1,7 +1,5 @@
 """Everything said is heard once, and one chat's messages in their order."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import tempfile

@@ -1,7 +1,5 @@
 """The bot deletes its own data about erased people, also if it was down when they were erased."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Every way to fail is a sentence, and where there is a next step, a button."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

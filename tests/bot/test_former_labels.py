@@ -1,7 +1,5 @@
 """Scripts press buttons by their labels, so a released label either stays or is known as a former one."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

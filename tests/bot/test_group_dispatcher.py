@@ -1,7 +1,5 @@
 """Messages and buttons in a group."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import replace
 from itertools import count

@@ -1,7 +1,5 @@
 """Texts are translated as they are shown, into the language of the chat."""
 
-from __future__ import annotations
-
 import ast
 import asyncio
 import re

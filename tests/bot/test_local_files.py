@@ -1,7 +1,5 @@
 """Files of this machine: sent whole, saved safely."""
 
-from __future__ import annotations
-
 import asyncio
 import stat
 from pathlib import Path

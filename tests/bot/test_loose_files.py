@@ -1,7 +1,5 @@
 """Files sent without a command, as from a phone's share button, begin the one that they can be for."""
 
-from __future__ import annotations
-
 from tests.bot.place import Chatting
 
 

@@ -1,7 +1,5 @@
 """The bot as a process: its exit status, its streams, what it loads."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """What a notice says of each kind of event, and what a reply to it begins."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo

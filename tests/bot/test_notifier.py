@@ -1,7 +1,5 @@
 """People are told what happened: each event once, over restarts and failovers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import AsyncIterator

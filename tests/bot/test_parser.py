@@ -1,7 +1,5 @@
 """From what was typed or pressed to a call."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

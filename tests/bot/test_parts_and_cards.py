@@ -1,7 +1,5 @@
 """An argument that is asked for piece by piece, and a card that fixes what will be done."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`python -m bot console` and `script` in a pipe, as processes over a classroom with real services."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Buttons disappear when their question is answered, waiting files are marked, and edits are noticed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A person at a terminal: prompts, keys, history, and what appears meanwhile."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The check of Python code reports real errors, and nothing else."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

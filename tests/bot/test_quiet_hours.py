@@ -1,7 +1,5 @@
 """Notices wait for the end of quiet hours, or for the digest, and each is told once."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """A reply goes on from what it replies to; a look aside ends nothing; cards stay away where not needed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

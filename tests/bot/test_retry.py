@@ -1,7 +1,5 @@
 """A place may take nothing for a while: what was done meanwhile is told, and never called a failure."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Mapping
 from itertools import count

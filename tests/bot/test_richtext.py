@@ -1,7 +1,5 @@
 """Texts split for places that limit a message's length."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

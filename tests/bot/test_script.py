@@ -1,7 +1,5 @@
 """A transcript is played through the core, and stops at the first thing that is not as written."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

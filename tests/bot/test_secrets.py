@@ -1,7 +1,5 @@
 """Passwords are asked for separately, deleted, forgotten; guessing is stopped."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

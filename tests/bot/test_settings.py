@@ -1,7 +1,5 @@
 """When a chat is told of something: at once, after its quiet hours, or with its digest."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from zoneinfo import ZoneInfo
 

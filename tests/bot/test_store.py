@@ -1,7 +1,5 @@
 """What the bot remembers, and who may read it."""
 
-from __future__ import annotations
-
 import json
 import sqlite3
 import stat

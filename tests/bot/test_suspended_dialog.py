@@ -1,7 +1,5 @@
 """What is under way stays as it is beside another command, unless that has something to ask."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.core.errors import LmsError

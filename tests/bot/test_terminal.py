@@ -1,7 +1,5 @@
 """`python -m bot console` in a real terminal, over a classroom with real services."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta

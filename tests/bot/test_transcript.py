@@ -1,7 +1,5 @@
 """Conversations written down: the format and the matching."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.adapters.transcript import (

@@ -1,7 +1,5 @@
 """What stands on a button can be typed as well; and a text may come before the question for it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

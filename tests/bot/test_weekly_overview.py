@@ -1,7 +1,5 @@
 """The weekly overview: once a week, at a sensible time, only to those who want it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An assignment with three submissions, for tests of what a grader types."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from bot.client import Grade, LmsClient

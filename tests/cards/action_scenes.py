@@ -1,7 +1,5 @@
 """For each action that confirms what the page has shown: how to get there, and what it sends."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import PieceKey

@@ -1,7 +1,5 @@
 """A course in the middle of its term, with a chat for each person through the whole bot."""
 
-from __future__ import annotations
-
 import io
 import re
 import sqlite3

@@ -1,7 +1,5 @@
 """How to get each card in the course of `mid_term`, and what others write meanwhile."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

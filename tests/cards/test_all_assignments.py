@@ -1,7 +1,5 @@
 """Zeros and releases for all assignments with one card."""
 
-from __future__ import annotations
-
 import pytest
 import pytest_asyncio
 

@@ -1,7 +1,5 @@
 """The chat says what students would learn too early or about others, and is silent in the ordinary case."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cards.course import FILES, _archive, mid_term

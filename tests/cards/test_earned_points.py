@@ -1,7 +1,5 @@
 """Held late work, an earlier attempt that counts, and identical work, as people meet them in the chat."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,8 +1,6 @@
 """Shows a card, lets others write, and presses. What is stored is compared row by row with what the same
 press stores when nobody writes in between."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Loose files for a week, through /week or /sync. One dialog of /sync can get an archive after them."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cards.course import FILES, mid_term

@@ -1,7 +1,5 @@
 """One decision needs one press: the sentence, the command's question and the effects are on one card."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

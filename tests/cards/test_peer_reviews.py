@@ -1,7 +1,5 @@
 """A review is saved with the rubric that its writer has seen, and a list with one useful row is skipped."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.commands.peer_review.desk import ReviewField, TypedReview

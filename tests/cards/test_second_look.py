@@ -1,7 +1,5 @@
 """What happens around a press that the nodes have refused."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from contextvars import Context

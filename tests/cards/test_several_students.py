@@ -1,7 +1,5 @@
 """One card names several students, and its write is for exactly those."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments.kept_lists import KeptLists

@@ -1,7 +1,5 @@
 """A typed answer costs nobody a grade or their words."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cards.course import mid_term

@@ -1,7 +1,5 @@
 """The Undo button, /undo and the word "undo", through the whole bot."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Extension

@@ -1,8 +1,6 @@
 """`python -m tests.chaos --minutes M --seed S`: inject random faults into a real cluster and check the
 results."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import faulthandler

@@ -4,8 +4,6 @@ Telegram takes no fencing token, so a bot that was paused and replaced may finis
 before the pause. It may begin no other until it can have won the lease back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Two web processes and two Telegram bots, each with its own state, and the stand-in for Telegram."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import time

@@ -1,7 +1,5 @@
 """Students who use the chat, in Telegram or in a browser, and keep all that it has shown them."""
 
-from __future__ import annotations
-
 import asyncio
 from abc import ABC, abstractmethod
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """A user of the chat hands in one text after another. The cards and receipts are checked afterwards."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """The chats of a run: students hand in texts and get announcements while web processes and bots die."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import signal

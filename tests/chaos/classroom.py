@@ -1,7 +1,5 @@
 """The classroom for the clients: signed-in users, and assignments to hand in and grade."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta

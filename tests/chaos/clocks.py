@@ -1,7 +1,5 @@
 """When the clock of each node was wrong, which explains a refusal by that node."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Iterator

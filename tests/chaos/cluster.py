@@ -1,7 +1,5 @@
 """A real cluster whose nodes are connected through proxies, and the state of each node."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import signal

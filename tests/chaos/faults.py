@@ -1,7 +1,5 @@
 """Injects and removes single faults."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine, Sequence
 from random import Random

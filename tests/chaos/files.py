@@ -1,7 +1,5 @@
 """Faults that must strike at one moment of a file's life, and the check of every node's own copies."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

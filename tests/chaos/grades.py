@@ -2,8 +2,6 @@
 
 A change of a grade contains the version that it is based on, and is refused if there is a newer one."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 Grade = tuple[int, str]

@@ -1,8 +1,6 @@
 """Faults that need the cluster's cooperation: leadership transfers, membership changes, lost disks and wrong
 clocks."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The network between the nodes: a proxy for each ordered pair."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping
 

@@ -1,8 +1,6 @@
 """`python -m tests.chaos.node CLOCK …` starts a real node with a simulated clock, on a disk that notes its
 syncs. A file beside CLOCK with one of these suffixes causes a fault."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

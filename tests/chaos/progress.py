@@ -1,7 +1,5 @@
 """Measures how long no write succeeded although a majority was connected."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Collection

@@ -3,8 +3,6 @@
 A network loses packets in one direction, but a connection carries data in both. So faults apply to a
 `Direction`: all data from one node to another, whichever of them opened the connection."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 import socket

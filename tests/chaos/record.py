@@ -1,7 +1,5 @@
 """The clients' operations and results, which are the only evidence about the cluster."""
 
-from __future__ import annotations
-
 import hashlib
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """One run: a cluster with clients and overlapping faults, and the final checks."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

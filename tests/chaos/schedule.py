@@ -1,7 +1,5 @@
 """Generates the faults of a run from a seed, before it starts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum

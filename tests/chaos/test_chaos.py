@@ -1,7 +1,5 @@
 """A short run with a real cluster and real faults. `./cluster.sh chaos` runs longer."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

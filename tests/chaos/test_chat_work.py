@@ -1,7 +1,5 @@
 """The users of the chat get their receipts from the real bot, and each kind of violation is detected."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The test's view of the nodes: possible quorums, and exclusive access to processes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The effect of a proxy's faults on a connection over loopback."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator

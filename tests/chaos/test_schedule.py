@@ -1,7 +1,5 @@
 """The faults of a run only depend on its seed."""
 
-from __future__ import annotations
-
 from tests.chaos.faults import pairs
 from tests.chaos.schedule import WEIGHTS, Fault, Kind, schedule
 

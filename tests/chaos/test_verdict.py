@@ -1,7 +1,5 @@
 """Each kind of violation is detected."""
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """`python -m tests.chaos.timed_bot`: the bot, with a header that says when it began a request to Telegram."""
 
-from __future__ import annotations
-
 import time
 from unittest.mock import patch
 

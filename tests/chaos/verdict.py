@@ -1,7 +1,5 @@
 """The checks after all faults are over."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
 from collections.abc import Sequence

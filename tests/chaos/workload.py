@@ -1,8 +1,6 @@
 """The clients, on all nodes: students who hand in texts and files, and graders who compete with each
 other."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import time

@@ -1,7 +1,5 @@
 """`python -m tests.classday`: simulates two weeks of a course in minutes, and checks what people saw."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import logging

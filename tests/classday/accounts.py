@@ -1,7 +1,5 @@
 """The accounts of the simulated course: a roster, a student who gets another name, and a new term."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

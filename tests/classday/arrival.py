@@ -1,7 +1,5 @@
 """The first lecture: all students arrive at once through one invitation, and so do two impostors."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import zlib

@@ -1,7 +1,5 @@
 """Assignments from their publication to the course total: moved dates, late work and regrades."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,8 +1,6 @@
 """The chat of the simulated course: the real bot, an adapter that records all messages, and the people who
 type."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

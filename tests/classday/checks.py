@@ -1,7 +1,5 @@
 """Checks of everything that the bot sent: the gradebook, notifications, and secrecy."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Announcements, questions to the instructors, and corrections of both."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import count
 

@@ -1,7 +1,5 @@
 """What all scenes of the simulated course share."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """A grader goes through their share with /gradenext, while others do the same."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """Materials and the tutor: a solution that was published by mistake, and a syllabus that changes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ It shares no code with the classroom. Points are exact fractions. Students are i
 stays the same if they are renamed.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

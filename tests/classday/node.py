@@ -1,8 +1,6 @@
 """Nodes in simulated time: `python -m tests.classday.node CLOCK …` starts a real node that reads the time of
 day from the file CLOCK."""
 
-from __future__ import annotations
-
 import os
 import sys
 from datetime import UTC, datetime, timedelta

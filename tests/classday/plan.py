@@ -1,7 +1,5 @@
 """What happens in the course, generated from a seed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,8 +1,6 @@
 """A term that is sent as a folder on the first day. Its weeks open by themselves while the leader is killed,
 the second one on the Monday after the clocks are changed."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Assignments with rules of their own: a practice that is withdrawn, and a project for teams."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """A quiz that students answer while it is open, some only in part, and whose key is corrected afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Runs the simulated course on real nodes, one of which is killed every day, and checks the result."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections import Counter

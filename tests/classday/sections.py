@@ -1,7 +1,5 @@
 """Four sections with an assistant each: a lab that two of them hand in a day later, and its grading."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from fractions import Fraction

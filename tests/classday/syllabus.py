@@ -1,7 +1,5 @@
 """Free late days and letter grades."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A small class goes through a week with every kind of change."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """What a visitor finds in the demo course."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The demo course is loaded only into a classroom without other users."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The tour as `./cluster.sh demo` plays it without a terminal: real nodes, a real tutor, a killed leader."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

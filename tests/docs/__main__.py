@@ -1,7 +1,5 @@
 """`python -m tests.docs [PAGE…]` updates the conversations and lists of contents in docs/ and the README."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 from pathlib import Path

@@ -7,8 +7,6 @@ After `<!-- typed: NAME -->`, the block has only the messages, and `tests/docs/a
 The README has `tests/docs/README.txt`. That is played in the demo course, and shown without unused buttons.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 import time

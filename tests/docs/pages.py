@@ -4,8 +4,6 @@ In `NAME.md`, `<!-- pages -->` is followed by a table of the pages in the folder
 and its first paragraph. Rows keep their order, and a new page comes last.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from itertools import pairwise

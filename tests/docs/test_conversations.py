@@ -1,7 +1,5 @@
 """The conversations in docs/ are current, and use every command."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from pathlib import Path

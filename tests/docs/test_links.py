@@ -1,7 +1,5 @@
 """Links between our Markdown files, and the pages that the code names, exist."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Our settings for nginx fit the waits of the web chat, and keep its secrets."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The manual as a site: built once and strictly, and served by the web chat."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads files in the test's own process."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 from documents import worker

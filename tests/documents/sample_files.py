@@ -3,8 +3,6 @@
 In a form, SEEN and GONE stand for a visible and a hidden word.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

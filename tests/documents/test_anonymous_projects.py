@@ -1,7 +1,5 @@
 """The archive that an anonymous reviewer gets names no author, and its project still runs."""
 
-from __future__ import annotations
-
 import gzip
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A notebook whose answers are filled in needs a yes. Starters and lectures pass, also with outputs."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """No archive costs more than the sizes that it declares, wherever it is read."""
 
-from __future__ import annotations
-
 import io
 import re
 import struct

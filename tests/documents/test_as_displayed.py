@@ -1,7 +1,5 @@
 """Files that store something else than their author's program displays."""
 
-from __future__ import annotations
-
 import io
 import json
 

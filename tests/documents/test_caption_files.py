@@ -1,7 +1,5 @@
 """Caption files in the shapes that Zoom, Teams and YouTube write."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.errors import ExtractionError

@@ -1,7 +1,5 @@
 """Text that a Windows program has saved in the code page of its language."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 

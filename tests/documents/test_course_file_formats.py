@@ -1,7 +1,5 @@
 """What each format of course files holds, and what its readers see, is in the extracted text."""
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

@@ -1,7 +1,5 @@
 """A covered copy has nothing of what was under the cover."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

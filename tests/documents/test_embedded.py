@@ -1,7 +1,5 @@
 """Files that carry other files, or more data than they show."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 

@@ -1,7 +1,5 @@
 """A hidden word is in nothing that a student can get, and a visible word is in every rendering."""
 
-from __future__ import annotations
-
 import inspect
 import io
 import json

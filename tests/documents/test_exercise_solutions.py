@@ -1,7 +1,5 @@
 """A solution is found by the name of the student's file, whatever its language."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.exercises.access import provided_files

@@ -1,7 +1,5 @@
 """What is proposed for a repository, and where the files of a hand-in go."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.exercises.cases import file_cases

@@ -1,7 +1,5 @@
 """Right answers that only a format marks, in PDF, OpenDocument, RTF and notebooks."""
 
-from __future__ import annotations
-
 import io
 import json
 

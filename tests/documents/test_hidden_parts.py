@@ -1,7 +1,5 @@
 """In every example, students get each "shown" and no "zebra"."""
 
-from __future__ import annotations
-
 import hashlib
 import html
 import io

@@ -1,7 +1,5 @@
 """The run of the visible tests has no secret, or the card says that it has."""
 
-from __future__ import annotations
-
 import ast
 
 import pytest

@@ -1,7 +1,5 @@
 """An invisible sentence needs a yes, and on a sheet of tasks so does a word. Text in view needs none."""
 
-from __future__ import annotations
-
 import io
 import re
 

@@ -1,7 +1,5 @@
 """A class file is read as a declaration of limited size."""
 
-from __future__ import annotations
-
 from documents.exercises.java_classes import packed_declarations
 from tests.lms_cluster.course_files import zipped
 from tests.parsers.samples import CLASS_FILE

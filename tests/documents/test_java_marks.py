@@ -1,7 +1,5 @@
 """A run of JUnit has no test that an annotation shows later."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.exercises.hidden_tests import by_visibility

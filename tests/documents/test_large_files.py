@@ -1,7 +1,5 @@
 """A large file gives the same text, doubts and students' copy as a small one, from the parts that matter."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from functools import partial

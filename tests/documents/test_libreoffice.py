@@ -1,7 +1,5 @@
 """The real LibreOffice in its sandbox."""
 
-from __future__ import annotations
-
 import io
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A picture loses its location wherever it is, and nothing else."""
 
-from __future__ import annotations
-
 import gzip
 import struct
 import tarfile

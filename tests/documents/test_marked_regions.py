@@ -1,7 +1,5 @@
 """The first words of a line make it a marker, in every format and whatever follows them."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.doubts import Cause, doubts_in

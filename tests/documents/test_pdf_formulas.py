@@ -1,7 +1,5 @@
 """Formulas in PDFs made with LaTeX, and pages as pictures."""
 
-from __future__ import annotations
-
 import io
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Slides in a PDF: their sections, and the pictures of their quotes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

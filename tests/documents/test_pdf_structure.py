@@ -1,7 +1,5 @@
 """Headings, paragraphs, lists and tables are recovered from the positions of a PDF's characters."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.formats import Format

@@ -1,7 +1,5 @@
 """The reader selects and finds the words that the picture of a page shows, and no others."""
 
-from __future__ import annotations
-
 import pytest
 from PIL import ImageOps
 

@@ -1,7 +1,5 @@
 """Splitting a stack with feeding mistakes, and cutting papers that have nothing of each other."""
 
-from __future__ import annotations
-
 import struct
 from functools import cache
 from io import BytesIO

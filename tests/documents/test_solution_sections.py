@@ -1,7 +1,5 @@
 """A visible section of solutions is a doubt, anywhere in a document of any format."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.doubts import Cause, Doubt, doubts_in

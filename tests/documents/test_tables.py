@@ -1,7 +1,5 @@
 """What the reader of workbooks makes of cells, and of the ways to hide them."""
 
-from __future__ import annotations
-
 import io
 import random
 from datetime import date, time, timedelta

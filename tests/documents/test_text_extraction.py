@@ -1,7 +1,5 @@
 """From a course file to its sections, in a process that can be killed."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """All formats give their text in one layout, so that a passage holds whole lists, rows and paragraphs."""
 
-from __future__ import annotations
-
 import io
 import json
 

@@ -1,7 +1,5 @@
 """Hidden slides, speaker notes, and text that is cropped or covered need a yes if they can be a secret."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

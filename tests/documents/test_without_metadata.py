@@ -1,7 +1,5 @@
 """What a student can attach under a pseudonym."""
 
-from __future__ import annotations
-
 import json
 import struct
 import wave

@@ -1,7 +1,5 @@
 """The process that reads untrusted files."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -1,7 +1,5 @@
 """`python -m tests.fuzz --cases 100000 --seed 1 [--telegram]`; exits with 1 when something did not hold."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import logging

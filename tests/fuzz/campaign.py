@@ -1,7 +1,5 @@
 """Cases by the room: each says something, and what must hold is looked at."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """What is hostile by itself: characters, markup, numbers, dates, ids, paths."""
 
-from __future__ import annotations
-
 from random import Random
 
 MARKUP = (

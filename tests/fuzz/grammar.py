@@ -1,7 +1,5 @@
 """Lines that commands take, made from the registry; and what is made of them to break somebody."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """Who has written what: the tables that each command changed, by the session in whose name it was given."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from protos.command_pb2 import Command

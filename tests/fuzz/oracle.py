@@ -1,7 +1,5 @@
 """What must hold of whatever is said, however hostile it is."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Who says what next: a command, an answer, a tap, a file, a reply, or noise."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import replace
 from random import Random

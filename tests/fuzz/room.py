@@ -1,7 +1,5 @@
 """The surroundings of some cases: people in a classroom, and what is observed of each thing they say."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AsyncExitStack, contextmanager

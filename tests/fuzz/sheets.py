@@ -1,7 +1,5 @@
 """Files that somebody might send: their names, their content, and CSV of every kind."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from random import Random

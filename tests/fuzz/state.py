@@ -1,7 +1,5 @@
 """What counts as the state of a classroom, and whether something has changed it."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass

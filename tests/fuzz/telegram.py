@@ -3,8 +3,6 @@
 They are done in rounds: one thing in each chat, all at once, so that the bot works on all of them together.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from random import Random
 

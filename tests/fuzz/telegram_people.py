@@ -1,7 +1,5 @@
 """What people do in their Telegram apps next, and what no app would."""
 
-from __future__ import annotations
-
 from itertools import count
 from random import Random
 

@@ -1,7 +1,5 @@
 """The surroundings of cases that go through Telegram: the whole bot, and a Bot API server on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The adapter at work, watched: what the core says is compared with what the server then shows."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections import defaultdict

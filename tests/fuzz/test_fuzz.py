@@ -1,7 +1,5 @@
 """A short campaign; `python -m tests.fuzz` is the long one."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.fuzz.campaign import CASES_A_ROOM, Tally, play_room

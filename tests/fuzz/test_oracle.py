@@ -1,7 +1,5 @@
 """The oracle notices what it is there for: each thing that must hold, broken once."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """What the fuzzing of Telegram would notice: each mistake is made once, to see that it does."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """A running course with files, and an operator who backs it up with the command line."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import random

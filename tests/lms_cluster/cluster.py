@@ -1,7 +1,5 @@
 """Three whole nodes in this process, real gRPC clients to each, and people who are logged in."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable

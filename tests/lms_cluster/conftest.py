@@ -1,7 +1,5 @@
 """A classroom for each test, and a running cluster for each test module."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A classroom with people in it, for tests that apply commands and look at what came of them."""
 
-from __future__ import annotations
-
 import hashlib
 import sqlite3
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Course files made in memory, honest and hostile, for the tests that send them."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 import zlib

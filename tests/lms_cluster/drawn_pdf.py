@@ -1,7 +1,5 @@
 """PDF files with text and rules at given positions, in points from the top left corner."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 FONTS = ("Helvetica", "Helvetica-Bold", "Helvetica-Oblique", "Courier", "ZapfDingbats")

@@ -1,7 +1,5 @@
 """A backup is verified when it is made, and missed when it is not."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from contextlib import closing

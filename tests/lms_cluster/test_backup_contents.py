@@ -1,7 +1,5 @@
 """What backups contain, and how damaged ones are repaired. No test changes the course, so all share one."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import AsyncIterator

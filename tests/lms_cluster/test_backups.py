@@ -1,7 +1,5 @@
 """Backups of a running cluster whose files, disks or calls change meanwhile."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

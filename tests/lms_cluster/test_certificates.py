@@ -1,7 +1,5 @@
 """Certificates expire and are renewed while their processes run."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import shutil

@@ -1,7 +1,5 @@
 """What `lmsctl check` says about the sandbox for files and the backups."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

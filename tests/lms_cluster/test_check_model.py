@@ -1,7 +1,5 @@
 """The setting [model_server], and `lmsctl check-model`."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import closing, nullcontext
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What `lmsctl cluster status` makes of the nodes' answers."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.lmsctl import cluster

@@ -1,7 +1,5 @@
 """cluster.toml: what it says, and how its mistakes are told."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """One node more or less in a cluster.toml that people have edited."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`lmsctl deploy`. Its steps run with stand-ins for the programs that would change the machine."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """A student's draw on three real nodes."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

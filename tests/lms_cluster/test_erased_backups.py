@@ -1,7 +1,5 @@
 """An erasure reaches the backups, and leaves the course with one."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

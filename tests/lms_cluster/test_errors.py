@@ -1,7 +1,5 @@
 """Errors: every reason that the code uses is in protos/errors/, with the values that its message names."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The decisions of `lmsctl install` and `upgrade`. CONTRIBUTING.md says how to try them on real servers."""
 
-from __future__ import annotations
-
 import os
 import socket
 import sqlite3

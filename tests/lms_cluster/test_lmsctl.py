@@ -1,7 +1,5 @@
 """The command line, against a running cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import getpass
 import io

@@ -1,7 +1,5 @@
 """What a log line is, and what never stands in one."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Search by meaning: the leader keeps the tutor's index complete, and nothing hidden is ever found."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`lmsctl prepare`: the files of a new cluster."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The generated settings in a real nginx, which stands for both machines."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

@@ -1,8 +1,6 @@
 """The commands on an installed server, and what an operator supplies for HTTPS. Small scripts stand in for
 the programs that would change the machine."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

@@ -1,7 +1,5 @@
 """What operators learn about a call whose outcome is unknown."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 from typing import Any

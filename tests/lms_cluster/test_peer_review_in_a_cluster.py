@@ -1,8 +1,6 @@
 """A class reviews on three real nodes, with late work, abandoned reviews, changed teams, an erasure and a
 failover."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """The processes of a local cluster, and their ports."""
 
-from __future__ import annotations
-
 import platform
 import socket
 import subprocess

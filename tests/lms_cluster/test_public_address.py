@@ -1,7 +1,5 @@
 """The public address as `lmsctl check` and the leader see it, and the alert by mail."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Stored materials get a better text without a new upload."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from zoneinfo import ZoneInfo
 

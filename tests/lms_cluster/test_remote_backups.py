@@ -1,7 +1,5 @@
 """Encrypted backups on another machine and in a bucket, with the real restic, sshd and SeaweedFS."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json

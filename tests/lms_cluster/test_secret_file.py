@@ -1,7 +1,5 @@
 """The file that holds the cluster's secret: made once, private, and refused when it is not."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,8 +1,6 @@
 """`lmsctl deploy` for two courses on one machine: a sandbox with its own users and folders, a real nginx, and
 no network. Its programs count as installed, and no service starts."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Several tutor servers: each has the index and a share of the questions, and any of them may fail."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Questions to the tutor: asked by the leader, answered once, kept while the tutor or the leader is away."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

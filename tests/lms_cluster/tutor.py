@@ -1,7 +1,5 @@
 """A tutor server that speaks the protocol and answers from its first passage, without a model."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import secrets

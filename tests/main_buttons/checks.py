@@ -1,7 +1,5 @@
 """Compares the exports, the gradebook and the students' grades with the model."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

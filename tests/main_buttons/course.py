@@ -1,7 +1,5 @@
 """The ordinary tasks of staff and students. Each is done in the bot, and noted in the model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta

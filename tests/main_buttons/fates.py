@@ -4,8 +4,6 @@ Staff grade it three days after the due date, and release the grades on the four
 grade what has arrived since.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Callable
 from datetime import datetime, timedelta
 

@@ -1,8 +1,6 @@
 """The right grades and totals, calculated from what people have done. It follows the manual, and imports
 nothing from the product."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The part of the model that calculates grades from reviews, ratings and attendance."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import date
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """People who use the whole bot, and who answer every card with its main button."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager, closing
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The situations that each term must have, so that no check passes for want of a case."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum, auto
 

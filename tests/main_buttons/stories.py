@@ -1,7 +1,5 @@
 """The stories of a term. They run side by side, and the seed decides who plays which part."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Reads exported files, without the product's readers."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

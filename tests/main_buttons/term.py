@@ -1,7 +1,5 @@
 """Plays the stories of one seed in the order of time, and compares the product with the model."""
 
-from __future__ import annotations
-
 import heapq
 from datetime import datetime
 from itertools import count

@@ -1,7 +1,5 @@
 """Staff who press only main buttons, and forget every optional step, get right grades, totals and exports."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@ commit's hash selects, and run the tests.
 Exits with 0 if all mutants are detected, with 1 if one is not, and with 2 if a mutant cannot be applied or
 its test also fails without it."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from concurrent.futures import ThreadPoolExecutor

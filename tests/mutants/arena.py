@@ -1,7 +1,5 @@
 """Runs the tests against each mutant in a copy of the source tree."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """A mutant: a line of code and a plausible mistake."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """All mutants can be applied. `python -m tests.mutants` runs the tests against them, and CI against a few."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.mutants.__main__ import SLICES, slice_for

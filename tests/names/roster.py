@@ -1,7 +1,5 @@
 """A class with made-up names as rosters have them, and the ways in which people type them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from datetime import timedelta

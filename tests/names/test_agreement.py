@@ -1,8 +1,6 @@
 """Arguments, sentences, lists and completion find the same person or item. The arguments come from the
 router, so a new command is included."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The order of people in lists."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos.shared.name_order import by_family_name

@@ -1,7 +1,5 @@
 """The bot asks where a wrong guess would reach another person, or take a word from a text."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Grade, NewTeamMembership, User

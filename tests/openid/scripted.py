@@ -1,7 +1,5 @@
 """A provider on loopback that signs whatever a test asks for, also what no real one would."""
 
-from __future__ import annotations
-
 import json
 import secrets
 import time

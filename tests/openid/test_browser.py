@@ -1,7 +1,5 @@
 """Signing in with Chromium at npm's oidc-provider, which is another site than the web chat."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from contextlib import AsyncExitStack

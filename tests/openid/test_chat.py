@@ -1,7 +1,5 @@
 """What people read and do around a sign-in at the provider."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import re

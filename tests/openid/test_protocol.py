@@ -1,7 +1,5 @@
 """What the nodes accept from a browser and from the provider."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

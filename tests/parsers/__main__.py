@@ -1,7 +1,5 @@
 """Gives each parser hostile inputs, and fails for an internal error or for too much memory or time."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import warnings

@@ -1,7 +1,5 @@
 """Runs a parser with limited memory and CPU time. For the main thread of a process of its own."""
 
-from __future__ import annotations
-
 import resource
 import signal
 import time

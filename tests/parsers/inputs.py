@@ -1,7 +1,5 @@
 """Makes hostile inputs from valid samples."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from random import Random

@@ -1,7 +1,5 @@
 """The parsers, each with valid samples. A new parser needs a row here."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Sequence
 from contextlib import suppress

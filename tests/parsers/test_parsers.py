@@ -1,7 +1,5 @@
 """No input makes a parser fail, hang or run out of memory."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from contextlib import suppress

@@ -8,8 +8,6 @@ Telegram bot on the Bot API server of the tests. It needs Chromium and the font 
 Noto Color Emoji if that is installed.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 from collections.abc import Iterator

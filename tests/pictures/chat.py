@@ -1,7 +1,5 @@
 """Draws a chat as a web page, from the messages that went through the Bot API server of the tests."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """The courses whose screens are pictured: an empty one, the demo, and the demo with 200 students."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """The pictures of the README and of the guides for students and instructors. They need no cluster."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Sequence
 from functools import partial

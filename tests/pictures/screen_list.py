@@ -1,7 +1,5 @@
 """The screens that `screens.py` pictures, and the steps to each."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 ALL = ("empty", "demo", "large")

@@ -2,8 +2,6 @@
 the design: at 1366 and 390 pixels, in an empty course, in the demo, and with 200 students and long names.
 It also joins the pictures into sheets, and prints what axe-core finds and which screens it cannot reach."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

@@ -1,7 +1,5 @@
 """All tests named in GUARANTEES.md exist."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

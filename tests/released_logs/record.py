@@ -3,8 +3,6 @@
 It runs inside that release, so it imports only what every release has.
 """
 
-from __future__ import annotations
-
 import sqlite3
 import sys
 import tempfile

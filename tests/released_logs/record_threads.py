@@ -1,7 +1,5 @@
 """Records a random course about questions and threads with the code of a release. See README.md."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from random import Random
 

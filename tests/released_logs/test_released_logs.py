@@ -1,7 +1,5 @@
 """A log that a release has written gives the same responses, rows and grades today."""
 
-from __future__ import annotations
-
 import lzma
 import re
 import sqlite3

@@ -1,7 +1,5 @@
 """Records the story with the code of a release. See README.md beside this file."""
 
-from __future__ import annotations
-
 import json
 import lzma
 import sqlite3

@@ -3,8 +3,6 @@
 It runs inside a release, so it imports only what every release has, and leaves out what that does not know.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from google.protobuf.json_format import MessageToDict

@@ -1,7 +1,5 @@
 """Every question, answer, FAQ entry and thread of a release keeps its text, its id and its readers."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Opens a recorded classroom and reads it. As a script, it saves the result as the expected one."""
 
-from __future__ import annotations
-
 import json
 import lzma
 import runpy

@@ -1,7 +1,5 @@
 """Autograders, their runs and trials, and runners."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lms_cluster.classroom.autograding.queue import waiting_runs

@@ -1,7 +1,5 @@
 """Materials, announcements, people and terms."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any

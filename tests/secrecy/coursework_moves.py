@@ -1,7 +1,5 @@
 """Assignments, work and grades."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lms_cluster.classroom.search.sheets import sheets_to_index

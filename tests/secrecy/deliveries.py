@@ -1,7 +1,5 @@
 """The leader's queues for one student, with a real SMTP server and the stand-in for a push service."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from contextlib import closing

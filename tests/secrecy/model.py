@@ -1,7 +1,5 @@
 """Who may read what, as the manual says. Nothing here uses the rules of the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any

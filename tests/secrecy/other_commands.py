@@ -1,7 +1,5 @@
 """Commands that store no text and show none to anybody new. Their fields get random values."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from google.protobuf.descriptor import Descriptor, FieldDescriptor

@@ -1,7 +1,5 @@
 """Polls and attendance."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from tests.secrecy.model import Content, Person, Task, is_staff, learns_in, runs_course
 from tests.secrecy.story import Story, move

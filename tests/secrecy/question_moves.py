@@ -1,7 +1,5 @@
 """Questions, the tutor and the FAQ."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lms_cluster.classroom.questions.conversations import conversation_for

@@ -1,7 +1,5 @@
 """Reads the classroom in every way that a client can, and checks each result against the model."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

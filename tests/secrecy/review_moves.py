@@ -1,7 +1,5 @@
 """Peer review. test_reviewers.py checks the names of authors and reviewers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A real classroom beside the model: sends commands with markers, and checks what people get to read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from itertools import product

@@ -1,7 +1,5 @@
 """A marker stands in every hidden place of every kind of file, and in nothing that a student can obtain."""
 
-from __future__ import annotations
-
 import io
 import json
 import random

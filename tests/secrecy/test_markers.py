@@ -1,8 +1,6 @@
 """Every text has a marker. All roles send random commands while time passes, and nobody reads a marker that
 the manual denies them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """A browser stores only what its user chose to keep and may still read, and nothing after the session."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

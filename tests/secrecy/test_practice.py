@@ -1,7 +1,5 @@
 """Practice gives away no right answer, and nothing about an exam."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

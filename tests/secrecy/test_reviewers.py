@@ -1,7 +1,5 @@
 """Authors and reviewers do not learn who the other is, in any list, file name, notification or export."""
 
-from __future__ import annotations
-
 from contextlib import closing, suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Two courses differ only in a secret. No condition, order or row of a selection may tell them apart."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import closing
 from pathlib import Path

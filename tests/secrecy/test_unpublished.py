@@ -1,7 +1,5 @@
 """An item of each kind was published, read and quoted. Once it is unpublished, no way of reading shows it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

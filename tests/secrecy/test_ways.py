@@ -1,8 +1,6 @@
 """Before each way of publishing, and after each way of taking back, a student reads nothing of the text. No
 mail or push message that was queued tells of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator, Iterator
 from contextlib import closing, suppress

@@ -1,7 +1,5 @@
 """Threads for the class, and their moderation."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from storage.state.models.threads import Thread as ThreadRow
 from tests.secrecy.model import Person, Post, Question, Thread, is_staff

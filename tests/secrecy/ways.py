@@ -4,8 +4,6 @@ A way is a generator. It prepares its item, yields, and then publishes it or tak
 of the nodes: the page, the chat, a sync and the API all send these commands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Weeks, the items that wait for them, and items that are unpublished."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import at
 from tests.secrecy import reads

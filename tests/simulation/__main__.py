@@ -3,8 +3,6 @@
 Runs N seeds, starting with S, or as many as fit into M minutes. Prints a table of faults by kind, and in the
 last line the number of seeds, ticks, faults and violations. Exits with status 1 if there were violations."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

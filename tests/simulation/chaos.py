@@ -1,8 +1,6 @@
 """Fault injection, with random probabilities per seed. Only faults that Raft tolerates: a disk is wiped only
 while the remaining ones still form every quorum."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress

@@ -5,8 +5,6 @@ A violation is recorded and stops the simulation. It is not raised, because the 
 the exception as its own failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache

@@ -4,8 +4,6 @@ A register is the grade of a submission, and its value is the grade's version. A
 version that its author saw, and is refused if there is a newer one. So it is a compare-and-set from n to n +
 1."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 from collections.abc import Callable, Sequence

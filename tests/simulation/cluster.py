@@ -1,7 +1,5 @@
 """A simulated cluster: nodes, network, clients and checkers."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Callable, Coroutine, Iterator

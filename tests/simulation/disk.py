@@ -1,8 +1,6 @@
 """A simulated disk for the log. A write is durable when it returns. Until then it is running in a thread of
 the process, and a crash keeps or drops it as a whole, like a SQLite transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from raft import (

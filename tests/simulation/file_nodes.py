@@ -1,8 +1,6 @@
 """Adds the real code for files to simulated nodes, with faults of their folders. A node's own copies are
 checked at each start and each snapshot, and a repair is a violation: no fault here may make one necessary."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import time

@@ -1,7 +1,5 @@
 """Students who hand in files, and an administrator who erases one while another uploads the same bytes."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import AsyncIterator, Callable, Coroutine

@@ -1,8 +1,6 @@
 """Ensures that simulated code does not use real time, threads, sockets, or randomness that does not come from
 the seed."""
 
-from __future__ import annotations
-
 import os
 import random
 import socket

@@ -4,8 +4,6 @@ effect at one instant between its invocation and its return.
 Uses the search of Wing and Gong with Lowe's cache of visited states. An operation may come next if no
 remaining operation returned before it was invoked. Objects are checked separately, which is sufficient."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
 from enum import Enum

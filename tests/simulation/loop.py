@@ -4,8 +4,6 @@ events.
 It runs the real code, unmodified. Each callback belongs to a process, known from its context. So one loop can
 run a whole cluster, and a process can be killed or stalled between any two steps, or have a fast clock."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import AbstractEventLoop, Future, Handle, Task, TimerHandle
 from collections import deque

@@ -1,8 +1,6 @@
 """The simulated network. It loses, duplicates, delays and reorders messages. Links can be cut in one or both
 directions, or blocked so that they deliver everything later."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from random import Random

@@ -1,7 +1,5 @@
 """A simulated node: persistent disks, and the processes that use them one after another."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from copy import deepcopy
 from dataclasses import dataclass, replace

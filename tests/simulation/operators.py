@@ -1,8 +1,6 @@
 """Operators and joining nodes, who change the membership with the real code of `lmsctl`. They retry on any
 node, and some replies are lost."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import Task
 from random import Random

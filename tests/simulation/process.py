@@ -1,7 +1,5 @@
 """A simulated process: its clock, stalls, threads, and crash."""
 
-from __future__ import annotations
-
 from asyncio import Future, Handle
 from collections import deque
 from collections.abc import Callable

@@ -1,8 +1,6 @@
 """Replicated registers: the operations, the sequential model to check histories against, the interface of the
 state machine, and a simple implementation. `classroom` has another one."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Copies the disks of running nodes, as a snapshot of a virtual machine does, and later puts a copy back."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Final
 

@@ -1,8 +1,6 @@
 """A snapshot stream between two simulated nodes. Parts arrive late, in order and sometimes twice. A cut link
 delays them, and the stream may break at any part."""
 
-from __future__ import annotations
-
 import asyncio
 from asyncio import Task
 from collections import deque

@@ -1,8 +1,6 @@
 """Runs one seed: a cluster with random faults and clients. Then a random quorum is repaired, and must make
 progress. Then everything is repaired, and all nodes must reach the same state."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from contextlib import nullcontext

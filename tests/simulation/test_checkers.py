@@ -1,7 +1,5 @@
 """Each checker detects violations of its invariant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Power failures at every storage call, and disks that are slow, hang, fail or return empty."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

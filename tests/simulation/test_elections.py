@@ -1,7 +1,5 @@
 """Elections and leadership transfers in whole clusters."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

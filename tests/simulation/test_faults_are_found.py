@@ -2,8 +2,6 @@
 
 After a change of the simulation, a seed does something else. Then look for another one that finds it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """Files under all faults. `python -m tests.simulation --files` runs more seeds."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import pytest

@@ -1,7 +1,5 @@
 """The checker accepts linearizable histories and refuses others."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from random import Random
 from typing import Any

@@ -1,8 +1,6 @@
 """Clusters under load, without a quorum, on blocked links, and after a stall: limits are kept, and the
 cluster recovers."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 

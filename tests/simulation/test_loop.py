@@ -1,7 +1,5 @@
 """The simulated event loop behaves like asyncio's, and simulated code cannot access the real world."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import socket

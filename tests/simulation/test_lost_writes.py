@@ -1,8 +1,6 @@
 """An older copy of a disk has helped to elect a leader. Then the node with the lost writes returns, with a
 later term than that leader."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress

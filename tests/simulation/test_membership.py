@@ -1,7 +1,5 @@
 """Membership changes during operation."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

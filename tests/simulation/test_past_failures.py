@@ -1,8 +1,6 @@
 """Seeds that once failed, with the bug that each found. A change of the simulation changes what a seed does,
 so important cases also have a scenario."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.simulation.swarm import run_seed

@@ -1,7 +1,5 @@
 """A read returns every write that was acknowledged before it started, on any node."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """Acknowledged writes are kept, refused ones never happen, and all logs become equal."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress

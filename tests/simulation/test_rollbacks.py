@@ -1,7 +1,5 @@
 """Whole clusters in which a node is started with an older copy of its disk."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

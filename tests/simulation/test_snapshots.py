@@ -1,7 +1,5 @@
 """Nodes that need compacted entries receive a snapshot, despite faults during the transfer."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

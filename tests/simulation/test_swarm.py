@@ -1,8 +1,6 @@
 """Clusters of one to seven nodes with random combinations of all faults. `python -m tests.simulation`
 runs more seeds."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A digest of all events, to compare two runs of the same seed."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable
 from typing import Final

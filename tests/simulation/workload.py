@@ -1,8 +1,6 @@
 """Simulated clients. Each runs one operation at a time, retries it on other nodes with the same request id,
 and records the result."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Reads the value of each column of table.py for each student, as staff and students would."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """What the people of the course do. They type commands, except for steps that take a dialog."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, closing, contextmanager
 from datetime import UTC, datetime, timedelta

@@ -4,8 +4,6 @@ The values were calculated from the manual, not from the code. In a cell, - is n
 separates values that are equally right. Two spaces separate the columns. results.py reads the actual values.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 SITUATIONS = {

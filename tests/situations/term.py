@@ -23,8 +23,6 @@ xia   has extensions for Essay and, beyond the end, for Sheet; misses a lecture,
 rita  fails the Exam, and passes its resit
 """
 
-from __future__ import annotations
-
 from tests.situations.results import Results
 from tests.situations.room import Room
 

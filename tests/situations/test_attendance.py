@@ -1,7 +1,5 @@
 """Who is expected at a meeting after a late start, a move or an excuse. It begins on Monday, 2 November."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Grade, Lecture, Presence, Register, Selection, StudentList

@@ -1,7 +1,5 @@
 """Each feature gives the right answer for a student in each situation, and no feature is left out."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Which work is expected of a student, in the cases that the table of situations has no student for."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,8 +1,6 @@
 """A classroom in one process, for tests of whatever speaks to one: a node's services, rules and storage, with
 nothing replicated, behind a real server on loopback."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections import Counter

@@ -1,7 +1,5 @@
 """The demo course in its fifth week, in one process."""
 
-from __future__ import annotations
-
 import csv
 from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Answers of a tutor, from texts that have their marked parts between » and «."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """A classroom whose explanations pass through a real tutor server to a scripted model server."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager

@@ -1,7 +1,5 @@
 """A cluster of one, without Raft: what is proposed is applied at once."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Callable

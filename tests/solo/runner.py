@@ -1,7 +1,5 @@
 """Plays a runner of a SoloClassroom: it runs no code, and reports what the test says."""
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

@@ -1,7 +1,5 @@
 """`lmsctl administrator reset` lets in an administrator whom nobody in the classroom can help any more."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable

@@ -1,7 +1,5 @@
 """What a classroom in one process lets a test hold in its hands: people, the clock, the tutor."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The title and the time zone that staff set, beside those of cluster.toml."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

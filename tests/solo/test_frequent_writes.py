@@ -5,8 +5,6 @@ only compiled ones. If one needs a further statement, compare the benchmark with
 change its number here.
 """
 
-from __future__ import annotations
-
 import sys
 import traceback
 from collections import Counter

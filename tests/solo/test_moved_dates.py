@@ -1,7 +1,5 @@
 """The nodes move dates and calculate lateness for any gRPC client, by the clock of the course."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """Previews of posts save nothing, and tell nothing that their author could not read."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A runner's calls, from the tests' upload to the student's result."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Reads that many messages need do not wait for the threads of long reads."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Assignment, Tutoring

@@ -1,7 +1,5 @@
 """Nobody takes all of a node's time, or the tutor's, with texts to correct."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 

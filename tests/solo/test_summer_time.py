@@ -1,7 +1,5 @@
 """Late penalties for each day, over the weekends on which the clocks are changed."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """What one student can send within an hour, and what becomes of files that are in no submission."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The tutor as a function of the question and the passages that the LMS found for it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Small classrooms to snapshot, install and damage."""
 
-from __future__ import annotations
-
 import hashlib
 from pathlib import Path
 

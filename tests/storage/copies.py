@@ -1,7 +1,5 @@
 """Copies of a classroom.db: to copy one is much faster than to run every migration, and to fill it."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing
 from functools import cache

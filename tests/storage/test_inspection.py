@@ -1,7 +1,5 @@
 """Looking into a stopped node's files: past damage, and without changing a byte."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import sqlite3

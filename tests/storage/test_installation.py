@@ -1,7 +1,5 @@
 """A snapshot takes the place of the state: all of it or nothing, whoever reads, whenever the power goes."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading

@@ -1,7 +1,5 @@
 """What a disk does to classroom.db is found out, and never served."""
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """What operators do to stopped nodes: give up damaged files, go on without a majority, restore a backup."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A backup of an earlier release is its classroom.db with a checksum."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 from contextlib import closing

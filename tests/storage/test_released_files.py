@@ -1,7 +1,5 @@
 """The files of earlier releases open, and their log still gives the same state and the same responses."""
 
-from __future__ import annotations
-
 import gzip
 import sqlite3
 from contextlib import closing

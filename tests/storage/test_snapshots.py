@@ -1,7 +1,5 @@
 """Copies of the state: consistent while it changes, complete in themselves, verified before they are used."""
 
-from __future__ import annotations
-
 import os
 import sqlite3
 import threading

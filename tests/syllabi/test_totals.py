@@ -4,8 +4,6 @@ The CSV files have invented students; a blank is missing work, or a resit that w
 HOMEROOM_SYLLABI names a folder with other files. docs/evaluation.md has the sources and the assumptions.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import os

@@ -1,7 +1,5 @@
 """Real processes: three nodes under a temporary folder, with the people of tests/world.py in them."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Loading them takes longer than everything else that they do until they serve. Th
 data: a process that is forked off it has just begun, with memory, files and an end of its own.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import json

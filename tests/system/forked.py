@@ -1,7 +1,5 @@
 """Real nodes and bots, each forked from a process that has already imported what it needs."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Work handed in: what students may write as often as they like, and how all of it is found again."""
 
-from __future__ import annotations
-
 from collections import Counter
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """Real nodes, each with its own clock, of which one is wrong."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """An erasure under load with a node down: afterwards no file of any process has the person's markers."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Files live on a majority: what a student hands in through the console is there when the leader is gone."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import re

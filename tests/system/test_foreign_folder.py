@@ -1,7 +1,5 @@
 """A node refuses a data folder that is not its own, before an acknowledged write can be lost."""
 
-from __future__ import annotations
-
 import asyncio
 import gzip
 import shutil

@@ -1,7 +1,5 @@
 """What the launcher's commands say when they cannot do what was asked: what is wrong, and what to do."""
 
-from __future__ import annotations
-
 import re
 import socket
 import sys

@@ -1,7 +1,5 @@
 """kill -9 of the leader, again and again, under load: nothing acknowledged is lost, nothing happens twice."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import signal

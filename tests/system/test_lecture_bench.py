@@ -1,7 +1,5 @@
 """`bench.lecture` still fits the bot, and calculates the least waits correctly."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

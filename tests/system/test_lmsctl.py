@@ -1,8 +1,6 @@
 """The operator's command line on real nodes: backing up, restoring, looking into stopped nodes, going on
 alone."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

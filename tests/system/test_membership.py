@@ -1,7 +1,5 @@
 """Nodes come and go while people write: nothing acknowledged is lost, and every node holds the same state."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import subprocess

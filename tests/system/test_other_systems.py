@@ -1,7 +1,5 @@
 """What differs on macOS, with its behaviour put in the place of this system's."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import os

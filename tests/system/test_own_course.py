@@ -1,7 +1,5 @@
 """`homeroom new`: one's own course, beside the demo."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """How a node's process begins and ends, whatever it was given and whatever its disk does."""
 
-from __future__ import annotations
-
 import asyncio
 import signal
 import sys

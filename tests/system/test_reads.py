@@ -1,7 +1,5 @@
 """Reads are linearizable through every node."""
 
-from __future__ import annotations
-
 from bot.client import LmsClient, Submission
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.system.conftest import connect

@@ -1,7 +1,5 @@
 """Every node killed at once, and started again in any order: nothing acknowledged is gone, tokens work."""
 
-from __future__ import annotations
-
 import signal
 
 import pytest

@@ -1,7 +1,5 @@
 """The web chat and the Telegram bot, with one state folder, when a backup is restored."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from contextlib import closing

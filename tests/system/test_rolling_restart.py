@@ -1,7 +1,5 @@
 """All nodes restarted one after another while people work: it costs a client nothing but a retry."""
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 

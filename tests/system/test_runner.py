@@ -1,7 +1,5 @@
 """A real runner and real nodes: a run that is interrupted is repeated, and has one result."""
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Iterator

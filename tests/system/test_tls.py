@@ -1,7 +1,5 @@
 """A cluster with certificates: everything works, and nobody else gets in or reads along."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import AsyncIterator, Iterator

@@ -4,8 +4,6 @@ Each has its own cluster with the people of tests/world.py. The leader is killed
 transcript that does not itself control nodes or tutor. A few run every time, the others with `-m long`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,8 +1,6 @@
 """The tutor killed in the middle of an answer, and the leader with it: the student sees that it is away, and
 then gets one answer, once."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The page of the live view, in a real browser and with real nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

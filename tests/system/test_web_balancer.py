@@ -1,7 +1,5 @@
 """A hand-in in a real browser, while a balancer moves it between two processes of the web chat."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import suppress

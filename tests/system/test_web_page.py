@@ -1,7 +1,5 @@
 """The page of the web chat, in a real browser and with real nodes."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The classroom outlives its certificates and their authority."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

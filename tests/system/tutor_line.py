@@ -1,7 +1,5 @@
 """The nodes' line to the tutor, tapped: it tells when a question has passed, and then lets no answer back."""
 
-from __future__ import annotations
-
 import asyncio
 import contextlib
 

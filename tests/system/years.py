@@ -4,8 +4,6 @@ test_years.py starts it with libfaketime, so that all processes and their TLS li
 one file. It ends with an exception at the first call that fails.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

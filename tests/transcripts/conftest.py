@@ -1,8 +1,6 @@
 """Several tests ask what the transcripts come to in one process: they are played for the first of them, and
 without waiting for a tutor who is away."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -1,7 +1,5 @@
 """Recognises what is said in English although it could be said in another language."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Stands in for a runner where there may be no sandbox. It runs only our own leap.py and test_leap.py."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """A client between the bot and a classroom that lets happen what a network or a defect does now and then."""
 
-from __future__ import annotations
-
 import inspect
 import secrets
 from collections.abc import Awaitable, Callable

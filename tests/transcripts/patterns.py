@@ -1,7 +1,5 @@
 """Changes an expectation as little as possible, so that it matches a reply."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

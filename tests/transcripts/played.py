@@ -1,7 +1,5 @@
 """Every transcript, played through the whole core over a classroom in one process, and only once."""
 
-from __future__ import annotations
-
 import fcntl
 import pickle
 from pathlib import Path

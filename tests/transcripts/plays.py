@@ -1,7 +1,5 @@
 """The transcripts, and playing one over any classroom, noting which commands succeeded and which failed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Stands in for the tutor: quotes the sentence that shares the most words with the question."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

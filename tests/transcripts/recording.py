@@ -1,7 +1,5 @@
 """Records a transcript again: an expectation that fails is adapted to the reply, unless it states a rule."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable, Iterator, Sequence

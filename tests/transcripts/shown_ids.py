@@ -1,7 +1,5 @@
 """Finds ids in a reply. People read titles and names; the exceptions are all here."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core.messages import Reply

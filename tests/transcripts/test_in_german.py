@@ -1,8 +1,6 @@
 """A student's whole way in German, and what only staff meets: no sentence of ours is in English on it,
 however German was chosen."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

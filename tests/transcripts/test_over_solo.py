@@ -1,7 +1,5 @@
 """Every transcript holds over a classroom in one process, and together they cover every command and error."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """A fake OpenAI-compatible server on loopback, which can fail in many ways."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math

@@ -1,7 +1,5 @@
 """Finding candidates, and their features."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import pytest

@@ -1,7 +1,5 @@
 """`python -m tests.understanding [FILE]` measures how many plain messages get what they ask for."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import re

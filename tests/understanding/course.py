@@ -1,7 +1,5 @@
 """The demo course in its third week, in one process, and chats with the bot in it."""
 
-from __future__ import annotations
-
 import csv
 import tomllib
 from collections.abc import AsyncIterator, Mapping

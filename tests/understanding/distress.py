@@ -3,8 +3,6 @@
 Each line of FILE is like {"message": "...", "distress": true}. A student sends each message to the bot.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

@@ -4,8 +4,6 @@ FILE has public messages that people wrote, in the format of `python -m tests.un
 lowest one at which at most one of them in 100 starts a wrong command.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from pathlib import Path

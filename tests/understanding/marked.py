@@ -1,7 +1,5 @@
 """Sends a message whose intents and tags the test gives, so that no training changes them."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from itertools import accumulate
 from random import Random

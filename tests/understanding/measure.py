@@ -1,7 +1,5 @@
 """Plays messages, and compares the command that each one began, and its values, with what was expected."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Mapping, Sequence

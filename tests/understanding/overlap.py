@@ -1,7 +1,5 @@
 """Finds the training examples that a message copies, exactly or nearly."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

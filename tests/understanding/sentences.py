@@ -1,7 +1,5 @@
 """Makes messages about the demo course from the example sentences."""
 
-from __future__ import annotations
-
 from random import Random
 
 from bot.understanding.examples.courses import MadeUpCourse

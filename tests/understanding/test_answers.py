@@ -1,7 +1,5 @@
 """The first line of a reply answers the question. It is Tuesday; the first homework was due yesterday."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Sentences with which an instructor sets up a course, and which the tagger alone does not read whole."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

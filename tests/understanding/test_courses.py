@@ -1,7 +1,5 @@
 """The measurement of whole requests. Commands stand in for sentences, so that no model is needed."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A message of distress gets its reply wherever the user is, and goes nowhere without a tap."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 

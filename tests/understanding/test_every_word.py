@@ -1,7 +1,5 @@
 """What a message says reaches its command, or the user reads that it did not."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """Whoever is named after "but" or "except" is left out, or the request is refused."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

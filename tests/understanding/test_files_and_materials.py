@@ -1,7 +1,5 @@
 """Sentences about a file that is sent, or has just been sent."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments.weeks import week_of

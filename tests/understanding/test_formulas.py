@@ -1,7 +1,5 @@
 """A formula is not taken for a password, and a password not for a formula."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.understanding.course import Course, password_of

@@ -1,7 +1,5 @@
 """Questions on the course total: the goal, and the work with which to reach it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments.goals import read_goal

@@ -1,7 +1,5 @@
 """Orders to the bot never become feedback, and lost points never become the grade."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.core.parsing.grader_words import is_for_bot

@@ -1,7 +1,5 @@
 """The bot asks instead of guessing, and every guess can be undone with a tap or a few words."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The bot understands each sentence that the page's message box teaches."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.commands.overview.hints import hints_for

@@ -1,7 +1,5 @@
 """A late rule in the words of a syllabus gets the right card, or a question."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.understanding.course import Course, Person

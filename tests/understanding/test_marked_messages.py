@@ -3,8 +3,6 @@
 On A1, which has 20 points, Amara has 16, Bilal 14 and Carmen 12. Amara and Emeka have handed in A2.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from bot.core.declarations.understanding import Signs

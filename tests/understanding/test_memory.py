@@ -3,8 +3,6 @@
 The readings are made by hand, so that no test here depends on a training.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The example files, and the model that is built from them."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

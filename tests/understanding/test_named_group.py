@@ -1,7 +1,5 @@
 """Sentences that name an assignment's group in the course total."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """No plain message saves or sends anything but a question for the tutor, whatever the model makes of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """A sentence or an answer with a number scale gives one card with all of it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments.number_scales import is_number_scale, numbers_text, parse_numbers

@@ -1,7 +1,5 @@
 """A name means the same assignment in a plain message and in a question for the tutor."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """No model is measured or tested on copies of its training examples."""
 
-from __future__ import annotations
-
 import ast
 import json
 import re

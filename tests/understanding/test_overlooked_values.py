@@ -1,7 +1,5 @@
 """The course and the command's arguments mend tags that are missing or wrong. The tests give the tags."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.understanding.tagger.model import Tagged

@@ -1,7 +1,5 @@
 """Only what the user meant for a question or a card answers it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """What the reader makes of given tags, also of wrong ones, which a trained tagger cannot be made to give."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 from dataclasses import dataclass, field

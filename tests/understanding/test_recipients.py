@@ -1,7 +1,5 @@
 """A text reaches only the recipient that the user has open, and a sent request can be withdrawn."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 import pytest

@@ -1,7 +1,5 @@
 """What the help and the manual tell people to write works, whatever the titles of the course are."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """What a sentence means depends on what waits, and on what has just been saved."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

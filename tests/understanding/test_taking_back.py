@@ -1,7 +1,5 @@
 """Staff take things back with plain sentences. These are the usual wordings, which resemble the examples."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.understanding.course import Course, Person

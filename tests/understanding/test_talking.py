@@ -1,7 +1,5 @@
 """Plain messages within a conversation: cards, open dialogs, quizzes, passwords, groups."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from unittest.mock import patch
 

@@ -1,7 +1,5 @@
 """People read and type titles. Ids appear where two items would look the same."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 from zoneinfo import ZoneInfo
 

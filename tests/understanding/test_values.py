@@ -3,8 +3,6 @@
 Today is Tuesday, 3 November. A1 to A6 are due at 18:00 on the 2nd, 10th, 17th, 6th, 13th and 24th.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Sentences of a whole term whose tags, taken literally, would put another value or item on the card."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.understanding.course import Course, Person

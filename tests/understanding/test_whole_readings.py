@@ -3,8 +3,6 @@
 A1 is past, and Bilal has 14 of its 20 points. The quizzes A4 and A5 close on 6 and 13 November.
 """
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A request is done whole, or the reply says what was not done."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A text that goes to a person is the typed one, less an address at most."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from random import Random

@@ -4,8 +4,6 @@ A case prepares the course and returns a write that changes something. Several c
 each makes its own items, and sets the course's rules on which it depends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from random import Random

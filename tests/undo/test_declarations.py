@@ -1,7 +1,5 @@
 """Every write by staff is reversible, correctable or final. One whose requests differ is in several lists."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

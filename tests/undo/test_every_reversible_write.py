@@ -1,7 +1,5 @@
 """Each reversible write is done and undone. Afterwards every role reads what it has read before."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from contextlib import closing

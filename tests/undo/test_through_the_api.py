@@ -1,7 +1,5 @@
 """The reports and the undo, as a client of real nodes gets them."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

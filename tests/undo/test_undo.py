@@ -1,7 +1,5 @@
 """An undo never overwrites a later change, and staff are told the truth about each write."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

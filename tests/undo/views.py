@@ -1,7 +1,5 @@
 """What each role can read of a course."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from zoneinfo import ZoneInfo
 

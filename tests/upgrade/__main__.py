@@ -1,8 +1,6 @@
 """`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs,
 again while cards are open, with large files, and with threads of every kind."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

@@ -1,8 +1,6 @@
 """Upgrades nodes and a bot while cards are open. Each press must store what its card showed, at once or after
 one new card. Like `course.py`, this script runs with the code of the earlier release."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

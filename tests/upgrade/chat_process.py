@@ -1,8 +1,6 @@
 """A bot that reads messages as lines of JSON, and answers each with a line. It runs with the code of either
 release: `chat_process.py CLUSTER_FOLDER STATE_FOLDER`."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import secrets

@@ -5,8 +5,6 @@ grades, are the old ones. The last node is upgraded after the course, because th
 rules. The state hash includes the history hash, so it also covers every response.
 """
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import shutil

@@ -1,8 +1,6 @@
 """Upgrades three nodes whose databases hold large files. Each is killed again and again while it converts,
 and a student hands in meanwhile. Like `course`, this script runs with the code of the earlier release."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import logging

@@ -1,7 +1,5 @@
 """A cluster whose nodes run the code of an earlier release until they are upgraded to this checkout."""
 
-from __future__ import annotations
-
 import runpy
 import sqlite3
 import sys

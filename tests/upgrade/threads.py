@@ -1,8 +1,6 @@
 """Upgrades three nodes with threads of every kind. Every person must read from an upgraded node exactly what
 they read from an old one. Like `course`, this script runs with the code of the earlier release."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import runpy

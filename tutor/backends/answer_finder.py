@@ -6,8 +6,6 @@ scores of the start token `<s>` stand for "the text does not answer". The adapte
 estimate from that token whether the text contradicts the question, and whether the answer is yes or no.
 """
 
-from __future__ import annotations
-
 import json
 from functools import partial
 from pathlib import Path

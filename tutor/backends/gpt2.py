@@ -1,7 +1,5 @@
 """GPT-2: drafts short answers from quotes, writes free answers, and estimates how likely a text is."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Runs any GPT-2 that `transformers` can load, instead of the tutor's own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Merges the tutor's adapter into GPT-2, and converts the result for CTranslate2 with 8-bit weights."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable, Mapping

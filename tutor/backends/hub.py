@@ -1,7 +1,5 @@
 """Downloads pretrained models from huggingface.co once, and caches them in the format of CTranslate2."""
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import os

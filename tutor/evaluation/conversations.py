@@ -3,8 +3,6 @@
 Each message passes the node's spelling correction, its storage and its search, and the tutor's gRPC server.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

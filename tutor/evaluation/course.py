@@ -1,8 +1,6 @@
 """Loads a course into the storage of an LMS node, so that the evaluation uses the node's extraction and
 retrieval."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import tempfile

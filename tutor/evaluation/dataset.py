@@ -1,7 +1,5 @@
 """Evaluation questions, and the sentences of the course that answer them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass

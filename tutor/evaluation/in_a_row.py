@@ -1,7 +1,5 @@
 """Asks questions as one student does in the chat: each comes with the conversation that a node stores."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lms_cluster.classroom import ids

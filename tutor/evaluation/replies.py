@@ -1,7 +1,5 @@
 """Measures what a student sees: whether the reply has the answer, and whether a sure answer is right."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

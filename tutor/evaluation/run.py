@@ -1,7 +1,5 @@
 """`tutor evaluate`: runs the tutor and the baselines on a course's questions, and prints a report."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,8 +1,6 @@
 """Compares responses with the gold sentences, and computes the metrics of a system, with and without typos in
 the questions, and the gates it must pass."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import re

@@ -1,7 +1,5 @@
 """The systems that are evaluated: the tutor's pipeline, BM25 baselines, and the tutor's server process."""
 
-from __future__ import annotations
-
 import math
 import os
 import re

@@ -1,8 +1,6 @@
 """Explanations on request, by the model server of cluster.toml. They have their own threads, so that quotes
 never wait for that server."""
 
-from __future__ import annotations
-
 import asyncio
 import tomllib
 from concurrent.futures import ThreadPoolExecutor

@@ -1,8 +1,6 @@
 """Loads the models: the reranker before the tutor serves, those from the hub in the background, or a
 remote model server."""
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import sys

@@ -3,8 +3,6 @@
 The reply is never sure, because a sure quote reads as a "yes". docs/tutor.md says why it has no verdict.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

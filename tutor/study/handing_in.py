@@ -4,8 +4,6 @@ The bot's model misses some wordings. So a few descriptions of such trouble also
 the meaning of every plain question. A course that teaches uploads or files keeps its questions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

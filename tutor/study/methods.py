@@ -1,7 +1,5 @@
 """Selects what the course teaches for a task or a student's own result, and what it says about an exam."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

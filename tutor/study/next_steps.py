@@ -1,7 +1,5 @@
 """Finds what a student who has not understood an answer can read next. No step repeats a quote."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

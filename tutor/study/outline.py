@@ -1,7 +1,5 @@
 """Selects the key sentences of materials: for each main section, those that say most about its subject."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Divides sections into paragraphs that can be read alone, and finds those that fit a text."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Writes the reply for each kind of `Study`, and adds the next steps to any answer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ answer, that a text may have none, whether the text contradicts the question, an
 no.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Fits calibration.json, step by step, to questions about courses that the reranker was not trained on."""
 
-from __future__ import annotations
-
 import json
 import math
 import random

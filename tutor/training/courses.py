@@ -5,8 +5,6 @@ Each file in written_courses/ has a syllabus, slides, a handout or an FAQ in Mar
 it, separated by " && ". A "-" stands for no answer, and "\\\\n" for a line break.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -4,8 +4,6 @@
 "right" and "misleading" in each line, and `fit_check` learns from these labels.
 """
 
-from __future__ import annotations
-
 import json
 import random
 from collections import Counter

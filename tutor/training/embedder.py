@@ -5,8 +5,6 @@ the questions that ask the same from those on the same topic. Each line of a fil
 questions, separated by tabs, that ask the same; neighbouring lines share their topic.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from itertools import chain

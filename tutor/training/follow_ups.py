@@ -4,8 +4,6 @@ It needs only the embedder. Messages that begin a new subject are the first ones
 about other courses, and the questions of the written courses.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -5,8 +5,6 @@ the second the pages. Empty lines separate the conversations. A message's line h
 of each paragraph that answers, a tab, and the message.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 A batch depends only on the seed and the step, so an interrupted run resumes exactly.
 """
 
-from __future__ import annotations
-
 import csv
 import random
 import time

@@ -14,8 +14,6 @@ which the sentence does not answer. `F`: a question with a false premise. It is 
 with a true premise; otherwise the finder learns to doubt every "why" that repeats the sentence.
 """
 
-from __future__ import annotations
-
 import lzma
 from dataclasses import dataclass, field
 from pathlib import Path

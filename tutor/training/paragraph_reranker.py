@@ -3,8 +3,6 @@
 The other two outputs are trained to stay as they are, so that their calibration still holds.
 """
 
-from __future__ import annotations
-
 import copy
 import random
 import re

@@ -3,8 +3,6 @@
 A follow-up comes after the paragraph that words and meaning chose for the first message, right or wrong.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ The embeddings and the first layers are frozen: the model already knows the word
 student.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shutil

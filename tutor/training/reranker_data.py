@@ -5,8 +5,6 @@ There are two sources: questions about courses, with the windows and units that 
 texts with near misses and false premises written for them (hard_negatives.tsv).
 """
 
-from __future__ import annotations
-
 import hashlib
 import random
 import re

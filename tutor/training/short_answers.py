@@ -6,8 +6,6 @@ tutor answers. The answer finder's marks are sometimes wrong, so GPT-2 also lear
 than they contain.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ lines below are questions about it: the places of the answers (document:start-en
 commas), a tab, and the question.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,8 +1,6 @@
 """The adapter between the console's lines and the core. Each name that is used with `:as` has its own
 chat."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

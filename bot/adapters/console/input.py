@@ -1,7 +1,5 @@
 """Reads the console's lines: from a prompt with completion and history, or from a pipe."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

@@ -1,7 +1,5 @@
 """Prints the console's output: text for users and pipes, or one JSON object for each reply."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -3,8 +3,6 @@
 The Bot API server keeps a message for a day, but a press for 150 seconds only.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from typing import NoReturn

@@ -1,8 +1,6 @@
 """The adapter for Telegram. It uses python-telegram-bot for the Bot API, but not its conversation
 handlers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable, Iterator, Sequence

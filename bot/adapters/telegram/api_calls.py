@@ -1,7 +1,5 @@
 """Calls to the Bot API: retries, the meaning of errors, and the format of texts and buttons."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable, Sequence

@@ -1,7 +1,5 @@
 """Calls to Telegram that nobody waits for: reactions, menus, and the removal of buttons."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine, Hashable
 from typing import Any

@@ -1,7 +1,5 @@
 """Recognizes the second half of a double tap, which lands on a button of the reply to the first half."""
 
-from __future__ import annotations
-
 import time
 from math import inf
 

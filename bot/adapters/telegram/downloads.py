@@ -4,8 +4,6 @@ Telegram's own server offers them for download. A Bot API server that an operato
 `--local` it names a path on its disk instead.
 """
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

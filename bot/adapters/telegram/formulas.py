@@ -1,7 +1,5 @@
 """Writes LaTeX in ordinary characters, because Telegram typesets none."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

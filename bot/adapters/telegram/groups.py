@@ -1,7 +1,5 @@
 """Topics, pinned messages and the privacy mode of groups. The bot does without the rights that it lacks."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from telegram import Bot, ChatMember

@@ -1,8 +1,6 @@
 """Sends the library's requests with aiohttp. With its own client, httpx, a request takes several times the
 CPU time, and more with every open connection: in a full lecture hall, two fifths of the bot's work."""
 
-from __future__ import annotations
-
 from functools import cache
 from http import HTTPStatus
 from io import BytesIO

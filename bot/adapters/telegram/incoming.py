@@ -4,8 +4,6 @@ Messages that belong together are joined: the files of an album, and the pieces 
 has split.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable, Coroutine, Sequence

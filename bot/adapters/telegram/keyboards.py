@@ -1,7 +1,5 @@
 """The buttons below a message. Of many actions, only the first are shown until the user presses *More*."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 

@@ -3,8 +3,6 @@
 This is in memory only. After a restart, a reply is a new message, and earlier ones keep their actions.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from cachetools import LRUCache

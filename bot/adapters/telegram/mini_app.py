@@ -1,8 +1,6 @@
 """The buttons that open the web chat's page inside Telegram. They have no secret: Telegram tells the page who
 has pressed one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Whether this bot may act, or another one with the same token."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 

@@ -1,7 +1,5 @@
 """Cuts a text into messages that Telegram shows whole, with all their formatting."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator

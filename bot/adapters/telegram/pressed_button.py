@@ -1,7 +1,5 @@
 """A pressed button: the notice that Telegram shows for it, and the removal of buttons that no longer work."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Keeps the bot within Telegram's rate limits."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator

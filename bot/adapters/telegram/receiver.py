@@ -5,8 +5,6 @@ are stored. After a crash the bot handles the stored updates again; the core ign
 request id.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import secrets

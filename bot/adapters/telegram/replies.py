@@ -1,7 +1,5 @@
 """Sends replies: messages with buttons, files, and text that is shown while it is written."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Decides which message is sent next when a rate limit is reached: replies go before notifications."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from bisect import insort

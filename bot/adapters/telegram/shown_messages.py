@@ -1,8 +1,6 @@
 """What the bot's latest messages show, so that no edit is sent that would change nothing: Telegram refuses
 these. Also changes their buttons, and closes polls."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import ChainMap

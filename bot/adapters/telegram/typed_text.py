@@ -5,8 +5,6 @@ Telegram's apps take `**`, `__`, `||`, `~~` and backticks out of a message, and 
 and gets the same markers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

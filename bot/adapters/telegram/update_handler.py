@@ -1,7 +1,5 @@
 """Handles updates of all chats concurrently, and shows the user that the bot is working."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter, defaultdict
 from collections.abc import Awaitable, Callable, Collection, Coroutine, Iterator, Sequence

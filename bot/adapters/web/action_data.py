@@ -1,7 +1,5 @@
 """Reads the JSON of an action as its request type. Every field must be known, of its type, and bounded."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import MISSING, dataclass, fields, is_dataclass
 from datetime import UTC, datetime

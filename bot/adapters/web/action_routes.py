@@ -1,7 +1,5 @@
 """The one route of all actions and queries. See PROTOCOL.md."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The Adapter of the web chat: turns what a page posts into an Incoming, and replies into messages."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

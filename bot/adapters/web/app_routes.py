@@ -1,7 +1,5 @@
 """What makes the page an app: its manifest and its service worker. Neither takes a cookie."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Dates requests, so that a busy server makes nobody late."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import deque

@@ -5,8 +5,6 @@ signs out, their history, drafts, settings and position in the notifications mov
 opens, and from there to the next browser in which they sign in.
 """
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable
 from dataclasses import dataclass, replace

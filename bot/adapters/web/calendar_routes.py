@@ -3,8 +3,6 @@
 A failure is never an empty calendar, because the app would delete its events.
 """
 
-from __future__ import annotations
-
 import asyncio
 from datetime import UTC, datetime
 

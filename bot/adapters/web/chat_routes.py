@@ -1,7 +1,5 @@
 """The routes with which a page reads its chat and writes in it. See PROTOCOL.md."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import math

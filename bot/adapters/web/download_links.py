@@ -1,7 +1,5 @@
 """Links with which Telegram's app fetches a file for the page. It has no cookie, so the link is the proof."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the files of messages, and sends files as streams, with ranges for players and resumed downloads."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

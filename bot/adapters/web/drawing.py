@@ -1,7 +1,5 @@
 """The text and the buttons of a reply, as the JSON from which a page draws them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import fields, is_dataclass

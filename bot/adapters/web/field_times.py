@@ -1,8 +1,6 @@
 """Decides from when the content of a field counts. It waits while the user types, behind other fields, and
 for nodes that do not answer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

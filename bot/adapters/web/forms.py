@@ -1,7 +1,5 @@
 """The form in a stored message: what it sends, and what becomes of it when its dialog goes on or ends."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Lets work that can wait run while no message or event is being handled."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

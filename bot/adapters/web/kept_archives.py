@@ -1,7 +1,5 @@
 """What the history keeps of a streamed archive: its list of members. Each download packs it again."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The limits of the web chat, and how they are counted. docs/operators/web.md lists them."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter, deque

@@ -1,7 +1,5 @@
 """Passes a poll's events on to the open pages, so that they show it without a read and without a message."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from cachetools import TTLCache

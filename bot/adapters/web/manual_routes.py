@@ -3,8 +3,6 @@
 With an IPv6 address as the host, a content security policy cannot name a folder, and names the whole origin.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

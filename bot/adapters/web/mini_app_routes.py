@@ -1,7 +1,5 @@
 """The page as Telegram's Mini App: the same API below another path, and the sign-in by initData."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import secrets

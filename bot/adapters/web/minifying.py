@@ -1,7 +1,5 @@
 """Removes comments and spaces from the page's own scripts and from its stylesheets, for the first load."""
 
-from __future__ import annotations
-
 import re
 
 _STYLE_COMMENT = re.compile(rb"/\*.*?\*/", re.DOTALL)

@@ -4,8 +4,6 @@
 at the end of a clause. Any other is the beginning of a line to type, and stays as it is.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from string import Formatter

@@ -1,7 +1,5 @@
 """Finds the files that the offline page needs, by following the names in each file."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

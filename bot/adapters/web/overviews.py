@@ -1,7 +1,5 @@
 """The overviews of the open pages, in memory, and when a page has to read its overview or its place again."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict, deque
 from collections.abc import Callable, Iterable

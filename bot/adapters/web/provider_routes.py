@@ -1,8 +1,6 @@
 """The ways out of the page: to the OpenID provider, and to Telegram. The way back from the provider is a
 message, which `returned` makes."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from dataclasses import replace

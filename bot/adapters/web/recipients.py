@@ -1,7 +1,5 @@
 """The recipient that the message box names."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress

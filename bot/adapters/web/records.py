@@ -1,7 +1,5 @@
 """Lets a browser go on with another process: its cookie finds and opens the chat's record in the cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Callable

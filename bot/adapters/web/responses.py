@@ -1,7 +1,5 @@
 """Reads the bodies of requests, and builds responses: JSON, files, refusals and short pages."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

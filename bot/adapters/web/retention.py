@@ -1,7 +1,5 @@
 """Deletes what has expired: sessions, chats, messages and files."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from typing import NoReturn

@@ -1,7 +1,5 @@
 """Removes from a chat's history what its reader may no longer see. The nodes decide what that is."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The HTTP server of the web chat, and the guards that every request passes."""
 
-from __future__ import annotations
-
 import asyncio
 import logging  # noqa: TID251
 import resource

@@ -1,7 +1,5 @@
 """The settings of the web chat, from the command line and the environment."""
 
-from __future__ import annotations
-
 import argparse
 import json
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decides which events and items a message shows. See "What is taken back" in DESIGN.md."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Serves the files of the page, compressed once."""
 
-from __future__ import annotations
-
 import re
 import zlib
 from dataclasses import dataclass

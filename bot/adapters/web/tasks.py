@@ -1,7 +1,5 @@
 """What a page needs to show a request in the place where it began. DESIGN.md explains tasks."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.core.chat_state import ChatState, Dialog

@@ -1,7 +1,5 @@
 """The texts of the page. Its modules mark them with `_("…")`, and share the bot's catalog."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import cache

@@ -3,8 +3,6 @@
 As in Zulip, the queue of changes is in memory. A page whose queue is gone reads the latest messages again.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 import secrets

@@ -3,8 +3,6 @@
 Mail programs POST to it, without a cookie. GET only shows a button, because scanners open every link.
 """
 
-from __future__ import annotations
-
 from html import escape
 
 from aiohttp import web

@@ -1,7 +1,5 @@
 """Receives files, whole or in parts. The nodes get them when a command needs them."""
 
-from __future__ import annotations
-
 import asyncio
 import mimetypes
 import os

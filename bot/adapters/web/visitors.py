@@ -1,7 +1,5 @@
 """Who has sent a request: their cookie, their network address, their language, and their session."""
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 from base64 import b64encode

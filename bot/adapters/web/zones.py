@@ -4,8 +4,6 @@ The browser's zone is no setting, so it never replaces one that the user has cho
 chat's record has it, for another process and for the quiet hours of mail.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextvars import Context
 from dataclasses import replace

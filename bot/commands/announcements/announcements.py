@@ -1,7 +1,5 @@
 """/announce and /announcements."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from functools import partial

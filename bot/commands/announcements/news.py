@@ -1,7 +1,5 @@
 """/news: what has happened in the course lately, and what a student has missed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Notifications with announcements."""
 
-from __future__ import annotations
-
 from bot.arguments.sections import listed
 from bot.client import Announcement, Event
 from bot.commands.announcements import router

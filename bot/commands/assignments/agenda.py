@@ -1,7 +1,5 @@
 """Answers to "what is due this week" and "what is left to do"."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

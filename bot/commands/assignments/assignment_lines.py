@@ -1,7 +1,5 @@
 """An assignment in a list: its date, and the state of the student's own work."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """/assignments: the list with due dates and the student's own state, and single assignments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """/changeassignment and /withdrawassignment."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

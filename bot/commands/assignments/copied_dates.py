@@ -1,7 +1,5 @@
 """The dates of a copy. Each is as far from its due date as in the original, by the course's clock."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Two words that /extend takes instead of a date: one takes an extension back, one excuses late work."""
 
-from __future__ import annotations
-
 from datetime import datetime, timedelta
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/extend and /allowattempt: a later due date, or another attempt, for one student and their team."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Literal, TypedDict

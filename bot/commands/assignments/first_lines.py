@@ -1,7 +1,5 @@
 """Sentences that answer a question about one assignment, for the first line of its card."""
 
-from __future__ import annotations
-
 from bot.arguments import assignment_rules
 from bot.arguments.days import on_day
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """Whether a new assignment or quiz is published at once, saved unpublished, or added to a week."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NotRequired, TypedDict
 

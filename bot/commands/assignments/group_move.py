@@ -1,7 +1,5 @@
 """What a card says about moving an assignment to another group of the course total."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """Late work that waits for an instructor, because it came after the solution or after a grade."""
 
-from __future__ import annotations
-
 from bot.client import HeldAfter, Lateness, Submission
 from bot.core.dates import Calendar
 from bot.core.i18n import _

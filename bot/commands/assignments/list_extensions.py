@@ -1,7 +1,5 @@
 """/extend for several students."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

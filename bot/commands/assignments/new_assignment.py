@@ -1,7 +1,5 @@
 """/newassignment and /copyassignment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """What staff do next with an assignment. A step that the user may not take is skipped."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from bot.chat import Chat

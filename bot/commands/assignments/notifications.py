@@ -1,7 +1,5 @@
 """Notifications about assignments and quizzes."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.arguments.assignment_rules import due_fact, points_fact

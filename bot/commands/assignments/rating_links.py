@@ -1,7 +1,5 @@
 """The rows, warnings and buttons that lead from an assignment to the ratings of teammates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from bot.chat import Chat

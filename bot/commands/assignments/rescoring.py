@@ -1,7 +1,5 @@
 """On the card for a new maximum, the instructor chooses what happens to graded work."""
 
-from __future__ import annotations
-
 from typing import NotRequired, TypedDict
 
 from bot.client import AssignmentEffects, Rescoring

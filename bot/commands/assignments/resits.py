@@ -1,7 +1,5 @@
 """A copy of an assignment as its resit: the button, the field, and what the resit counts as."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Assignment, GradeWeights

@@ -1,7 +1,5 @@
 """/extend for a whole section."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from bot.arguments import people

@@ -1,8 +1,6 @@
 """Work that waits for an instructor to accept it: that of late_work.py, and work that was sent before it
 arrived, for example while the bot was down. The time of sending is only the bot's word."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """What waits for an instructor or an assistant."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Sequence
 from dataclasses import dataclass
 from typing import Any

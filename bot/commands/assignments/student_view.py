@@ -1,7 +1,5 @@
 """Shows staff the text and the files that students get, also before they open."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """What a student has collected for an assignment and not handed in yet, in lists and as a reminder."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """The private address with which a calendar app follows the user's due dates."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

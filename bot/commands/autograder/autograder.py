@@ -1,7 +1,5 @@
 """/tests: gives an assignment tests, tries them on a solution, and tests all work again."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Mapping, Sequence

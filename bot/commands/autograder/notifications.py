@@ -1,7 +1,5 @@
 """Notifications about test runs, trials and reruns."""
 
-from __future__ import annotations
-
 from bot.client import Autograder, Event, SetupCheck, TestRun, TestRunState, Trial
 from bot.commands.autograder import router
 from bot.commands.routing import Notice, menu_button

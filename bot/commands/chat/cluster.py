@@ -1,7 +1,5 @@
 """/status, /cluster and /backup."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypedDict
 

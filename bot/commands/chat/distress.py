@@ -1,7 +1,5 @@
 """The core's `DistressTexts`. `bot.core.dispatch.distress` decides who gets them, and adds the buttons."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.core.i18n import _
 from bot.core.messages import Reply

@@ -1,7 +1,5 @@
 """/help: the most important commands first, the others by topic."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from itertools import permutations

@@ -1,7 +1,5 @@
 """Finds commands by the words of their help, in English and in the user's language."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The token of a request to join that waits for approval. It then becomes the session's token."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import replace
 

@@ -1,8 +1,6 @@
 """/tutor explain=: turns explanations on or off. It is no declared setting, because the consent is for the
 server on its card, so neither a form nor course.toml may give it."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import ModelServer, NewModelConsent, Tutoring, TutorPolicy

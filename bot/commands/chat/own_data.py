@@ -1,7 +1,5 @@
 """/whoami export: everything that is stored about the user, as a zip archive."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator

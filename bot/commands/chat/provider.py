@@ -1,7 +1,5 @@
 """What the chat shows of the sign-in with a university account."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

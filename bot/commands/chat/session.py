@@ -1,7 +1,5 @@
 """/start, /login, /logout, /password, /whoami and /cancel."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

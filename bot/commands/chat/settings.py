@@ -1,7 +1,5 @@
 """/settings for one chat, which the bot stores."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

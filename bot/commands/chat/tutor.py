@@ -1,7 +1,5 @@
 """/tutor: how the tutor answers."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot.chat import Chat

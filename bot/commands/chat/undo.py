@@ -1,7 +1,5 @@
 """/undo: takes back the user's last change in this chat, or the one whose Undo button they have pressed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import dataclass, replace

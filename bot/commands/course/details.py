@@ -1,7 +1,5 @@
 """The title and the time zone of the course, which /course changes."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

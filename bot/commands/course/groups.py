@@ -1,7 +1,5 @@
 """/linkgroup and /unlinkgroup: a group chat that belongs to the course."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

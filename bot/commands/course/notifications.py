@@ -1,7 +1,5 @@
 """Notifications about terms."""
 
-from __future__ import annotations
-
 from bot.client import Event, Term
 from bot.commands.course import router
 from bot.commands.routing import Notice, menu_button

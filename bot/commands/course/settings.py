@@ -1,7 +1,5 @@
 """/course: the present settings of the course, each with a button that changes it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """/teach: an administrator becomes an instructor as well."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import NewTeaching
 from bot.commands.chat.session import first_steps

@@ -1,7 +1,5 @@
 """/newterm starts the next term of the course, and /term shows a past one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import date, datetime, time, timedelta

@@ -1,7 +1,5 @@
 """/assignments, /changeassignment and the commands that create work, for scripts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """/tests for scripts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The order of the questions and the card, which a script relies on in every command."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.commands.for_scripts import scripts

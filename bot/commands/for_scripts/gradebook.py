@@ -1,7 +1,5 @@
 """/gradebook and the imports of grades, for scripts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

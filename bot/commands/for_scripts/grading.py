@@ -1,7 +1,5 @@
 """/grade, /grades, /feedback, /pending and /release for scripts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import wraps
 

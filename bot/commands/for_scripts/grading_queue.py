@@ -1,7 +1,5 @@
 """/gradenext for scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """/upload, /materials, /scheduled and /publish for scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import wraps

@@ -1,7 +1,5 @@
 """How a script's lines and files without a command are read."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.chat import Chat

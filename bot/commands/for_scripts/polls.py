@@ -1,7 +1,5 @@
 """The steps of a live poll, for scripts."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import LivePoll
 from bot.commands.for_scripts import scripts

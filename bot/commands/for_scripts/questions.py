@@ -1,7 +1,5 @@
 """/ask, /answer, /resolve and the threads, for scripts."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """/newquiz, /addtime and the answers in a quiz, for scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

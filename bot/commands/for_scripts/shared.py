@@ -1,7 +1,5 @@
 """What differs for scripts in the arguments, replies and files that several domains share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.arguments import value_of_only_choice

@@ -1,7 +1,5 @@
 """/submit for scripts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

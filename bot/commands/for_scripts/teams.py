@@ -1,7 +1,5 @@
 """/teams, /setteams and /rateteam for scripts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """Collects what differs for scripts, and derives their registry from that of people."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace
 from typing import Any, Concatenate

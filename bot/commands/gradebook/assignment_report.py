@@ -1,7 +1,5 @@
 """How an assignment went: the blocks of /stats and of the assignment's page."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import Assignment, Autograder, PartStatistics, Quiz, Statistics
 from bot.commands.gradebook.grader_statistics import clear_differences, frequent_deductions

@@ -1,7 +1,5 @@
 """/weights, and the course total with its formula."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import partial

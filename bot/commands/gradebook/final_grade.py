@@ -1,7 +1,5 @@
 """/finalgrade: a letter or a total that an instructor sets by hand, with a reason."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

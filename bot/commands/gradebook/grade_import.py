@@ -1,7 +1,5 @@
 """/importgrades: a dry run shows what would change; confirming imports exactly that."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Sends imported grades to the classroom. A whole gradebook is checked in parts, and imported as one file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """/gradebook: all scores of the class, in the chat or as a CSV file."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The part of /stats about frequent deductions, and about differences between graders."""
 
-from __future__ import annotations
-
 from bot.client import GraderComparison, Statistics
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone

@@ -1,7 +1,5 @@
 """An import asks whether the scores of late work include their penalty."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from functools import wraps
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The work for which new weights leave open how it counts: the bot places it, or asks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple

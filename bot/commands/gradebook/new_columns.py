@@ -1,7 +1,5 @@
 """The step of /importgrades that creates assignments for columns, such as those of an exercise platform."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

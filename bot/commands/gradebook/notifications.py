@@ -1,7 +1,5 @@
 """Notifications about the course total."""
 
-from __future__ import annotations
-
 from bot.arguments.letter_scales import exact_percent
 from bot.client import (
     CorrectedTotals,

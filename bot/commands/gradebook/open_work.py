@@ -1,7 +1,5 @@
 """Names what the totals leave out, wherever staff read or export them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments.all_assignments import release_all_button

@@ -1,7 +1,5 @@
 """/correctgrades: late penalties and zeros that an earlier release has left."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """/stats: how an assignment was graded."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import TypedDict

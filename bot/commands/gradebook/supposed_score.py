@@ -1,7 +1,5 @@
 """/progress score=: what a supposed score would make of a student's course total."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass

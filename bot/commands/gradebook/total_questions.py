@@ -1,7 +1,5 @@
 """/progress about=total and goal=: how a student's course total is calculated, and what they still need."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypedDict
 

@@ -1,8 +1,6 @@
 """/missing and /release for all assignments, with one card each. An assignment that needs a decision of its
 own is left out and named."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.arguments.all_assignments import release_all_button

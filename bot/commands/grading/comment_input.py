@@ -1,7 +1,5 @@
 """The arguments of /deductions: which comment is meant, and its new points."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

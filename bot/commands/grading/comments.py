@@ -1,7 +1,5 @@
 """/deductions: lists the comments of an assignment, and changes one in all grades that have it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, replace

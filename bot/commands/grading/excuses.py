@@ -1,7 +1,5 @@
 """/excuse: excuses students from an assignment, as "ex" in their cells of the gradebook does."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import replace

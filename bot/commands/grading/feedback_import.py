@@ -1,8 +1,6 @@
 """/importfeedback: attaches the files in a zip archive to the grades of many students, and imports the points
 in its CSV file: all of it or nothing."""
 
-from __future__ import annotations
-
 import json
 import mimetypes
 from collections.abc import Mapping, Sequence

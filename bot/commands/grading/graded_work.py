@@ -1,7 +1,5 @@
 """What a grade is for: a submission, or a student's work that was not handed in here."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from contextlib import suppress

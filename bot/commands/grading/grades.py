@@ -1,7 +1,5 @@
 """/grades, /regrade and /regrades: grades with their feedback, and requests to change them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace

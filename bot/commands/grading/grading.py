@@ -1,7 +1,5 @@
 """/pending, /grade and /feedback: from the queue of ungraded work to a draft grade."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """/hidegrades: takes released grades back from the students. /release releases them anew."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/outstanding and /missing: who has handed in nothing, and 0 points for them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """Notifications about grades and regrade requests."""
 
-from __future__ import annotations
-
 from bot.client import Assignment, Event, Grade, Regrade
 from bot.commands.grading import router
 from bot.commands.routing import Notice

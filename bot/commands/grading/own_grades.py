@@ -1,7 +1,5 @@
 """What a student's Grades shows in every channel: the total, the graded work, and what is still to come."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """A student picks a comment of their grade, to contest it or to ask the tutor about it."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Grade, Mark, Tutoring, TutorPolicy

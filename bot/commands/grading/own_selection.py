@@ -1,7 +1,5 @@
 """/grades below=50%: those of a student's own grades that meet some conditions."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """/release: publishes the draft grades of an assignment with the zeros for missing work, or one grade."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Collection, Sequence
 from dataclasses import replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """Points as a grader types them: one number, or a score for each criterion of the rubric."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The argument `divide=` of /pending, and the shares that /pending shows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

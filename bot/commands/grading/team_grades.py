@@ -1,7 +1,5 @@
 """The grade of a team: the same for all members, unless an instructor gives one of them a different one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

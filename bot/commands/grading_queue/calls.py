@@ -1,8 +1,6 @@
 """Translates the options of /gradenext that nobody types into requests. They come from buttons, and from the
 pages and scripts of earlier releases."""
 
-from __future__ import annotations
-
 from typing import get_args
 
 from bot import arguments

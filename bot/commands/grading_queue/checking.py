@@ -1,7 +1,5 @@
 """The graded work of an assignment, through which the desk goes by question, grader or comment."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The list beside the desk: each student or team of the assignment, with the state of their work."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

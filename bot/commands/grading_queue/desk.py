@@ -1,7 +1,5 @@
 """Makes the state of the desk from the outcome of a step."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 

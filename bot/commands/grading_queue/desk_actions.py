@@ -1,7 +1,5 @@
 """The actions of the desk. Each takes one step, and returns the whole desk."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The state of the desk, at which a page shows a piece beside its card. Points are in hundredths."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """What a grader reads in the place of students' names after `names=hidden`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

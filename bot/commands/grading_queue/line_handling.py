@@ -1,7 +1,5 @@
 """Applies a line that a grader types while a piece is open, or asks what it means."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass, replace

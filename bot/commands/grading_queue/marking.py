@@ -1,7 +1,5 @@
 """Changes the marks, the adjustment and the feedback of the open piece."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Adds a comment to those of the assignment, or changes one in all grades."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """/gradenext: the arguments that people type, and the piece that they mean."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """Opens a piece: the next one of an assignment, a certain one, or that of a regrade request."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What a step of grading leads to. `screens` shows it in the chat, and `desk` at the desk."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

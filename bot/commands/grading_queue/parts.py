@@ -1,7 +1,5 @@
 """The parts that can be graded for the whole class: the criteria of a rubric, or the essays of a quiz."""
 
-from __future__ import annotations
-
 import re
 
 from bot.arguments.piece_scope import part_name

@@ -1,7 +1,5 @@
 """The messages about a piece: the work, and below it the card with the points and the comments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

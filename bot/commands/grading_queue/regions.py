@@ -1,7 +1,5 @@
 """The page reads and marks where all papers have the name and the answer to each question."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass
 from typing import Annotated

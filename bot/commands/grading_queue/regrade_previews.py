@@ -1,7 +1,5 @@
 """What the answer to a regrade request would do, for its card and for the desk."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import Piece, RegradeAnswer
 from bot.commands.grading_queue.work import Work

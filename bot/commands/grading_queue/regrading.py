@@ -1,7 +1,5 @@
 """Answers the regrade request of the open piece, together with its new grade."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

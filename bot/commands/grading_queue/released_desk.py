@@ -1,8 +1,6 @@
 """The replies that the desk of 0.6.0 reads. It sends command lines, and takes their options from the fields
 that are added here."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, fields, replace

@@ -3,8 +3,6 @@
 Points are in hundredths, and a deduction is negative.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, Literal
 

@@ -1,7 +1,5 @@
 """Saves or leaves the open piece, and goes on to the next one."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable
 from dataclasses import replace
 

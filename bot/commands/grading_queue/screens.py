@@ -1,7 +1,5 @@
 """Shows the outcome of a step in the chat: as a block that opens the desk, or as cards."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

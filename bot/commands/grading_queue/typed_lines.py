@@ -1,7 +1,5 @@
 """What a grader types while a piece is open: points with feedback, or a comment with its points."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Until the next card, Reply.next_message has the line in its argument `unapplied`
 of its meanings, and Save knows that the card lacks something that the grader has typed.
 """
 
-from __future__ import annotations
-
 import hashlib
 from urllib.parse import quote, unquote
 

@@ -1,7 +1,5 @@
 """The work that a grader has open, and how buttons and typed lines name it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from bot.arguments import EXCUSED, item_id

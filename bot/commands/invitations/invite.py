@@ -1,7 +1,5 @@
 """/invite: the link and the QR code for the class, and who has not arrived."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/join: what the link of the invitation starts."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """Notifies staff of people who wait for approval."""
 
-from __future__ import annotations
-
 from bot.client import Event, Invitation
 from bot.commands.invitations import router
 from bot.commands.routing import Notice, menu_button

@@ -1,7 +1,5 @@
 """Shows staff the requests to join."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

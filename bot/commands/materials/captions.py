@@ -1,7 +1,5 @@
 """Joins uploaded captions and recordings with each other, and with those that the course has."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

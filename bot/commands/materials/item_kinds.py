@@ -1,7 +1,5 @@
 """What sort of thing each item of a week is, for the table of the place Materials."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import PurePath
 

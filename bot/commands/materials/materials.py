@@ -1,7 +1,5 @@
 """/materials and /upload."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress

@@ -1,7 +1,5 @@
 """Notifications about materials."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import (

@@ -1,7 +1,5 @@
 """The course by weeks as staff see it, with what is scheduled or unpublished."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace

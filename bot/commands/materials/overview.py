@@ -1,7 +1,5 @@
 """The lists of materials: by week or topic, in the order that staff or the course's folder give them."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

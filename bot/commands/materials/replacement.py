@@ -1,7 +1,5 @@
 """Uploads that replace a material: asks, if its file name or title matches one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime

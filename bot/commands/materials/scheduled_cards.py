@@ -1,7 +1,5 @@
 """What staff read about the time at which a scheduled item is published."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The hits of the search, as the chat and the page list them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Files that become the unpublished materials of a week."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """/week and /publishweek."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict

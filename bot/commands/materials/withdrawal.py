@@ -1,7 +1,5 @@
 """/withdrawmaterial: hides a material that was published by mistake."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

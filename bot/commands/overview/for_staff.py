@@ -1,7 +1,5 @@
 """The overview of instructors, assistants and administrators: what waits, and what is coming."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta

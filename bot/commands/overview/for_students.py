@@ -1,7 +1,5 @@
 """A student's overview: what is due, what is new, and this week's materials."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """For each place, a sentence that the empty message box teaches. The overview is the place without a name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.core.i18n import N_, LazyText

@@ -1,7 +1,5 @@
 """A part of an overview, between two reads."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 

@@ -1,7 +1,5 @@
 """The reply of an overview."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.core.blocks import Listing, row_buttons

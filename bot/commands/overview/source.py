@@ -1,7 +1,5 @@
 """Chooses the overview for a role, and says which replies count as a look at something new."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The page's desk for a reviewer: the work, a field for each criterion, and one for the text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

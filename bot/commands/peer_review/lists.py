@@ -1,7 +1,5 @@
 """The lists of peer reviews, for /reviews and for the page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TypedDict

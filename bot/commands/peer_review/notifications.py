@@ -1,7 +1,5 @@
 """Notifications about peer review."""
 
-from __future__ import annotations
-
 from bot.client import Event, PeerReview
 from bot.commands.peer_review import router
 from bot.commands.routing import Notice

@@ -1,7 +1,5 @@
 """/review deals work to a student, and /writereview sends their review from the chat."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

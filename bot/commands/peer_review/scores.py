@@ -1,7 +1,5 @@
 """The points of a review: what a reviewer is asked for, and how they are shown."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.client import Assignment, PeerReview, ReviewScore
 from bot.core.bad_values import BadValue

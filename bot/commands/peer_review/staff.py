@@ -1,7 +1,5 @@
 """Staff hide reviews, ask for further ones, and make draft grades from them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """/audit: who did what, with the log entry."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 from functools import partial

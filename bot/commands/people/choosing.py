@@ -1,7 +1,5 @@
 """The people whom a form offers. A message does not store them, because a class can be large."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass
 from typing import Literal

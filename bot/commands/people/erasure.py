@@ -1,7 +1,5 @@
 """/erase: removes a person's data for good, or that of the students of a past term."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot import arguments

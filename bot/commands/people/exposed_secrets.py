@@ -1,8 +1,6 @@
 """Invalidates a password or a sign-in code that stays readable in a group, because the bot cannot delete the
 message there."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A page to print, with a slip for each sign-in link. It is for a roster without e-mail addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 from typing import NamedTuple

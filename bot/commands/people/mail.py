@@ -1,7 +1,5 @@
 """/mailinvite: sign-in links by e-mail. The nodes send them, so the bot never sees one."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """Notifications about the own account."""
 
-from __future__ import annotations
-
 from bot.client import Event, User
 from bot.commands.people import router
 from bot.commands.routing import Notice

@@ -1,7 +1,5 @@
 """/reconnect: lets the class in again after the OpenID provider has changed everybody's subject."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.commands.people import router
 from bot.core import phrases

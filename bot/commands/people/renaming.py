@@ -1,7 +1,5 @@
 """/rename: another user name or full name for somebody."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

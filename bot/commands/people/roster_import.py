@@ -1,7 +1,5 @@
 """/importusers: adds and renames users from a table, all of them or none."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """/linkcode and /resetpassword."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Collection, Sequence

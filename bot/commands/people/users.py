@@ -1,7 +1,5 @@
 """Accounts: /adduser, /users, /disable and /enable."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """The announcements, the newest first."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import Announcement

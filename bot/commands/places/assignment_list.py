@@ -1,7 +1,5 @@
 """The table of assignments: by group for staff, and by what is left to do for a student."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

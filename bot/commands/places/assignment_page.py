@@ -1,7 +1,5 @@
 """The page of an assignment: what all roles get."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

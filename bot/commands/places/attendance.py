@@ -1,7 +1,5 @@
 """The lectures, who was at one of them, and the attendance of one student."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The table of an assignment's submissions. It has a row for each student or team, also without work."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The assignments and the materials."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments import spelling

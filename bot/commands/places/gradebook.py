@@ -1,7 +1,5 @@
 """The gradebook's grid. protos/lms.proto describes the values and the states of its cells."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A student's grades."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

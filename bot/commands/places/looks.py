@@ -1,7 +1,5 @@
 """Notes that a student has opened a place, which a query cannot do."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.arguments import is_item_id

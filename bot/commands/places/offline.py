@@ -1,7 +1,5 @@
 """What a user's own device keeps for offline use. It has no grade, and no text that a student wrote."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime

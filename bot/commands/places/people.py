@@ -1,7 +1,5 @@
 """A student's page, the progress of the class, and for administrators all accounts."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments.people import require_instructor

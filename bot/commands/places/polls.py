@@ -1,7 +1,5 @@
 """The open, prepared and past polls, and each of them as students see it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

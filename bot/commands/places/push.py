@@ -1,7 +1,5 @@
 """Turns the notifications of this browser on and off. The nodes send them."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import BrowserSubscription, PushState
 from bot.commands.places import router

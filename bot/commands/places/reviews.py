@@ -1,7 +1,5 @@
 """The peer reviews of an assignment, or of one work."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.commands.peer_review.lists import listings, review_list
 from bot.commands.places import router

@@ -1,7 +1,5 @@
 """The settings of the course."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """What the page of an assignment adds for staff: the next step, and tabs with the work and its results."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

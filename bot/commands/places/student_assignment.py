@@ -1,7 +1,5 @@
 """What the page of an assignment adds for a student: their work, their team and their requests."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

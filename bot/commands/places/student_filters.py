@@ -3,8 +3,6 @@
 The server names the fields and parses them, so a new condition needs no code in the page.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

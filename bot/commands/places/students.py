@@ -1,7 +1,5 @@
 """The table of students, and the buttons for those who are ticked in it."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Handed-in work: one submission, all of them, those of a student, and what is left to grade."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments.people import student_name

@@ -1,7 +1,5 @@
 """The tabs that join several addresses into one entry of the navigation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The teams, and how their members have rated each other."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

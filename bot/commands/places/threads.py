@@ -1,7 +1,5 @@
 """The place for questions: its lists, one thread, and what the page writes there."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """The fields in Grades with which a student tries scores. Nothing is saved."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

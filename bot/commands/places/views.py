@@ -1,7 +1,5 @@
 """What a page asks of a place, and what it gets."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Annotated

@@ -1,7 +1,5 @@
 """The actions with which staff arrange the weeks in the place Materials."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """Absences that staff excuse before their day."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import date, datetime
 

@@ -1,7 +1,5 @@
 """/poll opens a poll, and /polls lists, closes and repeats them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import timedelta
 from typing import TypedDict, get_args

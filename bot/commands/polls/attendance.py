@@ -1,7 +1,5 @@
 """/attendance shows and corrects who was present."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """/gradeattendance puts a register into the gradebook."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TypedDict
 

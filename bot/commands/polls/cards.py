@@ -1,7 +1,5 @@
 """The cards, rows and buttons of polls for staff, which the chat and the place share."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The list of a meeting that staff tick, as the page reads and writes it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated

@@ -1,7 +1,5 @@
 """Finds the question and the choices in a sentence, such as "Who leads? the oldest / the fastest"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from string import ascii_lowercase

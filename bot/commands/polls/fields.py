@@ -1,7 +1,5 @@
 """The arguments that the commands of polls share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """/groupquiz: the questions of a practice quiz as polls in a group."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/preparepoll, /changepoll and /removepoll: polls that are written before the lecture."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """What the projector view reads and does. Its data has no names."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache

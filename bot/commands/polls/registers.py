@@ -1,7 +1,5 @@
 """/newregister and /changeregister: the registers of attendance, such as lectures and labs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/takeattendance begins the list of a meeting, and sets statuses by name or by a button for each student."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A student's vote: /vote and its notification, and the actions of the page."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from typing import Annotated, TypedDict

@@ -1,7 +1,5 @@
 """The items that /publish and /unpublish act on."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 

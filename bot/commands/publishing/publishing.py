@@ -1,7 +1,5 @@
 """/publish and /unpublish."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

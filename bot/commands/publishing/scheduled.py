@@ -1,7 +1,5 @@
 """/scheduled: the materials and announcements that are published later."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict

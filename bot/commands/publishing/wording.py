@@ -1,7 +1,5 @@
 """What the cards and results of /publish and /unpublish say about the items."""
 
-from __future__ import annotations
-
 from bot.client import PublicationResult, PublicationState
 from bot.commands.publishing.items import Target
 from bot.core import phrases

@@ -1,7 +1,5 @@
 """How answers and their sources are shown, and /source, which opens a cited place."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """/ask: a question to the tutor with its answer as it arrives, or one to the instructors."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Collection, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Photos, files and voice notes in questions and answers: the argument, and the lines of cards."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """Writing in threads from the chat: /post, replies, /thread and /forum."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict

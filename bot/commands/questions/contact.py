@@ -1,7 +1,5 @@
 """/contact: whom students in distress can contact."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """/edit corrects announcements and answers; /rephrase changes how the FAQ shows a question."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass

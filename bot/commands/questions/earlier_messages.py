@@ -1,8 +1,6 @@
 """Shows a student the earlier messages that would reach the instructors with a question. The tutor only
 guesses which messages belong together, so the student can leave them out."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.chat import Chat

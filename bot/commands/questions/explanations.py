@@ -1,7 +1,5 @@
 """The button "Explain" below the tutor's quotes, and the model's reply."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator
 

@@ -1,7 +1,5 @@
 """/faq: lists, searches and opens the published answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """/followup: replies in a thread, or hands a question from the tutor to the instructors."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What the materials lack: /gaps, /answergap and /dismissgap."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from typing import TypedDict

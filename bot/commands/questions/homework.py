@@ -1,7 +1,5 @@
 """Help with an assignment: has the nodes search it, asks which task, or says how to hand in."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """What instructors do with questions: /inbox, /answer, /endorse, /correct, /reveal, and the FAQ's entries."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import replace

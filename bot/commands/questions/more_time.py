@@ -1,7 +1,5 @@
 """/moretime: a student's request for a later due date."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Notifications about questions and answers."""
 
-from __future__ import annotations
-
 from bot.client import Event, PostState, Thread
 from bot.commands.questions import personal_threads, router
 from bot.commands.questions.answers import answer_text, earlier_turns, handover_button, unfinished_answer

@@ -1,7 +1,5 @@
 """/rate and /resolve, which record how a question ended."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import PAGE_SIZE, ListSlice, NewRating, NewResolution, Rating, Thread

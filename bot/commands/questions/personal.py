@@ -1,7 +1,5 @@
 """/personal: a personal matter or a comment on handed-in work, under the student's name."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import TypedDict

@@ -1,7 +1,5 @@
 """How personal messages and requests for more time are shown in lists, threads and notifications."""
 
-from __future__ import annotations
-
 from bot.client import Thread, TimeRequest, TimeRequestState
 from bot.commands.questions.attachments import file_lines
 from bot.core import phrases

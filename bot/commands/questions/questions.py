@@ -1,7 +1,5 @@
 """/questions, and the choice of a question in other commands."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Quotes as they look on their slide or page. A formula or a diagram is often unreadable as text."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """/message: staff begin a private thread with one student, or with each of several."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """Turns a message or a button into what the tutor is asked: an outline, a task, a next step, or a belief."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

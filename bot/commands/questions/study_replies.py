@@ -1,7 +1,5 @@
 """The lines and buttons of the tutor's replies that are no plain answers."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 from bot.client import Answer, Citation, Study, Thread

@@ -1,7 +1,5 @@
 """What may make a post needless: similar threads, and the tutor's passage. A failure only leaves them out."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Decides whether a message is about a task of an assignment, and makes the request to the tutor."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

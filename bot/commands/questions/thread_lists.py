@@ -1,7 +1,5 @@
 """Lists of threads, for the chat and the page."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What one tap does to a thread or a post, and who is offered it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """One thread of any audience: its card in the chat, and the parts that the page shares."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """/decide: staff grant a request for more time, with its date or another one, or decline it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """What a student reads about their answers: after each one, and when the attempt is finished."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Starts an attempt, moves between its questions, and hands it in."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Answers to questions that have changed since the student saw them. Only the nodes know those questions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Each question is a sentence with a gap for one of the material's frequent nouns;
 that are not in the sentence. The explanation quotes the sentence.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The browser's editor of quizzes: it reads a quiz, previews the edits, and saves them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -12,8 +12,6 @@ attempt ended, but only the chat knows what the student has done since.
 nobody is asked. A button or a reply names its question, so it always goes to the nodes.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from bot.chat import Chat

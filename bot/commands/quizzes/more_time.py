@@ -1,7 +1,5 @@
 """/addtime and /extratime: more time for running attempts, or for all of a student's timed quizzes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from decimal import Decimal

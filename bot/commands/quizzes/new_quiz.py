@@ -1,7 +1,5 @@
 """/newquiz and /changequiz."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from contextlib import suppress

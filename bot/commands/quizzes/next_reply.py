@@ -1,7 +1,5 @@
 """Shows students where they are in a quiz: the start, the page, the next question, or the result."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

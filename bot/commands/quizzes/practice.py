@@ -3,8 +3,6 @@
 The chat remembers only the keys of the questions. Each message reads or makes its question again.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

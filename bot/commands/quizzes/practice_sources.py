@@ -1,7 +1,5 @@
 """Finds what a student wants to practise, and reads the materials and the questions for it."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """One question of a quiz as a chat message, with buttons or as a Telegram poll."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

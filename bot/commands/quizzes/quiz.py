@@ -1,7 +1,5 @@
 """/quiz: its arguments, and what a message or a press means for the quiz. Instructors get the results."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

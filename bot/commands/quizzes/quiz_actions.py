@@ -1,7 +1,5 @@
 """What the page of a quiz sends. A field names its kind, so that a save is one write without a read."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What a student reads about a time limit: before the start, while it runs, and at its end."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 

@@ -1,7 +1,5 @@
 """A quiz as one page with fields, for the browser. `page/quiz.js` draws it, and sends `quiz_actions`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Translates the command lines that the quiz page of 0.6.0 sends into actions."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

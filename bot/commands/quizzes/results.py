@@ -1,7 +1,5 @@
 """The results of a quiz, for staff: how many students have given each answer."""
 
-from __future__ import annotations
-
 from bot.chat import Chat
 from bot.client import Assignment, QuestionResults, Quiz, QuizQuestion
 from bot.commands.assignments import sent_earlier

@@ -1,8 +1,6 @@
 """An unfinished attempt in the chat: the buttons that go to another question, and the list of the answers
 from which the student hands in."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import Assignment, Quiz

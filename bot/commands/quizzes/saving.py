@@ -1,7 +1,5 @@
 """Sends an answer or a part of one to the nodes, and explains their refusals."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

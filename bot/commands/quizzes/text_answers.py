@@ -1,7 +1,5 @@
 """What a student sees of the messages that the nodes keep as drafts of an answer in words."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from dataclasses import replace

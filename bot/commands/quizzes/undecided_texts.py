@@ -1,8 +1,6 @@
 """Asks whether a message is an answer to a quiz. Until the student decides, the nodes have only its digest,
 so it keeps its time, and no grader reads it."""
 
-from __future__ import annotations
-
 import hmac
 from collections.abc import Sequence
 from contextlib import suppress

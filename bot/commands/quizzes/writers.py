@@ -1,7 +1,5 @@
 """Shows staff who is writing a quiz with a time limit, and who has lost time in an outage."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """/ratinggrades turns the factors into draft grades."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.chat import Chat
 from bot.client import NewRatingGrades, RatingGrades, TeamRatings

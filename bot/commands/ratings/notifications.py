@@ -1,7 +1,5 @@
 """Notifications about the ratings of teammates."""
 
-from __future__ import annotations
-
 from bot.client import Assignment, Event
 from bot.commands.ratings import router
 from bot.commands.routing import Notice, menu_button

@@ -4,8 +4,6 @@ It asks lasting questions: each answer is saved at once, and the stored answers 
 So a student can go on later, in any chat. The page shows all questions as one grid instead.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

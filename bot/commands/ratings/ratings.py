@@ -1,7 +1,5 @@
 """/ratings: staff see each member's factor, who has not rated, and the teams that disagree."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import TypedDict

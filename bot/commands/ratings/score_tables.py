@@ -1,7 +1,5 @@
 """Shows the scores that one student has given."""
 
-from __future__ import annotations
-
 from bot.client import RatedMember, TeamRatings
 from bot.core.blocks import Table
 from bot.core.i18n import _

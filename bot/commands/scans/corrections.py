@@ -1,7 +1,5 @@
 """Turns, moves and deletes pages. Only the papers concerned get a new PDF."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Annotated

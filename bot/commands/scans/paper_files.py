@@ -1,7 +1,5 @@
 """Has a worker cut papers, and sends them to the nodes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Shows the papers of an exam, and gives them to students."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads a copier's file in parts. The nodes get each part at once, and know where to continue."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Sequence
 from functools import partial

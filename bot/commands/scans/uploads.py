@@ -1,7 +1,5 @@
 """Takes the copier's files, and reads them in the background, so that the page may be closed."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass

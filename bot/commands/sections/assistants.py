@@ -1,7 +1,5 @@
 """/assistants: lists them, and changes what one may do."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """/move: puts students into a section, after a card that names them."""
 
-from __future__ import annotations
-
 from bot import arguments
 from bot.arguments.people import named_users
 from bot.arguments.sections import find_section, handle, listed, sections_called

@@ -1,7 +1,5 @@
 """Notifications about the own sections and permissions."""
 
-from __future__ import annotations
-
 from bot.arguments.sections import describe_place
 from bot.client import Event, User
 from bot.commands.routing import Notice, menu_button

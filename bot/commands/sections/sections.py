@@ -1,7 +1,5 @@
 """/sections: lists them, shows the members of one, and changes these."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

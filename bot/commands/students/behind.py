@@ -1,7 +1,5 @@
 """/behind: the students who are falling behind, with the reasons."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypedDict
 

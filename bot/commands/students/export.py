@@ -1,7 +1,5 @@
 """/exportstudents: a list of students as a workbook."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.arguments.pass_or_fail import result_word

@@ -1,7 +1,5 @@
 """/progress: how far the students are, and one student with their work, attendance and threads."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

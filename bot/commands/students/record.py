@@ -1,7 +1,5 @@
 """What staff see of one student, in the chat and on their page: work, attendance and named threads."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """/students: those who meet some conditions, with their number and their average."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import cast
 from urllib.parse import parse_qsl, urlencode

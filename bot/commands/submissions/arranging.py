@@ -1,7 +1,5 @@
 """Removes, moves, rotates and previews a draft's files by buttons and typed lines, and adds the sheet."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from dataclasses import replace

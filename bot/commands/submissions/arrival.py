@@ -1,7 +1,5 @@
 """Answers to "did my homework arrive". A draft, held work and an unfinished quiz have not arrived."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Staff choose which of a student's attempts counts."""
 
-from __future__ import annotations
-
 from bot.arguments.titles import submission_label
 from bot.chat import Chat
 from bot.client import Grade, NewCountedAttempt, Submission

@@ -1,7 +1,5 @@
 """/download: the submissions of an assignment as a zip archive, with a folder for each student."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TypedDict
 

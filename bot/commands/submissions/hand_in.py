@@ -1,7 +1,5 @@
 """The page's sheet, on which a student hands in with one action, without a card's round trip or a draft."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

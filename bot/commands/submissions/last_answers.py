@@ -1,7 +1,5 @@
 """One decision for all answers that were on their way when a time limit ended, as during a failover."""
 
-from __future__ import annotations
-
 import asyncio
 from datetime import timedelta
 

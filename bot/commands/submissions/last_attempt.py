@@ -1,7 +1,5 @@
 """Adds the student's last attempt to a draft, so that they send only what was wrong or missing."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Notifications about submissions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import (

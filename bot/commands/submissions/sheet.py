@@ -1,7 +1,5 @@
 """The sheet on the card of a draft, on which a page arranges the files and marks the answers."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

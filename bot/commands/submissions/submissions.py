@@ -1,7 +1,5 @@
 """/submissions: lists and opens submissions, accepts held ones, and lets an earlier attempt count."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """/submit: shows what will be handed in, asks for confirmation, and returns a receipt."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections import Counter

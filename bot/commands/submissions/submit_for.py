@@ -1,7 +1,5 @@
 """/submitfor: staff hand in for a student, for example work that came by mail."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime
 from typing import TypedDict

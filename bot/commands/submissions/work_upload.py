@@ -1,7 +1,5 @@
 """Uploads and posts a hand-in. If the upload is slow or fails, the nodes first note the time of the press."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """/latedays: the default late penalty, the free late days, and who has spent them on what."""
 
-from __future__ import annotations
-
 import re
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """/letters and /scale: the final grade for a course total, as a letter or as a number."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from typing import TypedDict

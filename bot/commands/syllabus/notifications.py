@@ -1,7 +1,5 @@
 """Notifications about late days and letter grades."""
 
-from __future__ import annotations
-
 from bot.arguments.letter_scales import scale_in_use, scale_lines, scale_title
 from bot.client import CourseRules, Event, LateDays
 from bot.commands.routing import Notice, menu_button

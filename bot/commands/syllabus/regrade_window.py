@@ -1,7 +1,5 @@
 """/regradewindow: how long after a release students can request a regrade."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 from bot.chat import Chat

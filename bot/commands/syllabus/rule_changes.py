@@ -1,7 +1,5 @@
 """The write that /latedays, /regradewindow and /letters share."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from bot.chat import Chat

@@ -1,7 +1,5 @@
 """The views of the card of /sync: the summary, a page of the full list, and a file as students get it."""
 
-from __future__ import annotations
-
 import math
 import secrets
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """What the card of /sync shows. The card keeps it, because a plan takes long for a large folder."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """/sync: makes the course match a zip archive, or exports it as one."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Notifications about teams."""
 
-from __future__ import annotations
-
 from bot.client import (
     Assignment,
     Event,

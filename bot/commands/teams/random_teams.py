@@ -1,7 +1,5 @@
 """Draws teams at random, within sections."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from random import Random

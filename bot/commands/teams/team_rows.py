@@ -1,7 +1,5 @@
 """The teams of an assignment as the rows of a form."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot import arguments

@@ -1,7 +1,5 @@
 """/team, /teams and /setteams: students who hand in an assignment together."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """Translates a runner's description of a wrong output. What the program has printed stays as it is."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core.i18n import N_

@@ -1,7 +1,5 @@
 """What the cards say about an exercise: to the instructor who sets it up, and to the student who hands in."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What a runner has found out about a submission, in the reader's language."""
 
-from __future__ import annotations
-
 from bot.client import RunFinding, RunFindingKind
 from bot.core.i18n import _
 from bot.core.richtext import label

@@ -1,7 +1,5 @@
 """The settings of an assignment's tests, as the chat and course.toml write them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """What instructors read about an assignment's tests: the work that waits, and the changes of a rerun."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import Autograder, AutograderSettings, Rerun, RerunChange, SetupCheck, TestKind

@@ -1,7 +1,5 @@
 """Packs the files of tests, because the nodes store them as one zip archive."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import UTC, datetime

@@ -1,8 +1,6 @@
 """The report of a test run, for the chat and the web panel. The nodes have left out what the reader may not
 see. A program wrote every text in it, so none becomes markup."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

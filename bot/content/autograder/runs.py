@@ -1,7 +1,5 @@
 """The test run of a submission: on its receipt, on its cards, and as a whole report."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.arguments.titles import submission_label

@@ -1,7 +1,5 @@
 """The result of trying tests on a solution."""
 
-from __future__ import annotations
-
 from bot.client import SetupCheck, TestReport, TestStatus, Trial
 from bot.content.autograder import reports
 from bot.content.autograder.options import NONE, format_score

@@ -1,7 +1,5 @@
 """Makes a PDF of a submission with its comments, on demand. The handed-in files are only read."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import ExitStack
 from dataclasses import replace

@@ -4,8 +4,6 @@ The pages of a handed-in PDF are drawn by the code that draws them for the grade
 grader saw it, the student's ink and form fields stay, and no script of the file gets into ours.
 """
 
-from __future__ import annotations
-
 import base64
 import time
 from collections.abc import Callable, Sequence

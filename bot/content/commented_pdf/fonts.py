@@ -5,8 +5,6 @@ machine, because ReportLab neither joins nor reorders letters. Without such a fo
 Korean use the standard fonts of PDF, which the viewer supplies.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Iterator
 from functools import cache

@@ -3,8 +3,6 @@
 The mathtext of matplotlib has neither matrices nor cases, and needs NumPy, which a worker does not load.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cache

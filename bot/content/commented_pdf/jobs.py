@@ -1,7 +1,5 @@
 """What the bot asks of the worker, and what it gets back."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Breaks text into lines, and these into runs of one font and one direction."""
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

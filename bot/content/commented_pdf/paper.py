@@ -4,8 +4,6 @@ Everything is the content of a page, because many viewers on phones do not show 
 page cannot have as letters is also in an annotation.
 """
 
-from __future__ import annotations
-
 import gc
 import io
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What an instructor says about the lines of a plan, such as "skip 3 5-7" or "publish README.md"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from enum import StrEnum

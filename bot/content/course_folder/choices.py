@@ -5,8 +5,6 @@ appears later has no choice, and is private. The folders of all weeks count as o
 a name such as `week3-old`.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Such an assignment is known by the id in its origin. The course has its points, 
 only supplies the task.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Reads course.toml into tables that know their lines, and collects all problems of a folder."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections import Counter, defaultdict

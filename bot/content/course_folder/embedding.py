@@ -4,8 +4,6 @@ Only the students' version of the text counts. A file that is a material, or bel
 never embedded: readers get it from that item, once it has opened.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """What materials, assignments and quizzes in a folder share: their files, titles and opening dates."""
 
-from __future__ import annotations
-
 import mimetypes
 import re
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """The course as a folder. Reading it again changes nothing, and another `start` moves all its dates."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Reads many files of a folder in workers, within one time limit, and caches the results."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Sequence

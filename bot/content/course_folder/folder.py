@@ -1,7 +1,5 @@
 """The files of a course, from a directory or a zip archive."""
 
-from __future__ import annotations
-
 import os
 import re
 import unicodedata

@@ -1,7 +1,5 @@
 """The assignments and quizzes of a folder."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The caption files of a folder. Each follows the recording beside it, and is no material of its own."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import PurePosixPath

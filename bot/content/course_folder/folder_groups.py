@@ -1,7 +1,5 @@
 """How a folder's assignments count in the course total, if their entries name no group."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.arguments.total_groups import likely_group

@@ -1,7 +1,5 @@
 """Which files of a folder are materials, and when they open."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Mapping

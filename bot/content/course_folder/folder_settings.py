@@ -1,7 +1,5 @@
 """The settings of the course at the top of a course file."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.content.course_folder.course_file import Table

@@ -1,8 +1,6 @@
 """The tests that course.toml names. They leave the folder before anything else reads it, so that no entry,
 choice or answer can publish them."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The entries [[week]] of course.toml: the titles and the order of weeks and their items."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime

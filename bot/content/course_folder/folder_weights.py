@@ -1,7 +1,5 @@
 """The weights and the rules of the course total in a course file."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ An id or unchanged content is certain, and so is a correction in place. Everythi
 becomes a question if the item is protected, did not come from a folder, or is from before its first week.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The kinds of files in a course's folder."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from enum import Enum, auto

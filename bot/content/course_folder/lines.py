@@ -1,7 +1,5 @@
 """The lines of the list that an instructor confirms."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto

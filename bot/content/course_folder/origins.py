@@ -4,8 +4,6 @@ The origin of an item has the settings that the folder had at the last sync. If 
 a different value in the course comes from the chat, and stays.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping

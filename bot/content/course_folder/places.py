@@ -1,7 +1,5 @@
 """Tells by its path whether a file is coursework, and to which task it belongs."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

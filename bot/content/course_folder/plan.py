@@ -4,8 +4,6 @@ Each step is an ordinary request, followed by the origin of its item. A run that
 two is simply repeated: the item equals its entry, and is recognized by that.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import secrets

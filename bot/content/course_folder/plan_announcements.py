@@ -1,7 +1,5 @@
 """The steps for announcements. One whose time has passed is not sent late, and one that was sent stays."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import (

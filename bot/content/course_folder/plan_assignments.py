@@ -1,7 +1,5 @@
 """The steps for assignments and quizzes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace

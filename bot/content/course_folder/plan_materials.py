@@ -1,7 +1,5 @@
 """The steps for materials, which are published or scheduled."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

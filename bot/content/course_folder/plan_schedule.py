@@ -1,7 +1,5 @@
 """What the steps for scheduled materials and announcements share."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 from functools import partial

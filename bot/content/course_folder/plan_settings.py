@@ -1,7 +1,5 @@
 """The steps for the settings of the course. Each part has an origin, under the key of its first setting."""
 
-from __future__ import annotations
-
 from bot.client import LatePolicy, Origin
 from bot.content.course_folder.folder import COURSE_FILE
 from bot.content.course_folder.folder_settings import FolderPart

@@ -4,8 +4,6 @@ An entry without `published` leaves the state as it is, so no other change in th
 staff have unpublished. Only an item that a sync has withdrawn returns with its file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime

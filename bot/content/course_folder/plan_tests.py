@@ -1,8 +1,6 @@
 """The steps for the tests of assignments. Each has an origin of its own, because tests are stored by a
 request of their own."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping
 from dataclasses import replace

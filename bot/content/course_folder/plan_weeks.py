@@ -1,7 +1,5 @@
 """The steps for the entries [[week]]. They run last, when the new items have their ids."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 

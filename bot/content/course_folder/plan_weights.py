@@ -1,7 +1,5 @@
 """The step for the weights and the rules of the course total."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

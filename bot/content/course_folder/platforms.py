@@ -3,8 +3,6 @@
 Everything else in it is left out, so no quiz, answer key or student's work can be ticked.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections import defaultdict

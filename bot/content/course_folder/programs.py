@@ -1,7 +1,5 @@
 """Finds the programs that may be the work which a task asks for. A starter file has gaps instead."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable

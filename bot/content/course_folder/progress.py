@@ -1,7 +1,5 @@
 """Tells the instructor how far a long sync is. The size of the work decides, so a small one stays silent."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 

@@ -1,7 +1,5 @@
 """Joins the doubtful files and the open choices of a plan into a few questions."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from enum import IntEnum, auto

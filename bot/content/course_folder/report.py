@@ -1,7 +1,5 @@
 """A plan in words, for the chat and the command line."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 

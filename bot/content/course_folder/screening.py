@@ -1,7 +1,5 @@
 """Decides which files of a folder students get. Every file passes here, and so does every file left out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Finds what a folder for students brings along by accident: class lists, passwords, drafts and quizzes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from contextlib import suppress

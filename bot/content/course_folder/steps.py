@@ -1,7 +1,5 @@
 """A plan while it is made: its steps, its questions, and what the course has to remember."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A file of the folder as students would get it, before it is in the course."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from bot.content.course_folder.entries import described

@@ -3,8 +3,6 @@
 The suggestion is a guess from names, so it has no effect until the instructor puts it into the folder.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

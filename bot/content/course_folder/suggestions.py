@@ -1,7 +1,5 @@
 """Which folders look as if they were for students. A folder with an unknown name does not."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Mapping

@@ -1,7 +1,5 @@
 """A plan on one screen: the questions first, then the beginning of each section."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The titles of a folder's materials, which tell them apart."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """A plan as the state of each file, and the answers that ticks on these files and their folders stand for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 from pathlib import PurePosixPath

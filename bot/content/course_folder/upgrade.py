@@ -4,8 +4,6 @@ Releases up to 0.6.0 held files back for more reasons, and did not store which. 
 lacks may be an exam as well as next week's notes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """Finds the filled-in versions of a task or a starter file, by comparing their lines."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping

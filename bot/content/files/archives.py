@@ -1,7 +1,5 @@
 """Zip archives: names that every system accepts, and reading archives that people send, with limits."""
 
-from __future__ import annotations
-
 import io
 import re
 import stat

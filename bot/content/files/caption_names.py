@@ -1,7 +1,5 @@
 """Which caption file belongs to which recording, by their names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from pathlib import PurePosixPath

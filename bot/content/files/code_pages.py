@@ -1,7 +1,5 @@
 """Tells the user that the encoding of a file was guessed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

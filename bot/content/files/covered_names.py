@@ -1,7 +1,5 @@
 """The copy of a paper for a grader who hides names: its name field is painted over."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.client import LmsClient, Regions, Submission

@@ -1,7 +1,5 @@
 """Says why the name of a file needs a yes before students get it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import PurePosixPath
 

@@ -1,7 +1,5 @@
 """Tells instructors which parts of a file or of instructions the nodes remove for students."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

@@ -3,8 +3,6 @@
 Stored pages are found only with the digest that the nodes have just given to this user.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import time

@@ -1,7 +1,5 @@
 """Makes the files of a hand-in from those of a draft. Photos become one PDF, as graders expect a scan."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

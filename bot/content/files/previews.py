@@ -1,7 +1,5 @@
 """Shows the text, the code and the small pictures of a submission in the chat. Other files are attached."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable

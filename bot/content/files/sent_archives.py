@@ -1,7 +1,5 @@
 """Zip archives of the classroom's files: one stream of any size, or parts within Telegram's limit."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import struct

@@ -1,8 +1,6 @@
 """A student presses Hand in before the files are uploaded. The page gets a stamp: the time of that press,
 signed for the hashes of the files. The nodes decide for how long that time counts."""
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 import json

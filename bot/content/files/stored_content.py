@@ -1,8 +1,6 @@
 """Files of the classroom for a worker. Only the blocks that it reads are fetched, and the latest stay in
 memory, so the next page of a document costs no second download."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from cachetools import TTLCache

@@ -1,7 +1,5 @@
 """Finds the pictures of a hand-in that graders could not see, and names them on its card and its receipt."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from contextlib import suppress

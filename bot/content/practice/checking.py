@@ -1,7 +1,5 @@
 """Checks an answer in practice. The nodes never get it."""
 
-from __future__ import annotations
-
 from bot.client import QuizQuestion
 from bot.content.quiz_formats.matching import parse_matches
 from bot.content.quiz_formats.quiz_text import parse_choices

@@ -1,7 +1,5 @@
 """A practice question with its origin."""
 
-from __future__ import annotations
-
 import re
 import zlib
 from dataclasses import dataclass

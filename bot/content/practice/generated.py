@@ -5,8 +5,6 @@ wrote a usable question for 4 of 20 random paragraphs of two public courses (gre
 it, model-labelled).
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The hints for a practice question. None of them has the answer."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import chain, islice

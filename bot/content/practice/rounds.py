@@ -1,7 +1,5 @@
 """Chooses the questions of a round: on the topic, new to the student, and unlike each other."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the sentences of a material that state a fact, and can be understood without their neighbours."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator

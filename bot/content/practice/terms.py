@@ -1,7 +1,5 @@
 """Finds the technical terms of a material. Only they become answers and choices."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ A reader claims lines for a question, or sets them aside. A line that it does no
 named, so no reader can lose one by overlooking it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from itertools import dropwhile, groupby

@@ -14,8 +14,6 @@ Which graph is this?
 [end group]
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Sequence

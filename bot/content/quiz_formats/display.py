@@ -1,7 +1,5 @@
 """Questions, choices and explanations as the chat shows them, with code in a fixed-width font."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from string import ascii_lowercase

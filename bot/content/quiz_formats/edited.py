@@ -1,7 +1,5 @@
 """A question as the fields of the browser's editor."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from fractions import Fraction
 from typing import Literal

@@ -1,7 +1,5 @@
 """GIFT, Moodle's text format: `::Title:: Question {=right ~wrong}`, with blank lines between questions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """What could give an answer away, in a question of any format: its order, and comments that students see."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

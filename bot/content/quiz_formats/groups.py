@@ -1,7 +1,5 @@
 """Groups of questions, from which each student gets some."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

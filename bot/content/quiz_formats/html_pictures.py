@@ -1,7 +1,5 @@
 """Takes the pictures out of the HTML of an exported question. They are shown below its text."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Iterable, Mapping

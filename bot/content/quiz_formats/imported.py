@@ -1,7 +1,5 @@
 """What all readers use to make a question of what they have found."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Recognises a key in any language by its form: a short label, a separator, and the names of choices."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from string import ascii_lowercase

@@ -3,8 +3,6 @@
 A line that could be two of these is a problem, which asks the instructor.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -4,8 +4,6 @@ lists the right letters at the end, below `Answers:`.
 A fenced block of code is read as one Line with line breaks, so nothing in it is taken for a mark.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ The parser finds code, headings and rules. Everything else stays as it was typed
 below a choice would continue that choice.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

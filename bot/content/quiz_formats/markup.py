@@ -1,7 +1,5 @@
 """XML and HTML from files that people send."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from html import escape, unescape

@@ -1,7 +1,5 @@
 """Matching questions: their pairs, and the answers that students type."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from string import ascii_lowercase

@@ -1,7 +1,5 @@
 """Moodle XML."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """The partial credit of a question: as an import states it, and as instructors read and write it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from fractions import Fraction

@@ -4,8 +4,6 @@ A picture's name is its description for screen readers. The name of its file is 
 give the answer away.
 """
 
-from __future__ import annotations
-
 import asyncio
 import io
 import re

@@ -1,7 +1,5 @@
 """QTI 1.2, as Canvas exports quizzes and courses."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The settings of a quiz in QTI, and in the file that Canvas puts beside it."""
 
-from __future__ import annotations
-
 import math
 import re
 

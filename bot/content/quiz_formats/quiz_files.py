@@ -7,8 +7,6 @@ file, the quiz gets all questions that it can have, and the others are named. So
 not in the quiz, unless it is a comment.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence

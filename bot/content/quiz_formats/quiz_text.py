@@ -25,8 +25,6 @@ Choices below `[matching]` are pairs such as `- leader -> sends heartbeats`; bel
 Questions and choices are kept as they were typed. `directives` has settings, groups and pictures.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds a key that a reader has taken for a part of a question. The questions of all formats pass here."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

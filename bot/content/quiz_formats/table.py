@@ -1,7 +1,5 @@
 """A table with one question in each row, such as the templates of Kahoot and Quizizz."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 It looks like Respondus and like our own format, in which students would see its feedback and short answers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace

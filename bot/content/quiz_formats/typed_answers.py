@@ -1,7 +1,5 @@
 """Numbers and short texts as people type them: the right answer after `=`, and the answers of students."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

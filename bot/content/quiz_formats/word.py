@@ -1,7 +1,5 @@
 """The text of a Word document, with the numbers, letters and bullets of its lists."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from itertools import groupby

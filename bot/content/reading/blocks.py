@@ -1,7 +1,5 @@
 """The parts of a text that is read in the chat, and how they fill its pages."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

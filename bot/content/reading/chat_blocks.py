@@ -1,7 +1,5 @@
 """Writes the blocks of a document as text for the chat, with formulas, pictures and links."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -3,8 +3,6 @@
 It reads as the user, so the nodes decide what they get.
 """
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import mimetypes

@@ -1,7 +1,5 @@
 """Reads a material or instructions into blocks, without hidden parts and their pictures."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds the materials and the assignments that a student wants to study."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import datetime

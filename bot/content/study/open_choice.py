@@ -1,7 +1,5 @@
 """Reads a typed answer to "Which assignment?" or "Which task?", by the buttons of the last reply."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Makes the request to the tutor for a message whose kind and subject the model has read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads which task of an assignment a message names, and what else it says."""
 
-from __future__ import annotations
-
 import re
 
 from bot.content.study.requests import subject_words

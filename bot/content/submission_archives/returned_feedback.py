@@ -1,7 +1,5 @@
 """Finds the feedback in the archives that an instructor returns, and the submissions that it is for."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import re

@@ -1,7 +1,5 @@
 """The folders and the CSV file in which instructors get submissions and return feedback."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from operator import itemgetter

@@ -1,7 +1,5 @@
 """Proposes assignments for columns whose names are not exactly a title."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """The columns of tables about people: their names in common systems, and those that the user chooses."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@
 from a chat. Writes UTF-8 with a byte order mark, so that Excel recognises it.
 """
 
-from __future__ import annotations
-
 import codecs
 import csv
 import io

@@ -5,8 +5,6 @@ A cell looks like "ada A1:8.5 A3:EX". It is a text, which spreadsheets leave as 
 student, so it stays right if the other columns are sorted without it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from bot.content.tables.csv_files import ImportedTable

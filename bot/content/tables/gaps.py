@@ -1,7 +1,5 @@
 """Splits a table of grades into files without gaps. Canvas and Moodle clear a grade for each gap."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """The differences between the grades in a file and the gradebook."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Systems add something to the titles of assignments: `Clocks (448213)` is from Ca
 (Real)` from Moodle, and `Clocks [Total Pts: 10 Score] |574262` from Blackboard.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

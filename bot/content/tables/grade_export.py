@@ -1,7 +1,5 @@
 """The gradebook as a file: a column for each assignment, as in Canvas, or a row for each grade."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from bot.arguments.assignment_rules import typed_criterion

@@ -1,7 +1,5 @@
 """Reads grades from a table: a column for each assignment, as in Canvas, or a row for each grade."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The scores of the whole class, and the table that shows them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -4,8 +4,6 @@ The names of columns cannot tell: an export may have been through another system
 the exported scores. Only a cell of which the file records its exported score is known to include it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum

@@ -4,8 +4,6 @@ A row with a version is checked by the nodes. An exported table says what each c
 Any other file cannot show its age, so there a value that a colleague's grade has replaced counts as outdated.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.client import CellVersion, LmsClient

@@ -4,8 +4,6 @@ Moodle refuses a whole file for one cell that is neither a number nor a dash. A 
 the grade that Moodle has, so only a file without such cells leaves other grades alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.client import Assignment, Grade

@@ -1,7 +1,5 @@
 """Reads rosters: tables of users as school systems export them, and as people write them."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence, Set

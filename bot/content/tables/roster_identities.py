@@ -1,7 +1,5 @@
 """Finds what a roster changes about existing users, for the administrator to check."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

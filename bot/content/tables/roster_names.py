@@ -1,7 +1,5 @@
 """Makes one name of the columns in which a roster has its parts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Reads the sections of a roster: which columns have them, and which names a cell has."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence, Set

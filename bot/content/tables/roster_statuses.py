@@ -1,7 +1,5 @@
 """Reads whether a row of a roster is that of somebody in the class, who has dropped it, or who waits."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The columns for the criteria of a rubric, in a file with one row per grade."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

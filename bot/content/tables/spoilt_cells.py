@@ -1,7 +1,5 @@
 """Cells that a spreadsheet has spoilt. They are repaired if that is certain, and otherwise named."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core import phrases

@@ -1,7 +1,5 @@
 """Finds the student of each row of a table: by id, user name, e-mail address or name."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 

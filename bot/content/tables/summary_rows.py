@@ -1,7 +1,5 @@
 """Finds the rows of a gradebook that have totals or averages instead of a student's grades."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from decimal import Decimal

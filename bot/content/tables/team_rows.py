@@ -1,7 +1,5 @@
 """The first grade of a team's work is for all its members, also if a file has it for only one of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

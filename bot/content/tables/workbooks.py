@@ -3,8 +3,6 @@
 openpyxl is imported where it is used: it takes longer to load than the rest of the bot.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Reads the names of weeks, weekends and months: "next week", "dieses wochenende", "december"."""
 
-from __future__ import annotations
-
 import re
 from datetime import date, timedelta
 

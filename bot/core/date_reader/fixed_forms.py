@@ -1,7 +1,5 @@
 """Reads a day or a time that is written in figures, and means the same whenever it is read."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import MAXYEAR, MINYEAR, date, time

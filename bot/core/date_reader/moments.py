@@ -1,7 +1,5 @@
 """Reads a date and time in a time zone, and says what is wrong with one that cannot be read."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, time, timedelta, tzinfo
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Reads dates as people type them, in English and German: "next friday 5pm", "24. Dez. um 18 Uhr", "+7d"."""
 
-from __future__ import annotations
-
 import re
 from calendar import isleap, monthrange
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """The English and German words for days, months and parts of the day, in lower case."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Actions and queries: requests that a page sends as data. Their results are no messages of the chat."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from functools import cached_property

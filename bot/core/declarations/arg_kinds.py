@@ -1,7 +1,5 @@
 """The kinds of arguments besides the plain `Arg`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -4,8 +4,6 @@ The core calls an argument's methods. If only one command needs other behaviour,
 subclass of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, fields
 from datetime import datetime

@@ -1,7 +1,5 @@
 """How a command collects files and texts from several messages in a draft."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

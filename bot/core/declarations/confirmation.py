@@ -1,7 +1,5 @@
 """How a command asks for confirmation before it runs."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import KW_ONLY, dataclass
 from typing import Final, TypedDict

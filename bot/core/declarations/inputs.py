@@ -1,7 +1,5 @@
 """The kinds of fields in a form. The type of an argument declares its kind, so a command does not."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from enum import Enum

@@ -1,7 +1,5 @@
 """How a command takes lines of text that the user sends without naming it."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass

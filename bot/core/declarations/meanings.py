@@ -1,7 +1,5 @@
 """How an argument says what its value means, so that it can be read from a sentence."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import Enum, auto
 

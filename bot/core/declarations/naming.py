@@ -1,7 +1,5 @@
 """How an argument says that it takes people, and the error for a name that is not clear."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any, Literal

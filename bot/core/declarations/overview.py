@@ -1,8 +1,6 @@
 """The first screen of the web chat. `bot.commands.overview` makes it, and the adapter gets it from the
 registry."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Lets the registry for scripts replace a function that a command calls."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, Concatenate, Protocol
 

@@ -1,7 +1,5 @@
 """The sets of roles that may use a command."""
 
-from __future__ import annotations
-
 from bot.core.messages import (
     PERMISSIONS,
     Role,

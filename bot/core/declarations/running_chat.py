@@ -1,7 +1,5 @@
 """The chat as a running command sees it: who the user is, the classroom, the message, and how to reply."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from abc import ABC, abstractmethod

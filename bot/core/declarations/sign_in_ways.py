@@ -1,7 +1,5 @@
 """The ways to sign in that the chat offers. The nodes decide whether one works."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 TELEGRAM_URL = "https://t.me/"

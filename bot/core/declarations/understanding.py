@@ -1,7 +1,5 @@
 """What the core needs to know about a plain message. `bot.understanding` finds it out."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Says why somebody cannot use a command, and which commands take secrets."""
 
-from __future__ import annotations
-
 import difflib
 
 from bot.core.chat_state import ChatState

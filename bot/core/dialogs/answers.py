@@ -1,7 +1,5 @@
 """Handles answers to the open dialog: typed ones, pressed buttons, and files."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Chooses the argument that a dialog asks for next, and sends that question."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

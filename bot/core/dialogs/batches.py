@@ -5,8 +5,6 @@ Each row is an ordinary dialog up to its card, and has its own request id and it
 The rows are separate writes, so some can fail while others are saved. The reply names those that have failed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Sequence
 from dataclasses import replace
 from hashlib import sha256

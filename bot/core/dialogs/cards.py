@@ -1,7 +1,5 @@
 """Draws the card of a dialog, together with the effects that a press of its button agrees to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from secrets import token_hex

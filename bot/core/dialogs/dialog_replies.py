@@ -1,7 +1,5 @@
 """Shows a dialog's questions, cards and refusals, and keeps the dialog that waits for an answer."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace

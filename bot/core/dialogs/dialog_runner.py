@@ -1,7 +1,5 @@
 """Decides the next step of a dialog, which is a question, the card or the command itself, and takes it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Explains why a command has failed, and offers the next step: a retry, a sign-in, or another answer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A value that a form shows as rows. A dialog stores it as one would type it, and `Rows` converts it."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

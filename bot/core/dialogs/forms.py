@@ -6,8 +6,6 @@ value must be able to hold any name. tests/bot/web/test_forms.py demands a form,
 with three arguments.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """The question for an argument, its buttons, and the meaning of the answer."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 

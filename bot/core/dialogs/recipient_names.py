@@ -1,7 +1,5 @@
 """Names the command that waits for a text, and what it is about."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Names the rows of a batch in questions and replies."""
 
-from __future__ import annotations
-
 from bot.core.chat_state import Dialog
 from bot.core.declarations.arg_kinds import DecidingArg
 from bot.core.declarations.args import Arg

@@ -1,7 +1,5 @@
 """The open dialog while another command runs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog

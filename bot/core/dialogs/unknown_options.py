@@ -6,8 +6,6 @@ the command's line, or at the end of their text. Nobody is asked about code in b
 between dollar signs, or a text in quotes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

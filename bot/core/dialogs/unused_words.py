@@ -1,7 +1,5 @@
 """The line that lists the words of a message which its command did not get."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from bot.core.i18n import _

@@ -1,7 +1,5 @@
 """Checks whether a line can be the value of an argument. It sends nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Runs an action or a query, and tells its result from a refusal and a question about effects."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from hashlib import sha256
 

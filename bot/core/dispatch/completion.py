@@ -3,8 +3,6 @@
 Values come from the classroom. Each lookup has a short timeout, and its result is cached.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable, Sequence

@@ -1,7 +1,5 @@
 """Applies a correction to the rows of a request. Most requests have one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

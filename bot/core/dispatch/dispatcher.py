@@ -1,8 +1,6 @@
 """Decides what kind of message has come in a private chat: a command, a button press, a reply, or a plain
 message."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

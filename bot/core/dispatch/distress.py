@@ -5,8 +5,6 @@ is never held. It gets the same reply, and is then handled as usual. A message w
 and the offer of help is one line below the answer.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

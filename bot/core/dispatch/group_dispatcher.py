@@ -4,8 +4,6 @@ There are no dialogs in groups, because the next message can be from anybody. Co
 continue in the private chat with them.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """Does what a plain message probably means, and offers its other meanings as buttons."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The line stays in the chat. Each button has it handled again, as the answer to one prompt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

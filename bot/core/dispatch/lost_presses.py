@@ -1,7 +1,5 @@
 """Asks again after the bot was away: the chat service keeps messages for it, but not presses of buttons."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState, Dialog

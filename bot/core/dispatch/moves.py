@@ -1,7 +1,5 @@
 """Tells a user that another bot continues their chat, and does not know the open question."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.chat_state import ChatState

@@ -5,8 +5,6 @@ tutor is offered as a button. A request is followed as usual, and the reply is
 offered.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

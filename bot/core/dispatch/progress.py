@@ -1,8 +1,6 @@
 """Shows in the chat what has become of the user's input: marks their files, and removes the buttons of
 answered questions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from bot.core.chat_state import ChatState, Dialog

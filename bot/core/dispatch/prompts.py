@@ -18,8 +18,6 @@ last answer within READING_SECONDS, or if it is the first about other work after
 without a grade.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from hashlib import sha256

@@ -5,8 +5,6 @@ each text. So this works offline, and the dialog and its buttons stay. `suspende
 other channels.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

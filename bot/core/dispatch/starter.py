@@ -1,7 +1,5 @@
 """Starts a command in a private chat, and keeps the open dialog for afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import replace

@@ -1,8 +1,6 @@
 """Suggests commands for one that does not exist: a misspelt name, or a word of the user's language, such as
 `/aufgaben` for /assignments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from difflib import SequenceMatcher, get_close_matches

@@ -1,7 +1,5 @@
 """Asks whether new work belongs to a draft that the user had left."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog

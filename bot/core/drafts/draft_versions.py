@@ -8,8 +8,6 @@ way, the card is shown again. The work then counts from the first press or from 
 later. Buttons of 0.5.0 name no version, so they always show the card again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 from dataclasses import replace

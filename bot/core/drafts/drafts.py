@@ -4,8 +4,6 @@ A chat's state contains each draft, also that of the open dialog. So it outlives
 command and a restart, and the buttons of its card keep working.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The PDFs that were made of office files. The bots of a machine share this cache on its disk."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import os

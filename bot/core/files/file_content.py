@@ -3,8 +3,6 @@
 The functions that read or write raise OSError, and belong in a thread.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

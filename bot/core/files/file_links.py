@@ -1,7 +1,5 @@
 """Replaces the files that are too large for Telegram by links to the web chat."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core import phrases

@@ -1,7 +1,5 @@
 """Recognises a password that a chat has just used, if it is typed again at the wrong moment."""
 
-from __future__ import annotations
-
 import hmac
 import re
 import secrets

@@ -1,8 +1,6 @@
 """What the bot remembers of a chat's last message, so that the next one can refer to it. It is kept in memory
 only."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The people of a list with pages. Its reply has only one page, and "them" means all."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine, Iterable, Sequence
 from contextvars import ContextVar, copy_context

@@ -1,7 +1,5 @@
 """Tells the reply to a question that its answer is there, and keeps that from also being a notification."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterable, Iterator

@@ -3,8 +3,6 @@
 Some passwords are well-formed too, such as "Jo+1999". So use this only where a formula is expected.
 """
 
-from __future__ import annotations
-
 import re
 
 from bot.core.parsing.stated_passwords import names_password

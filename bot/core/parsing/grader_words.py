@@ -1,7 +1,5 @@
 """Words of a grader that are neither a grade nor feedback: orders to the bot, and points that were lost."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core.i18n import N_, words_in_all_languages

@@ -6,8 +6,6 @@ quote within them. Apostrophes have no meaning, as in `/ask What's a term?`. Arg
 at its end.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Collection, Mapping, Sequence

@@ -1,8 +1,6 @@
 """Hides a password that a text itself calls one. The form of a word is not enough: "sha256sum" is an answer.
 Nothing between backticks is hidden."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core.memory.known_passwords import MASK

@@ -1,7 +1,5 @@
 """Words that users type instead of pressing a button, in all languages."""
 
-from __future__ import annotations
-
 import re
 
 from bot.core.command import Command

@@ -4,8 +4,6 @@ The client reports every preview here, and sends every write with the digest of 
 command does nothing to get either.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """What the nodes have found in the files of a write."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import AbstractContextManager
 from contextvars import ContextVar

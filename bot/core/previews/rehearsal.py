@@ -3,8 +3,6 @@
 A rehearsal can read and nothing else. Any other use of the chat or the nodes ends it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from contextvars import ContextVar

@@ -1,8 +1,6 @@
 """The scores that a command changes. The client collects them from every response, and they are added to the
 card and the reply of any command."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -1,8 +1,6 @@
 """What the nodes report of each write by staff. The client collects the reports, so a command does nothing to
 get them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar

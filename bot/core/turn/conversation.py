@@ -1,7 +1,5 @@
 """The engine's side of a chat while it handles one message: what it remembers, and how it sends replies."""
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Removes messages from a chat."""
 
-from __future__ import annotations
-
 from bot.core.chat_state import (
     Dialog,
 )

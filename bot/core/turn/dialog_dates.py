@@ -1,7 +1,5 @@
 """A dialog stores its dates as local times. They must keep their meaning in another time zone of the chat."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ The bot asks for missing arguments one by one: required words in their order, th
 Secrets come last because they are kept in memory only, and the rest survives a restart.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

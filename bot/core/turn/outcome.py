@@ -1,7 +1,5 @@
 """What the replies to one message have said. The engine stores a part of it after the message."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

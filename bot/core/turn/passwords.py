@@ -1,7 +1,5 @@
 """Keeps the passwords in a user's lines away from commands and out of the chat."""
 
-from __future__ import annotations
-
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.memory.last_message import Distress
 from bot.core.messages import (

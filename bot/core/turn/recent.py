@@ -7,8 +7,6 @@ names, no work is remembered, because a card about it would name its author. A c
 people with `note_list`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 They can carry more than the 64 bytes of a button, but work for the chat's latest commands only.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

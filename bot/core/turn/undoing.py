@@ -1,7 +1,5 @@
 """Remembers the changes that staff make in a chat, and gives each result its Undo button."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

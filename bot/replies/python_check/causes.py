@@ -1,7 +1,5 @@
 """Says in a beginner's words what Python's messages mean."""
 
-from __future__ import annotations
-
 import keyword
 import re
 

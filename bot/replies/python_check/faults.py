@@ -1,7 +1,5 @@
 """Asks Python's parser and pyflakes. Hostile code can exhaust both, so the bot calls this in `process`."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import difflib

@@ -1,7 +1,5 @@
 """Finds Python code and tracebacks in a message."""
 
-from __future__ import annotations
-
 import keyword
 import re
 from dataclasses import dataclass

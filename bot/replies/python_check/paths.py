@@ -4,8 +4,6 @@ Pyflakes reads each statement once, from top to bottom. So it misses the value t
 has set, and takes a `del` on one path for all paths.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Iterator

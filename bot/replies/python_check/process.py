@@ -1,7 +1,5 @@
 """Runs the check in a worker, since the code is untrusted."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from contextlib import suppress

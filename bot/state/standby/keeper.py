@@ -5,8 +5,6 @@ without a majority. Positions in the notifications follow together. The nodes me
 undoes nothing.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import NoReturn

@@ -5,8 +5,6 @@ when its challenge has stayed open for WAIT_SECONDS, so the holder has stopped b
 clocks. A bot that knows of no other also acts while the nodes do not answer, to say what is wrong.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

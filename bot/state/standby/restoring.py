@@ -1,7 +1,5 @@
 """Brings the store up to date with the records in the cluster. The store may be empty, or outdated."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import defaultdict

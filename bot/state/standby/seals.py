@@ -1,8 +1,6 @@
 """Encrypts a chat's token for the cluster, with a secret that the cluster never gets: the Telegram bot's
 token, or a browser's cookie."""
 
-from __future__ import annotations
-
 import hmac
 import json
 from dataclasses import asdict, dataclass, field

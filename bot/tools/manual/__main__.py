@@ -1,8 +1,6 @@
 """`python -m bot.tools.manual FOLDER` builds the manual for any web server.
 A broken link or anchor fails it."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Zensical's Markdown is not GitHub's: lists, tables and anchors differ. So it get
 all but the headings is already HTML. A file outside docs/ to which a page links becomes a page in `source/`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Reads the Markdown of the manual as GitHub does, and derives the navigation and each command's page."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import defaultdict

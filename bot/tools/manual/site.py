@@ -1,7 +1,5 @@
 """The built site. The wheel contains it. In a clone, each process builds its own."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from tempfile import TemporaryDirectory

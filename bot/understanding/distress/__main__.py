@@ -1,8 +1,6 @@
 """`python -m bot.understanding.distress` trains the model for distress. It needs the extra `torch`, downloads
 a sentence encoder, and takes about half an hour on one core."""
 
-from __future__ import annotations
-
 import argparse
 
 from bot.understanding.distress import confusion, training

@@ -1,8 +1,6 @@
 """The second stage of the training: the encoder learns to tell confusion about the subject from distress,
 which is put in much the same words. It learns a low-rank update of each matrix (LoRA), a small file."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """The messages that the model for distress is trained on, from the files in `examples/`."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,8 +1,6 @@
 """The model for distress: the mean of the log odds from `wording` and from `encoder`. A second stage then
 rules out confusion about the subject."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

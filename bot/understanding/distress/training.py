@@ -1,7 +1,5 @@
 """The first stage of the training, which makes `model.npz`."""
 
-from __future__ import annotations
-
 import json
 import string
 from collections.abc import Callable, Iterator, Sequence

@@ -1,8 +1,6 @@
 """A logistic regression on the words of a message. It takes a hundredth of the encoder's time, and makes
 other mistakes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from zlib import crc32
 

@@ -1,7 +1,5 @@
 """`python -m bot.understanding.examples [INTENT…]` checks the examples, and prints some of their messages."""
 
-from __future__ import annotations
-
 import sys
 from collections import Counter, defaultdict
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Made-up courses, and the ways in which people name their parts."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Mapping, Sequence
 from functools import cache

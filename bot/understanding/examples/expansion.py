@@ -1,7 +1,5 @@
 """Makes one message from an example: chooses among its alternatives, and fills its placeholders."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Makes training messages from the examples, as different people would type them in different courses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

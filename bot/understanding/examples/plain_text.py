@@ -1,7 +1,5 @@
 """Makes messages without tags from the examples, for the other models."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """Compares the tags of the examples with the arguments that the commands declare."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from functools import cache

@@ -1,7 +1,5 @@
 """Collects the wording of the examples, which a training stores beside the weights."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator

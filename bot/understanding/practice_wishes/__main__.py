@@ -1,7 +1,5 @@
 """Trains the model from examples.txt, and from the other models' examples of requests and questions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """A logistic regression on the words of a message, and on its vector from the encoder for distress."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """`python -m bot.understanding.study_kinds` trains the model for the kinds of messages. It needs the extra
 `torch`, and takes about seven minutes on one core."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from random import Random

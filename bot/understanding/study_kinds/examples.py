@@ -1,7 +1,5 @@
 """Makes the training messages from examples.txt and from the example sentences of the commands."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Reads the kind of a message, and the words that name its subject."""
 
-from __future__ import annotations
-
 import re
 from functools import cache, cached_property
 from pathlib import Path

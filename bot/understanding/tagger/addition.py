@@ -3,8 +3,6 @@
 So every old score stays as it is. A message is read differently only if one of the new outputs takes it over.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

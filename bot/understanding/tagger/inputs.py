@@ -1,7 +1,5 @@
 """What the encoder gets: the pieces of a message's words, and some features of each word."""
 
-from __future__ import annotations
-
 import unicodedata
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Runs the encoder once for a message, and reads its requests, their intents and their values from that."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Container

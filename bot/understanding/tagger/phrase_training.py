@@ -1,7 +1,5 @@
 """Trains the linear model of words and phrases. Its weights are the product of two small matrices."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ The encoder sees each example only a few times, and forgets rare wordings such a
 remembers them, and makes other mistakes than the encoder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations, groupby, pairwise
 from pathlib import Path

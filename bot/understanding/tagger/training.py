@@ -1,7 +1,5 @@
 """Fine-tunes a sentence encoder on messages that are made from the examples."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

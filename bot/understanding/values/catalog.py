@@ -1,7 +1,5 @@
 """The items that a sentence can describe, in one form for all kinds of ids."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Decides by the words around an amount or a date whether it is the old or the new value, or a difference."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Divides "Ada 17, Ben 20" into a clause for each target that has values of its own."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import groupby, pairwise

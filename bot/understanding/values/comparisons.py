@@ -1,7 +1,5 @@
 """Reads the words around a limit: "at least 3", "exactly 15", "a C or worse"."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The conditions on students that depend on the course: "below average", "a B or better", "missing"."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Dates and times. What the parser refuses is passed on, so that the command says why."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

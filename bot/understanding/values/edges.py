@@ -3,8 +3,6 @@
 A word that leaves its span is checked like any other word without a tag.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds an exception that the tagger has taken for a further name, as in "everybody but Ken"."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Reads all arguments of a request, and accounts for every span."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """The item or person of a request that no span names, and the admission or result that it asks about."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

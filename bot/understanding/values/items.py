@@ -1,7 +1,5 @@
 """Items by their id, their title, a reference such as "the other one", or a description."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """One question about several assignments: "late with Lab A and below 50% on Lab B"."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import pairwise

@@ -4,8 +4,6 @@ The tagger takes any percentage for a deduction, and any period beside it for th
 "80% credit" is what remains, and "max 5 days" is when late work ends.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A typed command does not take these forms, because they would change where its d
 Unknown words stay, so that the parser refuses them.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta

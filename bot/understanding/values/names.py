@@ -1,7 +1,5 @@
 """Which titles and sections the words of a span fit: also shortened, mistyped or with a German noun."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping, Sequence
 

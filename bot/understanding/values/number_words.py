@@ -1,7 +1,5 @@
 """Numbers and periods as sentences have them, in English and German: "forty-five", "half an hour"."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 from decimal import Decimal

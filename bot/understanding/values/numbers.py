@@ -1,7 +1,5 @@
 """Numbers, points and grades."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 

@@ -1,7 +1,5 @@
 """Where an order such as "tell the lecturer" ends, and the writer's own words begin."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Finds the values that the tagger has overlooked, where the course or the command's arguments show them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """People and sections. A name that fits nobody or several stays as typed, so that the command asks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tries what some words would mean under a tag, without a call to the classroom."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from bot.arguments.days import day_of

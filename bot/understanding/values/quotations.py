@@ -1,7 +1,5 @@
 """Keeps the words between quotation marks together."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Chooses the reader of an argument from its declaration."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 

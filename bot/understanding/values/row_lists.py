@@ -3,8 +3,6 @@
 A row is read from its own words if they have a plain form. Other rows keep their tags.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Compares the tags with what the command needs and the course has, and mends those that cannot be right."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from itertools import pairwise

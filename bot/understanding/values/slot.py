@@ -1,7 +1,5 @@
 """What a reader gets: one argument, its spans, and the values that were read before it."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

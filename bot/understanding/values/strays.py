@@ -1,7 +1,5 @@
 """Sets aside the spans that only stand beside the real value, so that they are shown and not asked about."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

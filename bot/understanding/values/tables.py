@@ -1,7 +1,5 @@
 """Values with rows: penalties, rubrics, letters, the course total, and the columns of a file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

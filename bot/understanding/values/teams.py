@@ -1,7 +1,5 @@
 """The teams of an assignment."""
 
-from __future__ import annotations
-
 from bot.commands.teams.team_rows import stored_teams
 from bot.understanding.tags import EXCEPT, OLD
 from bot.understanding.values.items import assignments_in

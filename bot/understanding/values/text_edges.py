@@ -3,8 +3,6 @@
 Without "I doubt that", a text says the opposite. A word too many does no such harm.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

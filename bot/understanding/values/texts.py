@@ -1,7 +1,5 @@
 """Texts, which stay as they were typed, and short words that a parser checks."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

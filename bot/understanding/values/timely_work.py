@@ -1,7 +1,5 @@
 """Which assignments a command makes sense for now: open ones for an extension, past ones for a release."""
 
-from __future__ import annotations
-
 from bot.client import Assignment
 from protos.shared.words import words_of
 

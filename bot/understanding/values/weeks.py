@@ -1,7 +1,5 @@
 """Weeks and terms."""
 
-from __future__ import annotations
-
 from pathlib import PurePosixPath
 
 from bot.arguments.days import day_of

@@ -1,7 +1,5 @@
 """The commands of LaTeX that course files use: their arguments, and what they show."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from itertools import count, repeat

@@ -1,7 +1,5 @@
 """Writes out the numbers that LaTeX gives to exercises, because students name an exercise by its number."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Hidden parts of LaTeX: comments, branches that are switched off, and solutions that are not printed."""
 
-from __future__ import annotations
-
 import re
 from collections import ChainMap
 from collections.abc import MutableMapping

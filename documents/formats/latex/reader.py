@@ -1,7 +1,5 @@
 """LaTeX: a section for each heading or slide, formulas as text, and code as written."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Markdown, with the dialects of Jekyll, Quarto, R Markdown and MyST."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from documents import text_files

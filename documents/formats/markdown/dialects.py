@@ -1,7 +1,5 @@
 """Turns the additions of MyST, Quarto and Jekyll into CommonMark, and puts included files in their place."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

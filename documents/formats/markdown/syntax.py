@@ -1,7 +1,5 @@
 """The parser of Markdown: CommonMark with tables, formulas, and the HTML that authors mix in."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Jupyter notebooks: their text, their code, and the outputs that were saved with them."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The cells of a notebook in any version of the format."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Hidden parts of Jupyter notebooks."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

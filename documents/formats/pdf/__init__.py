@@ -1,7 +1,5 @@
 """PDF. `reader` has the text, and `page_picture` the pages as they look."""
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Bold, calligraphic and other letters of formulas, which mean something else than the plain ones."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Reads the words, rules and outline of a PDF with PDFium."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The reading order of a page with several columns."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import groupby, pairwise

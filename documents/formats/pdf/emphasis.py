@@ -1,7 +1,5 @@
 """The lines of a PDF, with the formats of those that are items of a list."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Finds the pages of a PDF that show certain words."""
 
-from __future__ import annotations
-
 import re
 import time
 import unicodedata

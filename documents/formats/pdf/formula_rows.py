@@ -4,8 +4,6 @@ TeX draws a formula in reading order. Whatever is neither on the line of its row
 matrix, gets the mark DOUBTFUL.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

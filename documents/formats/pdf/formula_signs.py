@@ -1,7 +1,5 @@
 """Puts together the signs that TeX draws in parts: accents, tall brackets, fractions and roots."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable, Sequence

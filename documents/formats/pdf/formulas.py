@@ -1,7 +1,5 @@
 """Reads the lines of a page that have formulas: "√a", "(1/2)", "x_{i+1}", "∑_{k=1}^n"."""
 
-from __future__ import annotations
-
 import ctypes
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Tables whose cells have borders, drawn or implied."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds the headings, and writes the text below each as a section."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Hyphens at the end of a line: "elec-ted" loses its hyphen, and "well-written" keeps it."""
 
-from __future__ import annotations
-
 import re
 
 from documents.formats.pdf.layout import DIVIDED

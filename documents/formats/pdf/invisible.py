@@ -7,8 +7,6 @@ Ordinary documents lose text too: a figure is cut out of a paper, a list runs ov
 and an animation lays a picture over it. Such text counts only with a label such as "Solution:".
 """
 
-from __future__ import annotations
-
 import ctypes
 import math
 import re

@@ -1,7 +1,5 @@
 """What is on a page. Positions are in points from the top left corner."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Supplies the rules that a table does not draw. The gaps that all rows share are its vertical rules."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections import defaultdict
 from collections.abc import Iterator

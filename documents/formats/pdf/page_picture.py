@@ -1,7 +1,5 @@
 """The pages of a PDF as pictures, with quotes highlighted."""
 
-from __future__ import annotations
-
 import ctypes
 import io
 from collections.abc import Iterator, Sequence

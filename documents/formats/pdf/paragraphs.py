@@ -1,7 +1,5 @@
 """Joins the lines that the layout has broken, also across columns and pages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass
 from functools import cached_property

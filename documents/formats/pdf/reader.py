@@ -5,8 +5,6 @@ A PDF has only characters and shapes at positions. The structure is recovered in
 order), `tabs` (tables made by alignment), `paragraphs`, `headings` and `hyphens`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from pypdfium2 import PdfDocument, PdfiumError, raw

@@ -3,8 +3,6 @@
 Many editors save a change by appending it. The file up to each earlier end mark is then a whole PDF.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The font, size and direction of the text objects of a page."""
 
-from __future__ import annotations
-
 import ctypes
 import math
 import re

@@ -1,7 +1,5 @@
 """Finds rules and dots among the drawings of a page. Positions are those of the file."""
 
-from __future__ import annotations
-
 import ctypes
 from collections.abc import Iterator
 from itertools import islice, pairwise

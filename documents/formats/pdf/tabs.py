@@ -1,7 +1,5 @@
 """Tables that are made by alignment, with at most horizontal rules."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Sequence
 from itertools import pairwise

@@ -4,8 +4,6 @@ Many PDFs lack their Unicode, so that a norm reads as "kxk" and a prime as "0". 
 what the character is.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from enum import Enum

@@ -4,8 +4,6 @@ A word is left out if the picture is blank in its place. That covers white text,
 the page, and hidden layers. The recognised text of a scan stays, since it lies on its ink.
 """
 
-from __future__ import annotations
-
 import ctypes
 import re
 from collections.abc import Iterator, Sequence

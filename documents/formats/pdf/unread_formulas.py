@@ -1,7 +1,5 @@
 """Marks the formulas that are not read: those in bitmap fonts, and those of a long book."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """PPTX: a section for each slide that is shown, with its notes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

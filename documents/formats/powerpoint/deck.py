@@ -1,7 +1,5 @@
 """The parts of a presentation, which name each other in lists of relationships."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from dataclasses import dataclass

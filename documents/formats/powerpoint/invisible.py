@@ -1,7 +1,5 @@
 """Finds text that a slide does not show: beside it, covered, or in its background's colour."""
 
-from __future__ import annotations
-
 import colorsys
 from collections.abc import Iterator
 from functools import cache

@@ -4,8 +4,6 @@ A grader must not take a missing part for a missing answer. So unknown markup ke
 element stands in the place of each drawing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

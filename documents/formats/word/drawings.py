@@ -1,7 +1,5 @@
 """The pictures in a Word file, for a reader who does not get its pages."""
 
-from __future__ import annotations
-
 import posixpath
 
 from lxml import etree

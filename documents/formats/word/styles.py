@@ -1,7 +1,5 @@
 """Resolves Word's styles and numbered lists, as ECMA-376 part 1 describes them in 17.7 and 17.9."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cache

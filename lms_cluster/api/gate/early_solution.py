@@ -4,8 +4,6 @@ Apply does not know this effect. So the accepting node adds it to previews, comp
 the command's digest again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final

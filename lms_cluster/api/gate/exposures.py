@@ -1,7 +1,5 @@
 """Reads which files a write would give to students, now or later."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

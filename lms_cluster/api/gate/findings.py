@@ -1,7 +1,5 @@
 """Turns the doubts about a file into the messages of the contract, and into the refusal of a write."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from documents.doubts import Cause, Doubt

@@ -3,8 +3,6 @@
 Apply does not check them, so `documents/` can improve without a new version of the rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from functools import partial

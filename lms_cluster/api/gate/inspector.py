@@ -3,8 +3,6 @@
 A job continues after the request's deadline, so that a retry finds its result.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Hashable, Sequence
 from functools import partial

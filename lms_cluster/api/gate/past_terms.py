@@ -1,7 +1,5 @@
 """Reads the files that pass from one class to the next. A yes to solutions holds for one class only."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Changes of published assignments, and their withdrawal."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC
 from zoneinfo import ZoneInfo

@@ -1,8 +1,6 @@
 """Undoes changed settings and dates of an assignment or a quiz. Each field is a value of its own, so a
 colleague's change of another one stays."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from operator import attrgetter
 from typing import Any

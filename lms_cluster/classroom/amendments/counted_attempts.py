@@ -1,8 +1,6 @@
 """Staff let an earlier attempt count. The later ones are set aside with their grades, so it is the newest
 attempt again for every rule: grading, late penalties, late days and totals."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """The effects of changing an assignment or a due date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from google.protobuf.timestamp_pb2 import Timestamp

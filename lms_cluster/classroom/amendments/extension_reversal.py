@@ -1,7 +1,5 @@
 """Undoes extensions, and reopens the requests for more time that they have granted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """A later due date, or another attempt, for a student and their team."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

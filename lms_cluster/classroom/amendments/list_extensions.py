@@ -1,7 +1,5 @@
 """One due date for several students, with a number of statements that does not grow with the list."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_to_prepare,

@@ -1,7 +1,5 @@
 """Undoes the due dates of sections."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

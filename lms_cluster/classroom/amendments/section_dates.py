@@ -3,8 +3,6 @@
 A section's date is never before the assignment's, so clients that know no sections show it as an extension.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC

@@ -1,7 +1,5 @@
 """An instructor accepts or turns down held work, or the time at which a client says that work was sent."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,8 +1,6 @@
 """Staff hand in for a student, for example work that came by mail. They say when it reached them, and neither
 the cut-off nor the limit of attempts stops them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

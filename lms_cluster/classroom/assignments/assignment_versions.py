@@ -1,8 +1,6 @@
 """The content of assignments as instructors posted it: current and earlier versions, and the changes between
 them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Assignments and extensions: how they are created, checked and read."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache

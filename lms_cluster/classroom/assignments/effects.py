@@ -1,7 +1,5 @@
 """The effects of creating an assignment, and its last change as an effect of other writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

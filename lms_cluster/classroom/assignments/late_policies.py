@@ -3,8 +3,6 @@
 A new assignment gets a copy of the default, so changing the default changes no score.
 """
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from lms_cluster.classroom.rules_versions import LATE_STEPS_VERSION

@@ -1,7 +1,5 @@
 """Checks the settings with which teammates rate each other."""
 
-from __future__ import annotations
-
 from peewee import fn
 
 from lms_cluster.classroom.times import utc

@@ -1,7 +1,5 @@
 """The settings of peer review, and a student's time for it."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.times import DAY_MS, instant_ms, utc
 from lms_cluster.classroom.validation import Fields

@@ -1,8 +1,6 @@
 """The question that a delayed answer was for, if the quiz was changed meanwhile. Students must not read
 earlier versions of a quiz, so it is added only when staff read the answer."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from string import ascii_lowercase
 

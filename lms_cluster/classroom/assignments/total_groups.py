@@ -5,8 +5,6 @@ A stored definition without `uncounted` is from before GROUP_CHOICE_VERSION. In 
 group and no rule does not count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from lms_cluster.classroom import ids

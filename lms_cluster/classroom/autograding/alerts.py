@@ -1,7 +1,5 @@
 """Notifies the instructors when work gets no points from the tests: once a day for each kind of cause."""
 
-from __future__ import annotations
-
 from enum import IntFlag
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Setting the tests of an assignment, and running them again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from peewee import fn

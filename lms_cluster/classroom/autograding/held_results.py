@@ -3,8 +3,6 @@
 The content of the attempts plays no part: no comparison can tell whether the reason for that grade is gone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from peewee import JOIN, fn

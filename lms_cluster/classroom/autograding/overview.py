@@ -1,7 +1,5 @@
 """An autograder as staff read it: its settings, the state of the class's work, and the latest rerun."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from peewee import fn

@@ -3,8 +3,6 @@
 A grade with `by_tests` follows the tests, always as a new draft. Every other grade is a person's, and stays.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from fractions import Fraction
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The queue of test runs: which work is owed a run, and from when. The leader hands it out to runners."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any, NamedTuple
 

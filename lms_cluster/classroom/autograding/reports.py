@@ -1,7 +1,5 @@
 """A runner's report: its checks, its score, and the points that follow."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from typing import NamedTuple
 

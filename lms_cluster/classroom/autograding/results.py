@@ -1,7 +1,5 @@
 """Records what the leader has learned from runners: a result, a failure, or that there is no runner."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Test runs as they are read. A student gets the report only through `shown_report`."""
 
-from __future__ import annotations
-
 from functools import cache, partial
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Runners, which an operator adds and removes, and the environments that they name."""
 
-from __future__ import annotations
-
 from peewee import fn
 
 from lms_cluster.classroom.autograding.settings import check_short_name

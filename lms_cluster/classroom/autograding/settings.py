@@ -1,7 +1,5 @@
 """The settings of an autograder or a trial: their checks, their defaults, and the points that they fill."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids

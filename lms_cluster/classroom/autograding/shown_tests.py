@@ -3,8 +3,6 @@
 Students talk to each other, so it plays no part whose grade was released.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from peewee import fn

@@ -1,7 +1,5 @@
 """Trials: an instructor runs tests on a solution, and sees what a student would."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """What a student sees of a report. Every read, event and export gets it from `shown_report`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from peewee import fn

@@ -1,7 +1,5 @@
 """The document in which a bot of 0.6.0 keeps a student's drafts. Only that student reads and writes it."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import store_small_file
 from lms_cluster.classroom.operations import AuditPolicy, command

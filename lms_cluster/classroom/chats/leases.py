@@ -1,7 +1,5 @@
 """Which of several bots with one key may act. The bots measure the time, each by its own clock."""
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """The browsers that get notifications by Web Push, and how far each has been notified."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from lms_cluster.classroom.context import ApplyContext

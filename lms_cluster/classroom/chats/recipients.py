@@ -1,8 +1,6 @@
 """What a person's chats say about notifying them in another way. For reads only: the result depends on this
 machine's time zones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 

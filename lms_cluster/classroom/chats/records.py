@@ -4,8 +4,6 @@ nothing.
 A record belongs to the chat's session, so a bot needs no account of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Disables the students whom a roster marks as dropped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

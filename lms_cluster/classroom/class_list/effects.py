@@ -1,7 +1,5 @@
 """The effects of importing a roster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom.class_list.dropped import dropped_students

@@ -1,7 +1,5 @@
 """New usernames and display names. Usernames are keys in many tables, which all change with them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Imports the users of a roster: all rows, or none."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Set
 
 from lms_cluster.classroom.class_list.sections import put_into_sections

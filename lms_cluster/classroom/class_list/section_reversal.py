@@ -1,7 +1,5 @@
 """Undoes a move between sections, as if the students had never left their earlier ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.amendments.extension_reversal import KEPT_DATES

@@ -4,8 +4,6 @@ A section does not limit whose work staff may read or grade, because teams and e
 sections.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from lms_cluster.classroom.amendments.section_dates import keep_passed_dates

@@ -1,7 +1,5 @@
 """Finds users: by name, role, team and term."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 

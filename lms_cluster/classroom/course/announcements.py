@@ -1,7 +1,5 @@
 """Announcements for the course, for sections or for those who have not handed in, and their corrections."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Unpublishes an assignment or quiz and publishes it, and what that means for students' work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from peewee import ModelSelect

@@ -4,8 +4,6 @@ Apply reads neither the configuration nor the tz database. So the accepting node
 the leader removes a stored value when its own key differs from that.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ The node that proposes the publication checks it, and apply does not, because th
 change.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple

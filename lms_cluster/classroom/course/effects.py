@@ -1,7 +1,5 @@
 """The effects of announcements, and of scheduling them and materials."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """The automatic notifications when an assignment opens or is due soon."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import fn

@@ -5,8 +5,6 @@ search, the tutor and downloads need no rule for them. The rights of the author 
 time. An item that was published before, and an assignment, stay in their own tables: the row here names them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, Final
 

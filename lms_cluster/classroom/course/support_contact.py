@@ -1,7 +1,5 @@
 """Whom students in distress can contact. It is public, because they may need it before they sign in."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom.context import ApplyContext

@@ -4,8 +4,6 @@ Only clients can read the folder, so they write these records. The nodes keep an
 that gets another id.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

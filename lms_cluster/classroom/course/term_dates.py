@@ -1,7 +1,5 @@
 """The dates of the assignments in a new term: those of the term that ends, moved by whole weeks."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

@@ -3,8 +3,6 @@
 The accepting node finds the files with solutions (`api/gate/`), so apply only compares digests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import Expression

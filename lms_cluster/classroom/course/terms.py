@@ -4,8 +4,6 @@ Rows of a past term have its number, so that ids stay the same. What belongs to 
 number 0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Sets the classroom's time back, after a wrong clock has moved it ahead."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER

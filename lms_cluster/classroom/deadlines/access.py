@@ -3,8 +3,6 @@
 Responses to posts do not report it, because they are stored for retries and would become outdated.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.deadlines.opening import has_opened

@@ -5,8 +5,6 @@ With a time limit, extra time and added minutes move it further.
 Whether work is late depends on the current due date, so an extension can excuse work that was late.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import cache, cached_property

@@ -4,8 +4,6 @@ Time opens the task, and later a quiz's right answers. For an assignment, time s
 its term ends: a copy of it may be the next exam.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from storage.state.connection import PARAMETER, CompiledStatement

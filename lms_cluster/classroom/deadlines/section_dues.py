@@ -4,8 +4,6 @@ A team hands in one piece of work, so its members have the latest date of all th
 work that they have handed in together, also after leaving the team.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from peewee import fn

@@ -1,7 +1,5 @@
 """The time limits of quizzes: a student's extra time, and how far it and added minutes move their dates."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from peewee import fn

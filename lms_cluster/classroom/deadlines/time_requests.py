@@ -1,7 +1,5 @@
 """Stored requests for more time: which of them wait, how they are closed, and how they are shown."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from peewee import ModelSelect

@@ -1,7 +1,5 @@
 """The mean and the quartiles of scores, in hundredths of a point."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

@@ -1,7 +1,5 @@
 """Compares calculated points with the stored grades of an assignment, and writes the drafts that differ."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ these grades at once. Any other write only notes the students, so that a vote st
 updated before staff next write or read grades, or else by the leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from itertools import groupby
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The grades and states of students' work, as one reader may see them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property, lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """A cell of the gradebook has one student's attempts at one assignment, each with its newest grade."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from typing import Final, NamedTuple

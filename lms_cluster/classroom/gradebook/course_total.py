@@ -4,8 +4,6 @@ Each step is monotonic in the scores, and where a rule leaves a choice, the high
 score never lowers a total or a letter. The exception is a resit that only a failed score admits to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from fractions import Fraction

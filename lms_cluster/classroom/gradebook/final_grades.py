@@ -1,7 +1,5 @@
 """Final grades that an instructor sets by hand, in the place of the calculated ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.assignments.assignments import existing_student

@@ -3,8 +3,6 @@
 The whole node waits while a command is applied, so the data for all rows is read at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import NamedTuple

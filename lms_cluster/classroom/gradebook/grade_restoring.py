@@ -1,7 +1,5 @@
 """Restores grades for an undo. An earlier grade comes back as a new version, so the history stays."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Says which grades each write may change, so that it can be undone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """The grade of an attempt as a value that an undo can compare and restore."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Collection, Iterable, Mapping, Sequence

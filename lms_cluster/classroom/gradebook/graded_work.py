@@ -1,7 +1,5 @@
 """Who has graded each part of each piece, with which points and comments. Apply does not use this."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

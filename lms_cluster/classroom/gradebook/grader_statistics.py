@@ -1,7 +1,5 @@
 """The most frequent deductions of an assignment, and where its graders differ. Apply does not use this."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """What a student has earned in one group of the course total. A share is exact, and 1 is 100 %."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from fractions import Fraction
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The rubric's scores in the rows of a grade import."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import cache, cached_property
 

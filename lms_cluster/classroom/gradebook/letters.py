@@ -1,7 +1,5 @@
 """Letter grades for the course total."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import pairwise
 from math import floor

@@ -1,7 +1,5 @@
 """Whether a student has met a minimum of the course total, and what they still need for it."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Final grades that are numbers, such as 1.0 to 7.0. Each step of the range becomes a letter."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """How far each criterion or essay is graded, and its mean. Apply does not use this."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from lms_cluster.classroom.autograding.settings import autograder_of

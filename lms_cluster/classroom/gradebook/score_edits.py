@@ -4,8 +4,6 @@ An edit names the value that its author has seen, not a version. It changes only
 new comment is no conflict, and a page can send several edits of one cell without waiting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids

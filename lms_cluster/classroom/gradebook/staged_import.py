@@ -1,8 +1,6 @@
 """An import that is too large for one request is uploaded as a file first. One command then applies all of
 it, or nothing. A file that is never applied is deleted like any unused upload."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence, Set
 
 from google.protobuf.message import DecodeError

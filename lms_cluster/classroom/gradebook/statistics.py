@@ -1,7 +1,5 @@
 """Statistics of an assignment, and students' progress. Scores are integers, in hundredths of a point."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -1,8 +1,6 @@
 """Earlier releases dropped the grades with the lowest percentage, which is not always the best for a student.
 Instructors are told once whose totals are higher now."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

@@ -4,8 +4,6 @@ The answers use only what the student can read: released grades, and the points 
 Only the missing work differs for staff: it includes missed exams.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Checks the rules of a course total, and follows the assignments that they name."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 
 from lms_cluster.classroom.gradebook.group_shares import FULL

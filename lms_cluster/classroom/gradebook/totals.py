@@ -1,7 +1,5 @@
 """The course totals of a term, with everything that decides them: weights, rules, letters, final grades."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import cached_property
 

@@ -1,8 +1,6 @@
 """Work is undecided if it counts in the total, the student's own date has passed, and it has no grade. A
 total with such work is no result, so it gets no letter."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Mapping
 from functools import cached_property
 

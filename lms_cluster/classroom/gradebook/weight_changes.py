@@ -1,7 +1,5 @@
 """What a new definition of the course total keeps of the one before it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from lms_cluster.classroom.assignments.total_groups import set_uncounted

@@ -3,8 +3,6 @@
 Every definition is kept. The newest one of a term applies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

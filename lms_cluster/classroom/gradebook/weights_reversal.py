@@ -1,7 +1,5 @@
 """Undoes a new definition of the course total. Its groups and rules are one value."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.context import ApplyContext

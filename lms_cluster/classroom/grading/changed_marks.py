@@ -1,7 +1,5 @@
 """What marks and grades become when one of their comments changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

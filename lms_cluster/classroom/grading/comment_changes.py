@@ -1,7 +1,5 @@
 """Rewords, reprices, merges or deletes a comment. Every grade that has it gets a new draft."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

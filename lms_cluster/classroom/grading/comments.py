@@ -1,7 +1,5 @@
 """Comments: feedback with a deduction, which all graders of an assignment can use again."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from peewee import Expression, ModelSelect, fn

@@ -1,7 +1,5 @@
 """How the grading of an assignment is divided, and how much each grader has left."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from lms_cluster.classroom import ids

@@ -4,8 +4,6 @@ Commands such as the correction of a quiz write grades that students see at once
 points or a new late penalty, and nothing else that the student has not seen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Set
 
 from peewee import ModelSelect, fn

@@ -1,7 +1,5 @@
 """The grading of an earlier attempt, which the grader of a new one sees and can take over."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.grading.open_piece import OpenPiece
 from lms_cluster.classroom.grading.working_copies import load_copies

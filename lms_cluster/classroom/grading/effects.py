@@ -1,7 +1,5 @@
 """The effects of grading, and of releasing grades."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

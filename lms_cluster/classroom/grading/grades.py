@@ -1,7 +1,5 @@
 """Grades: drafts until they are released. Every change creates a new version."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

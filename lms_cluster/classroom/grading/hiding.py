@@ -1,7 +1,5 @@
 """Hides released grades: they become draft grades, which staff can change and release again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids

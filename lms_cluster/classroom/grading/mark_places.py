@@ -1,7 +1,5 @@
 """Checks where a grader puts a comment. Apply opens no file, so its pages and lines are only bounded."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.files import files_of
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field

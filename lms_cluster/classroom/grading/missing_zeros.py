@@ -1,7 +1,5 @@
 """Gives the zeros for missing work that belong to a release."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Graders know an essay by its number, which changes when a quiz gets another order."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import Case

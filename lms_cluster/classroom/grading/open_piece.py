@@ -1,7 +1,5 @@
 """A piece as its grader has it: the newest grade or the saved parts, with the unsaved changes on top."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The parts by which a class can be graded: the criteria of a rubric, or the essays of a quiz."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A grader's changes to the piece that they have claimed. Repeating one changes nothing."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading import comments

@@ -1,7 +1,5 @@
 """Describes a grader's piece for the response."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Which piece a grader gets, and which one after it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Releases a saved piece and answers its regrade request, in the same command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids

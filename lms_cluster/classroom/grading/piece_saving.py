@@ -1,7 +1,5 @@
 """Saves a piece or one of its parts. There is a grade only when no part is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Grading in a row: a grader claims a piece or one part of it, marks it, saves it, and gets the next one."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.division import ungraded_pieces

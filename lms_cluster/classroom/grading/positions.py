@@ -1,7 +1,5 @@
 """Where a grader continues after a break, and which parts of a piece nobody has decided."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.grading.open_piece import OpenPiece

@@ -1,7 +1,5 @@
 """Where all papers of an assignment have the name and the answer to each question."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Regrade requests: a thread of messages between a student and the instructors."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import Expression, fn

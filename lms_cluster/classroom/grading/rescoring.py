@@ -5,8 +5,6 @@ and would read the difference as an adjustment. A scaled comment keeps its exact
 rounded, so removing a comment also removes its rounding.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The points with which the marking of a piece of work begins."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.autograding.points import missed_in_tests
 from lms_cluster.classroom.standing.mark_points import Start
 from lms_cluster.classroom.standing.markings import starts

@@ -4,8 +4,6 @@ Each member has a grade of their own, which ratings or staff may have changed. S
 and not the result: with 8 and 6 points, a comment of −1 that is removed gives 9 and 7. Points are hundredths.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from statistics import multimode
 

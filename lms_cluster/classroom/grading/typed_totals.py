@@ -4,8 +4,6 @@ The scores stay, and the difference is an adjustment of the whole. Only the scor
 criterion follows the total. Rules 15 also corrected one of several, if only that one could explain it.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 

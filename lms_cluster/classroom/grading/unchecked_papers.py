@@ -1,7 +1,5 @@
 """A scanned paper goes to its student with the grade, so it must not have a page of somebody else."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

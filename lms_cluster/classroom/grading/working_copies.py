@@ -1,7 +1,5 @@
 """Stores working copies. ChosenComment is their index by comment."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Requests to join, as staff see them: compared with the class, and approved or rejected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 
 from peewee import Expression

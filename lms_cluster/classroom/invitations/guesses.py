@@ -4,8 +4,6 @@ Nobody learns whether a number was right until staff approve. So it is enough to
 at the same time: one for each student, and few wrong ones in the whole class.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from lms_cluster.classroom.invitations.matching import IntroductionMatch

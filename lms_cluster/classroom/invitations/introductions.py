@@ -1,7 +1,5 @@
 """Reads how people say who they are: "Hi, I'm José García (4711)", "garcia, jose", "jose@school.example"."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

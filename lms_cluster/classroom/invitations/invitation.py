@@ -1,7 +1,5 @@
 """The invitation: one code for the class, with an expiry date and an off switch."""
 
-from __future__ import annotations
-
 import hmac
 import re
 

@@ -1,8 +1,6 @@
 """Requests to join, as the person who asks sees them. Nothing here compares them with the current class,
 so no response can reveal who is on the roster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """Finds the student whom an introduction means. It only makes suggestions to staff: apply never uses it."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Sequence

@@ -1,8 +1,6 @@
 """What proves that a request to join comes from the owner of an existing account. Classmates know names,
 usernames and e-mail addresses, so these prove nothing."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """A sign-in that the OpenID provider has confirmed: it opens a session, or becomes a request to join."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.invitations.invitation import count_waiting, is_turned_off
 from lms_cluster.classroom.invitations.join_requests import add_request

@@ -1,7 +1,5 @@
 """Whose account an address opens. Only an administrator's roster sets addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.people.arrivals import may_have_arrived

@@ -3,8 +3,6 @@
 The leader creates the code when it sends the mail. Only the code's hash is stored, and no client sees it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Final
 

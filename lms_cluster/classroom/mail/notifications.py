@@ -1,7 +1,5 @@
 """Notifications by mail: who wants them, and what a mail may say about an event. Web Push says the same."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The queue of owed mails. A person has at most one of each kind in it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from enum import StrEnum

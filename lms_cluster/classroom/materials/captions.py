@@ -4,8 +4,6 @@ The bot pairs a recording with its captions by their names. The nodes do not, be
 expects a new material for each upload.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from lms_cluster.classroom.rules_versions import CAPTIONS_VERSION

@@ -1,7 +1,5 @@
 """Changes to published materials: they are withdrawn or replaced."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Course materials."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby, islice, pairwise
 from typing import Any

@@ -1,7 +1,5 @@
 """Stored materials get the text that a newer release extracts from their files."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Tells by its names which assignments a material may solve."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Converts what earlier rules have stored, before the first command of newer ones."""
 
-from __future__ import annotations
-
 from peewee import fn
 
 from lms_cluster.classroom.assignments.assignment_versions import count_changes

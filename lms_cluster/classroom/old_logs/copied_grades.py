@@ -3,8 +3,6 @@
 No points change. The grades follow from the next change of their source on.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 from lms_cluster.classroom.ratings.rated_grades import Settings, stored_settings

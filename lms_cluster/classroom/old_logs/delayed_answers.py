@@ -2,8 +2,6 @@
 browser offline. Its time is only the client's word, and the right answers may be public by now. So it is held
 with a copy of the attempt's other answers, until an instructor accepts it."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """The commands whose earlier rules have a handler of their own."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from lms_cluster.classroom.old_logs import attendance_before_rules_16 as attendance

@@ -1,8 +1,6 @@
 """An attempt can go on while answers for it are held, for example after an extension. Another device does not
 show these, so they are added to the later answers, and wait for an instructor with them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import cast
 

@@ -1,7 +1,5 @@
 """Before rules 16, a release only warned of scanned papers that nobody had checked."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from lms_cluster.classroom.context import ApplyContext

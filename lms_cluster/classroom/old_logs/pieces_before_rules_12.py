@@ -1,7 +1,5 @@
 """Grading in a row for entries with earlier rules. Comments end with the claim, and are saved as text."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Answering, handing in and closing a quiz by the rules of releases 0.2.0 to 0.6.0."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Grades from ratings before rules 16: copies, which only a repeated request changed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from fractions import Fraction
 from itertools import zip_longest

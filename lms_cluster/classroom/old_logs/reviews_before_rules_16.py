@@ -1,7 +1,5 @@
 """Grades from peer reviews before rules 16: copies, which only a repeated request changed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,8 +1,6 @@
 """Frozen: late days and the recalculation of grades for entries of rules 5 to 9. Any change here would change
 the history hash of an existing log."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 from math import inf

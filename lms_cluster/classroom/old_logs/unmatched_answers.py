@@ -4,8 +4,6 @@ Students must not read earlier versions of a quiz. So the message only refers to
 `UnmatchedAnswer`, and the question is added when an instructor reads it.
 """
 
-from __future__ import annotations
-
 from string import ascii_lowercase
 
 from lms_cluster.classroom import ids

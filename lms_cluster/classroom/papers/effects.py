@@ -1,7 +1,5 @@
 """The effects of correcting scanned exams."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom.context import ApplyContext

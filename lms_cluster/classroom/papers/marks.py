@@ -1,7 +1,5 @@
 """What graders have entered follows a paper to another student, and its pages to their new positions."""
 
-from __future__ import annotations
-
 from peewee import ModelSelect
 
 from lms_cluster.classroom.grading.working_copies import load_copies, store_copies

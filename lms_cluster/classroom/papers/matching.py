@@ -3,8 +3,6 @@
 If the paper was first matched with the wrong student, what graders have entered moves to the new submission.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_student, require_not_withdrawn
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """The papers of a copier's file, and corrections of their pages. Clients cut the PDFs."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import assignment_for_work
 from lms_cluster.classroom.context import ApplyContext, Search

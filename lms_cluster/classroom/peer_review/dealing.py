@@ -3,8 +3,6 @@
 The audit log and the live view name no reviewer, because the time would tell the author who it was.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from hashlib import sha256
 

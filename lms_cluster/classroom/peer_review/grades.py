@@ -1,7 +1,5 @@
 """Makes draft grades from reviews: the median for the work, or points for reviewing in a column."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Who reads what of a review. Lists, events, downloads and the export all get it from here."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 All of it is derived on each use, so late work, a changed team or an erasure needs no repair.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cached_property
 from typing import NamedTuple

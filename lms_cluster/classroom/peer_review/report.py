@@ -1,7 +1,5 @@
 """For staff: the median of each work, where reviewers disagree, and which reviews are missing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Staff ask for a further review of some work, such as work that came when the others had finished."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 

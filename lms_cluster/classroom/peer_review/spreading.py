@@ -1,7 +1,5 @@
 """Chooses the work for a reviewer, so that all work ends with about as many reviews."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Set
 from typing import NamedTuple
 

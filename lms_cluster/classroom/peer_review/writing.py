@@ -1,7 +1,5 @@
 """Students send reviews, and staff hide them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

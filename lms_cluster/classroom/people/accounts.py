@@ -1,7 +1,5 @@
 """Accounts: users, their sessions, and who is in the class."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

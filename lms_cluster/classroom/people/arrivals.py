@@ -1,7 +1,5 @@
 """Who has signed in, and whose account nobody has used yet."""
 
-from __future__ import annotations
-
 from peewee import Expression, fn
 
 from lms_cluster.classroom.people.accounts import is_in_class, is_person

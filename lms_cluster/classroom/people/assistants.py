@@ -3,8 +3,6 @@
 Responses show an assistant as an instructor with a flag, because clients of 0.2.0 do not know the role.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command

@@ -4,8 +4,6 @@ A sign-out is recorded with the account, so that it depends on no cookie. Apply 
 `auth_time` with it, which keeps out the next person who finds the provider's session open.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from peewee import fn

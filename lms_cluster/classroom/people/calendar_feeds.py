@@ -1,7 +1,5 @@
 """The private addresses from which calendar apps read a person's due dates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import sha256
 

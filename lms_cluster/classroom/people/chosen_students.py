@@ -1,7 +1,5 @@
 """Checks the students on whom one write acts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.people.accounts import enrolled_among

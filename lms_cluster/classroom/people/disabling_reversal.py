@@ -1,8 +1,6 @@
 """Undoes the disabling or enabling of an account. Sessions and sign-in links that have ended stay ended,
 but a student without a password can sign in again from the same chats."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """The effects of adding and changing accounts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom.context import ApplyContext

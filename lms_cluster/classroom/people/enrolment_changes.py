@@ -1,7 +1,5 @@
 """Records a student's place in the class before it changes, so that `enrolments.py` can look back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from peewee import fn

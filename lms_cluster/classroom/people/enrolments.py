@@ -4,8 +4,6 @@ A course can be older than its accounts: an instructor imports the roster in the
 the first weeks' work and lists. So the time before half of the class had joined makes nobody a late joiner.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import cached_property
 from typing import NamedTuple

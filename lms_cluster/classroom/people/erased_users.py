@@ -1,7 +1,5 @@
 """The users without a name who stand for erased people."""
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from peewee import ModelSelect

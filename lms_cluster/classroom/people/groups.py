@@ -1,7 +1,5 @@
 """Group chats that are linked to the course."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import open_session, user_item

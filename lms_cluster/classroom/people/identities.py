@@ -1,7 +1,5 @@
 """Who an account belongs to. Nobody gets a second account, or that of somebody else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from lms_cluster.classroom.rules_versions import IDENTITIES_VERSION, PROOF_VERSION

@@ -4,8 +4,6 @@ An address is in doubt if it comes from a backup, if only a name has matched it 
 reset of the password, because the account's earlier holder may read it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import ModelSelect

@@ -1,7 +1,5 @@
 """The sessions of Telegram's Mini App. Each is opened from the session of a chat, and never outlasts it."""
 
-from __future__ import annotations
-
 from lms_cluster.errors import lms_error
 from protos.command_pb2 import VerifiedLaunch
 from storage.state.models.chats import Chat

@@ -1,7 +1,5 @@
 """Orders and searches lists of people by name. Only reads use it, so its rules can change."""
 
-from __future__ import annotations
-
 from peewee import ModelSelect
 
 from lms_cluster.classroom.context import Search

@@ -1,7 +1,5 @@
 """A roster makes the username smith from smith@example.org. At the university, smith may be somebody else."""
 
-from __future__ import annotations
-
 from protos.command_pb2 import ProviderIdentity
 from protos.shared import fixed_unicode
 from protos.texts import is_same_name

@@ -1,7 +1,5 @@
 """Changes and resets passwords, and creates sign-in links."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,8 +1,6 @@
 """Which user an account at the OpenID provider belongs to. Issuer and subject decide. A claim that matches
 the roster is no proof, so it opens only an account that nobody has used."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Final
 

@@ -3,8 +3,6 @@
 The roster plays no part. A person is recognised by what the provider said about the subject that was proved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

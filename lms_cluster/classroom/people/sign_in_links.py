@@ -1,7 +1,5 @@
 """One-time sign-in links, and the rule that an account has one owner."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from peewee import Expression, ModelSelect, fn

@@ -1,7 +1,5 @@
 """Staff excuse a student from the meetings of a day that has not come yet."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from peewee import fn

@@ -3,8 +3,6 @@
 Whether a poll is graded is fixed when it opens: a grade can reveal a vote, and other polls promise secrecy.
 """
 
-from __future__ import annotations
-
 import hashlib
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Lists and corrects attendance."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from peewee import fn

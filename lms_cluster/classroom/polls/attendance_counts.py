@@ -1,7 +1,5 @@
 """Counts the meetings that each student has attended and missed."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from peewee import fn

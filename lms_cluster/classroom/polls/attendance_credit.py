@@ -1,7 +1,5 @@
 """The credit that a student earns at each meeting, by presence and by right answers."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass, field

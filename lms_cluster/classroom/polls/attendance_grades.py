@@ -1,7 +1,5 @@
 """Calculates the draft grades of an assignment on paper from a register of attendance."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 from typing import NamedTuple

@@ -4,8 +4,6 @@ A tick can name the status that it replaces. If a colleague has changed that mea
 and not refused, so that the other ticks of the request are saved.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom.context import ApplyContext

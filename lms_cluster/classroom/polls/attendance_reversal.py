@@ -1,7 +1,5 @@
 """Undoes the statuses that staff set, such as an excuse. A write that begins a meeting cannot be undone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from peewee import fn

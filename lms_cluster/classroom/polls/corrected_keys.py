@@ -1,7 +1,5 @@
 """A poll follows the key of its quiz, as long as the quiz asks what the students were asked."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.quiz_content.pictures import asked_in
 from protos import lms_pb2 as lms

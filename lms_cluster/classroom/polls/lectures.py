@@ -1,7 +1,5 @@
 """How a meeting begins, and who was present at it. The contract calls every meeting a lecture."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import NamedTuple
 

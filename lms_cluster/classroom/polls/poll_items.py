@@ -1,7 +1,5 @@
 """Reads polls and counts their votes."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from peewee import ModelSelect, fn

@@ -1,7 +1,5 @@
 """Polls that staff write before the lecture. They have their own table, which no student's read touches."""
 
-from __future__ import annotations
-
 from peewee import fn
 
 from lms_cluster.classroom import ids

@@ -3,8 +3,6 @@
 The first register has no row until it is changed, so the data of earlier releases needs no migration.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command

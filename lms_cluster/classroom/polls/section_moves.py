@@ -4,8 +4,6 @@ They can come to the meetings of both sections, whichever list has them. Which o
 read, because a list can be entered later, or be left out.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection
 from functools import cache

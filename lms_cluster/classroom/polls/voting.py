@@ -1,7 +1,5 @@
 """A student's vote, and the code of the room."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.attempts import EntryRow, entries_of, new_attempt, save_attempt
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command

@@ -4,8 +4,6 @@ The result depends only on what the student can already read. Otherwise a questi
 practice would reveal that an exam has it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from lms_cluster.classroom import ids

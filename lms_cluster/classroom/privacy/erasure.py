@@ -3,8 +3,6 @@
 The preview is a read, and the command names the people by a digest. So no name enters the log again.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator, Sequence
 

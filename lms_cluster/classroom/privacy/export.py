@@ -1,8 +1,6 @@
 """A user's own data as one JSON document, and the files that it names. Reading it leaves no trace, and it has
 nothing that the user could not see otherwise."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import UTC, datetime, timedelta

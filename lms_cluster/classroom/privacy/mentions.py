@@ -1,7 +1,5 @@
 """Erases names from the rows that stay: written texts, the audit log, and the stored outcomes of requests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from functools import lru_cache
 

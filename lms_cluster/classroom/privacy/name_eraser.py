@@ -3,8 +3,6 @@
 A first or last name alone stays: "Will" and "Anderson" can mean anything in an essay.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass

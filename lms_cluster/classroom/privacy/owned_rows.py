@@ -1,7 +1,5 @@
 """Finds the rows that belong to people, by the declarations of the models."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,8 +1,6 @@
 """Revokes the secrets of a classroom that has lost its latest writes, by a restore or a recovery. Any of them
 may have been used or revoked in those writes. Each secret column declares what happens to it."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.mail.addresses import mark_addresses_restored
 from lms_cluster.classroom.operations import AuditPolicy, command

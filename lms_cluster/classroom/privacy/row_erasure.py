@@ -1,7 +1,5 @@
 """Deletes or empties the rows of erased users as their models declare, except what they share with others."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

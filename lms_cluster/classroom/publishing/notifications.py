@@ -1,7 +1,5 @@
 """Students have no notification about an unpublished item, neither an earlier one nor a new one."""
 
-from __future__ import annotations
-
 from peewee import Value
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """The write that publishes, schedules, unpublishes or withdraws items of any kind."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom.amendments.assignment_changes import newest_attempts

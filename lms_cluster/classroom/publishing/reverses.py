@@ -1,7 +1,5 @@
 """Undoes the writes that publish, schedule, unpublish or withdraw. A new item becomes unpublished."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

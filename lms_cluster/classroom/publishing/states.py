@@ -1,7 +1,5 @@
 """Reads whether an item is published, scheduled, unpublished or withdrawn."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple, cast
 

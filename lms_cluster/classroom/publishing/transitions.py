@@ -1,7 +1,5 @@
 """Takes one item from any state to any other, and warns of what that means."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom.context import ApplyContext

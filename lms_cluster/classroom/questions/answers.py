@@ -1,7 +1,5 @@
 """What staff write in a private thread, and how they review the tutor."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import fn

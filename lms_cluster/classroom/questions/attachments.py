@@ -1,8 +1,6 @@
 """The files of posts. They never leave their thread: even an instructor's file
 may be the student's photo with remarks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -6,8 +6,6 @@ question is a later turn, so every question is hidden until then. Hiding only th
 would show that the asker has asked before.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.questions.highlights import MARKS_MAX, marks_of

@@ -1,7 +1,5 @@
 """The effects of deciding a request for more time, closing a question, and rewording an entry of the FAQ."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom.amendments.effects import extended_students, team_effects

@@ -1,8 +1,6 @@
 """The tasks that a model is told about. They are read with the asker's rights, as the help with a task is, so
 there are none of quizzes, exams and assignments that have not opened."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

@@ -1,8 +1,6 @@
 """A student asks the model server to explain an answer of the tutor. An answer has at most one explanation,
 so the daily allowance counts rows, and no repetition counts twice."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from peewee import ModelSelect, fn

@@ -3,8 +3,6 @@
 All of it may go into a prompt, so it has only the asker's own messages and the replies that they have got.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import accumulate, groupby
 

@@ -1,7 +1,5 @@
 """Publishes, rewords and lists the entries of the FAQ."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import JOIN

@@ -4,8 +4,6 @@ The tutor repeats a student's words: above each part of an answer, in short answ
 it quotes an entry of the FAQ to a classmate. Only its quotes are free of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from peewee import fn

@@ -3,8 +3,6 @@
 Questions are counted, not askers: the number of askers would show which questions come from the same student.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ white space, so marks stay on their words when a new version of the material has
 that no longer has that length, as after an erasure, has no marks. Code that changes quotes can ignore them.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable

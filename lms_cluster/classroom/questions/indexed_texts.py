@@ -1,7 +1,5 @@
 """The texts that belong in the tutor's index: all that it may quote to every student."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain, islice

@@ -5,8 +5,6 @@ The recorded answer holds for everybody. It is recomputed whenever it is read, w
 and attempts.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

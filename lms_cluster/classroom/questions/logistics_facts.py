@@ -1,7 +1,5 @@
 """States an assignment's dates, points and rules in sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

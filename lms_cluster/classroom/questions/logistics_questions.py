@@ -5,8 +5,6 @@ word that the course's materials use: "What deadline does an RPC need in A2?" is
 "When is the project due?" if the materials have a project and no assignment is one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Finds the time or place of an event in announcements and FAQ answers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

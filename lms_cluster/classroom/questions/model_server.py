@@ -5,8 +5,6 @@ The check, the instructor's consent and each request name the digest of the serv
 tutor compares it with its own, so no prompt goes to a server that the instructor has not agreed to.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, INSTRUCTOR, Principal

@@ -3,8 +3,6 @@
 A step has only the position of its text, so it shows nothing that the tutor may no longer quote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

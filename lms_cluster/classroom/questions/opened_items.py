@@ -4,8 +4,6 @@ It is read with the student's own rights, as a Get of theirs. So it has no hidde
 has not opened, and no grade that is unreleased or somebody else's.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

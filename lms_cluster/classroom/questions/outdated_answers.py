@@ -1,7 +1,5 @@
 """Marks answers that quote a hidden or replaced text, and removes them from the FAQ."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

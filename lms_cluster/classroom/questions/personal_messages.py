@@ -1,7 +1,5 @@
 """Requests for more time in personal messages, and the decisions on them."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.amendments.extensions import grant_extension
 from lms_cluster.classroom.assignments.assignments import existing_assignment, require_changeable

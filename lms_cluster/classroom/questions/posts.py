@@ -3,8 +3,6 @@
 These have their real authors. Only `visibility` turns them into something that leaves the node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final

@@ -1,7 +1,5 @@
 """The names of students who do not show their own."""
 
-from __future__ import annotations
-
 _PSEUDONYM_STEP = 2_531
 _REPLIER_STEP = 1_237
 """An odd step visits all names before one repeats, since their number is a power of two."""

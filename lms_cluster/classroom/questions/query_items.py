@@ -1,7 +1,5 @@
 """Builds the message `Query`, which has a private thread as a question with answers and follow-ups."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

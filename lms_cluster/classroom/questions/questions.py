@@ -1,7 +1,5 @@
 """Private threads: what their askers do, and which of them wait. Nothing here reveals an anonymous asker."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from peewee import SQL, Case, Expression, fn

@@ -1,7 +1,5 @@
 """When an item is published again, the answers that quote it are current again, and return to the FAQ."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.people.erased_users import erased_usernames

@@ -4,8 +4,6 @@ The tutor's answer comes with a slot for each. A slot has all that the short ans
 leader can ask any tutor server for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import groupby

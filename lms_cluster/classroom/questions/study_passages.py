@@ -1,7 +1,5 @@
 """The passages that the tutor needs for an outline or a next step. A search for the message misses them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

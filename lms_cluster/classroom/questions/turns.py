@@ -1,7 +1,5 @@
 """Reads and changes what a thread has as a turn of a conversation with the tutor."""
 
-from __future__ import annotations
-
 from storage.state.models.threads import Thread
 from storage.state.models.tutor import StudyRequest, TutorAnswer, TutorTurn
 

@@ -1,7 +1,5 @@
 """Records the tutor's answer to a question, or that it is delayed."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import declare_event

@@ -1,7 +1,5 @@
 """The tutor's policy, the questions that wait for the tutor, and the passages it may quote."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache

@@ -13,8 +13,6 @@ While a student's time limit runs, they read no class thread and no entry of the
 their start. The whole thread waits, because its counts, its place in lists and searches would show the text.
 """
 
-from __future__ import annotations
-
 from typing import Final, NamedTuple
 
 from peewee import Expression

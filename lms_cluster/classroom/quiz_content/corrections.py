@@ -3,8 +3,6 @@
 An editor lets people overwrite a question in its place, and files have no ids, so the content decides.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode

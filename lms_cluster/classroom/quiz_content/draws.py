@@ -3,8 +3,6 @@
 Stored rows have the quiz's indexes. All that a student reads or sends has those of their draw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 from typing import NamedTuple

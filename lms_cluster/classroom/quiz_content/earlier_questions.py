@@ -1,8 +1,6 @@
 """Reads an answer to an earlier version of a quiz, and finds its question in the current one. The instructor
 has changed the quiz without knowing of this answer, so the place of a question proves nothing."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from string import ascii_lowercase, digits

@@ -1,8 +1,6 @@
 """Attempts with an essay. They get no automatic grade: staff grade the whole attempt, as any other work.
 A short text that was still a draft at the close is graded like an essay."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 
 from peewee import Negated, fn

@@ -1,7 +1,5 @@
 """The share of a question's points that an answer earns although it is not right."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fractions import Fraction
 

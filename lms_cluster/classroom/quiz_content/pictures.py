@@ -1,7 +1,5 @@
 """The pictures of questions. Whoever can read a question can download its pictures: see `quiz_items`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """The questions of a group have the same points, so that every draw has the same maximum."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Stored answers are indexes. When a quiz is changed, they move with their questions and choices."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Sequence

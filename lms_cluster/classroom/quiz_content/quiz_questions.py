@@ -1,7 +1,5 @@
 """The questions of quizzes, and which answers are right."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
 

@@ -5,8 +5,6 @@ Only Start draws again. Without a time limit, clients show the questions before 
 draw must follow from the quiz and the student, and a further attempt keeps it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Sequence
 from typing import Any

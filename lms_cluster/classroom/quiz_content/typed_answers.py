@@ -1,7 +1,5 @@
 """Typed numbers and short texts, by the version of the rules."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 

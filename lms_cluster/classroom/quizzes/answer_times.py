@@ -1,7 +1,5 @@
 """The times of an answer. Those of an attempt's last answer become the times of its submission."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import timedelta
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 """The one rule for answers: the last one that reaches its open attempt in time counts. A later one is kept
 for staff. Without a time limit, one that is given after the close is refused, as released clients expect."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import count_changes, earlier_version
 from lms_cluster.classroom.audit import record_action

@@ -1,8 +1,6 @@
 """The row of an attempt at a quiz, and until when its answers count. An attempt from before rules 13 gets its
 row when it is next used."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

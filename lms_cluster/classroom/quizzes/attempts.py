@@ -4,8 +4,6 @@ It then becomes a submission with a released grade, or waits for staff if it has
 replaces or hands in answers names their revisions, so it never acts on one that the student has not seen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """The cluster ends the attempts whose time is up."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from enum import Enum, auto

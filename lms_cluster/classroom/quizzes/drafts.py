@@ -2,8 +2,6 @@
 student answers the question, or the quiz closes for them. Then the drafts are the answer. An empty
 draft stands for a question that was open at the close, and had no text yet."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

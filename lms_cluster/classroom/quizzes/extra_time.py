@@ -1,8 +1,6 @@
 """A student's extra time for all quizzes with a time limit. It often follows from a disability, so the audit
 log names nobody, and only the student and the staff who may set it can read it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from peewee import fn

@@ -1,7 +1,5 @@
 """While a student's time limit runs, they neither write to the class nor read what the class writes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from lms_cluster.classroom import ids

@@ -1,8 +1,6 @@
 """A score that is held back is a draft grade, so no total, list or export has it. The cluster releases it
 when the quiz has closed for everybody."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from lms_cluster.classroom.deadlines.due_dates import Extensions

@@ -3,8 +3,6 @@
 A student who has missed the quiz may still get an extension. So their key waits until staff have decided.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from storage.state.models.assignments import Assignment
 from storage.state.models.submissions import Submission

@@ -4,8 +4,6 @@ Each is appended to its attempt as it was sent. What staff see follows from thes
 submission with the attempt as it would be, for each deadline that the answers have missed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from lms_cluster.classroom import ids

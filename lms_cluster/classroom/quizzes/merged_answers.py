@@ -1,8 +1,6 @@
 """An attempt as it would be if its late answers counted. The last choice or number replaces the others. A
 text replaces only what its writer has seen, so the grader reads the texts of both devices."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from string import ascii_lowercase
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """When a quiz is corrected, each student keeps their questions and their order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import chunked

@@ -2,8 +2,6 @@
 shown. So every bot knows what a message may be for, and a student whose text never arrived is not taken for
 one who did nothing."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of

@@ -5,8 +5,6 @@ an outage, since the gap between two marks is in the replicated state. A bot rep
 back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from peewee import fn

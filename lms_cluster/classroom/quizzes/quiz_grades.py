@@ -1,7 +1,5 @@
 """The grades of quizzes: when an attempt is finished, and when its questions change."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import cache, partial

@@ -1,7 +1,5 @@
 """What students and staff see of a quiz."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from functools import cache, partial

@@ -5,8 +5,6 @@ is finished: see `attempts`. When the quiz closes, the cluster finishes the atte
 the student already has as good a grade. A text can be stored as a draft first: see `drafts`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

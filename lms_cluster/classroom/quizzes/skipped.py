@@ -1,7 +1,5 @@
 """A quiz without essays releases its own scores, so its close gives the zeros that a release would give."""
 
-from __future__ import annotations
-
 from peewee import fn
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Attempts with a time limit: a student starts one, and staff see it and add time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from peewee import fn

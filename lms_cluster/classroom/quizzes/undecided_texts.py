@@ -1,8 +1,6 @@
 """A message that may be an answer, or something personal. Until the student decides, the nodes have only its
 digest and its time. At the close, staff learn that there was such a message."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """WebPA's factors. A factor of 1 is an equal share of the team's work."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fractions import Fraction
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Turns factors into draft grades: of the rated assignment, or of a column of their own."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from fractions import Fraction
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """Who rates whom, and which of their scores count."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field

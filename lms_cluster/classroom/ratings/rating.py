@@ -1,7 +1,5 @@
 """A student rates their team, and the cluster asks those who have not."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.deadlines.opening import has_opened

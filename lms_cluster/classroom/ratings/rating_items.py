@@ -1,7 +1,5 @@
 """Reads ratings. Staff get the factors, and a student only what they have given."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Records the factors that students have got with a grade. These no longer change."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 

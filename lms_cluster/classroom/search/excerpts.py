@@ -1,7 +1,5 @@
 """Cuts the passage of a hit out of its text, around the matching words."""
 
-from __future__ import annotations
-
 import re
 from typing import Final
 

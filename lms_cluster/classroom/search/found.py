@@ -1,7 +1,5 @@
 """What each source of the search returns."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

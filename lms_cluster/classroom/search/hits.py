@@ -1,8 +1,6 @@
 """Puts the hits of all sources into one list. Each source selects what the reader may see with the function
 of its own collection, so the search has no rule of visibility."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice, zip_longest

@@ -1,7 +1,5 @@
 """The hits in assignments and their attached sheets."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from documents.student_copy import student_text

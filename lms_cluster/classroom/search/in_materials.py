@@ -1,7 +1,5 @@
 """The hits in materials."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from lms_cluster.classroom import ids

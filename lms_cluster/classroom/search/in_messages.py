@@ -4,8 +4,6 @@ Announcements and feedback have no stored index, because they are few and differ
 indexes them in memory, so no edit or erasure has to update an index.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -5,8 +5,6 @@ depends only on the file itself. BM25 would read a row for each match, and depen
 the reader may not see.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from typing import Any

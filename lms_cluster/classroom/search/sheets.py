@@ -5,8 +5,6 @@ those of earlier releases. The text is that of the students' copy. As in a mater
 remove a person's name from it.
 """
 
-from __future__ import annotations
-
 from peewee import fn
 
 from documents.formats import format_of

@@ -4,8 +4,6 @@ Questions and posts do not count, because that would show who wrote them. The ti
 same reason: a sign-in or an opened material often comes just before an anonymous question.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A student is compared with the whole class, whatever else is selected. A missed 
 grades of classmates, so it counts only in selections and in the total that is predicted for staff.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from lms_cluster.classroom import ids

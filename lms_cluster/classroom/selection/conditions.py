@@ -1,7 +1,5 @@
 """Evaluates a Selection: finds the students who meet all its conditions, and sorts them."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from fractions import Fraction

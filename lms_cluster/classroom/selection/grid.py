@@ -1,7 +1,5 @@
 """Reads the gradebook's grid. It reads grades of the whole class only if its selection needs them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from lms_cluster.classroom import ids

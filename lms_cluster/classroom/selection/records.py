@@ -1,7 +1,5 @@
 """The facts by which students are selected and sorted."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cached_property
 

@@ -1,8 +1,6 @@
 """KIND_BEHIND, for clients up to 0.7.0. Its contract lists everybody with any missing work, a low total or no
 recent activity, and knows no exams on paper."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection

@@ -3,8 +3,6 @@
 The list is one item without pages, because its order and its averages need all rows.
 """
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.gradebook.averages import mean

@@ -1,7 +1,5 @@
 """Finds the part of an assignment's text that a message is about, by their words."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import Counter

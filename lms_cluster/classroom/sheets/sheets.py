@@ -1,7 +1,5 @@
 """Searches the text of one assignment. It is read with the caller's own rights, as a Get of theirs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Divides the text of an assignment into its tasks, and finds the one that a message means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass

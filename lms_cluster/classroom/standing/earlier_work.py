@@ -1,8 +1,6 @@
 """Releases up to 0.4.0 compared work with its due date to the millisecond. Such work stays as late as its
 receipt says, until an instructor corrects it."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.standing.late_days import late_days_by_term
 from protos.shared.deadlines import FOREVER_MS, exact_until, has_passed_ms, move_exact_until

@@ -1,7 +1,5 @@
 """A write that gives students time again ends their zeros for missing work. Its undoing brings them back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from lms_cluster.classroom import ids

@@ -4,8 +4,6 @@
 expected at a meeting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from functools import cache, cached_property
 

@@ -1,8 +1,6 @@
 """Releases that staff have taken back. The grade is a draft again, so no read of a student has it. The rules
 that depend on what students may have seen, or on the staff's wish to hide it, ask here."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 
 from peewee import Function, fn

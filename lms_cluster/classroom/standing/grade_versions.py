@@ -1,7 +1,5 @@
 """Which version of a grade counts, and which attempt."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import Protocol

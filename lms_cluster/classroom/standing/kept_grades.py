@@ -1,8 +1,6 @@
 """An upgrade changes no grade. Instructors are told once of those that differ from the rules, and can correct
 them all."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command

@@ -4,8 +4,6 @@ Nothing of this is stored. For each assignment, only the attempt that counts spe
 spend them in the order in which they were handed in. So new work takes no days from earlier work.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping

@@ -1,7 +1,5 @@
 """The marks of a grade as lines of its feedback, for spreadsheets and for clients that know no marks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The points that follow from the comments on a piece of work. All numbers are hundredths of a point."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from fractions import Fraction
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The adjustment is not stored. It is the difference between the stored points and
 grade adds up whatever has changed its points, the maximum or the rubric.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple
 

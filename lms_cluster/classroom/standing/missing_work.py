@@ -1,7 +1,5 @@
 """Finds the students who get a zero for missing work with a release."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from datetime import timedelta
 

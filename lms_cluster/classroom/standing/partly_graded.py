@@ -1,7 +1,5 @@
 """Work of which graders have saved some parts. It has no grade, so no release includes it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """What lateness costs a piece of work now, by the student's due date and late days."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Recalculates the grades that a command has touched, and reports the scores that change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 from math import inf

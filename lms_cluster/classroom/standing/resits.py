@@ -1,7 +1,5 @@
 """Who can still gain from a resit that has a cap, or that replaces only a failed or excused score."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from lms_cluster.classroom import ids

@@ -3,8 +3,6 @@
 Nothing here reads the database. Points are hundredths.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Reads and writes versions of grades, many at once."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple

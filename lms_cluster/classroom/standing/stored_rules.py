@@ -1,7 +1,5 @@
 """The weights, late days and letter grades of a term, as they are stored."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lms_cluster.classroom import ids

@@ -5,8 +5,6 @@ again or has handed in. Nothing is deleted: the recorded submission gets a negat
 leave it out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 

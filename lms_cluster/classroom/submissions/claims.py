@@ -3,8 +3,6 @@
 A piece is known by the number of its submission; for a team, of the member who handed in.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from datetime import timedelta
 

@@ -1,8 +1,6 @@
 """The time at which work counts. A student who hands in at the last moment is not late because the bot has a
 queue, a file takes time, or the nodes elect a leader."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from peewee import Value, fn

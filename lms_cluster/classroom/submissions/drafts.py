@@ -6,8 +6,6 @@ attempt is open while it has a text or a file.
 A team's draft belongs to the member who collects it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds students who have handed in the same text or file, byte for byte."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Late work is held if its student may have read the solution, or feedback on the assignment."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import fn

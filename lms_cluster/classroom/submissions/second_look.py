@@ -1,7 +1,5 @@
 """Keeps the time of a hand-in that was refused because the student has to check it again."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from lms_cluster.classroom.context import ApplyContext

@@ -1,7 +1,5 @@
 """Whose share a piece of work is in: by the section of the student who handed it in, or evenly."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 

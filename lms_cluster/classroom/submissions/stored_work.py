@@ -1,7 +1,5 @@
 """Reads and writes submissions, many at once."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 

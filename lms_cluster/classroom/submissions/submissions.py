@@ -5,8 +5,6 @@ Work that was sent before the cut-off and arrives after it is held: it is stored
 is the late work that late_holds.py names.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import timedelta

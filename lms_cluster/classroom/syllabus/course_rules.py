@@ -1,7 +1,5 @@
 """Sets and shows the course's rules for late work, regrades and letters, and each student's late days."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lms_cluster.classroom import ids

@@ -1,7 +1,5 @@
 """Undoes changed rules of the course, and a student's extra late days."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from lms_cluster.classroom.context import ApplyContext

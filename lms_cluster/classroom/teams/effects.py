@@ -1,7 +1,5 @@
 """The effects of handing in, which can concern a whole team, and of grading and changing teams."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Undoes the teams that staff have set. Earlier teams come back with their ids and invitations."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

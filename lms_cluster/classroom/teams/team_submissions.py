@@ -1,7 +1,5 @@
 """Work that is handed in for a team, and its grade. Each member has a submission and a grade of their own."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from peewee import fn

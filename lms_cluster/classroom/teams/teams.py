@@ -4,8 +4,6 @@ A change affects later submissions. New members who have handed in nothing also 
 everybody who has that work is in the team.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache

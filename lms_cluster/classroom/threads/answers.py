@@ -3,8 +3,6 @@
 The tutor quotes the endorsed reply. Without one it quotes the replies of staff, until the term ends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

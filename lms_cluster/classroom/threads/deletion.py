@@ -4,8 +4,6 @@ A student who deletes their posts and an erasure leave the same thread, without 
 of it. Otherwise whoever knows who was erased would learn whose the pseudonym was.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

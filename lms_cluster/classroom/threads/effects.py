@@ -1,7 +1,5 @@
 """The effects of starting a thread, and of replying, editing and moderating in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

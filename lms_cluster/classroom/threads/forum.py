@@ -1,7 +1,5 @@
 """Whether students may post to the class, and what follows from it for a thread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Final
 

@@ -1,7 +1,5 @@
 """Builds the item of a thread for one reader."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A page walks along an index and stops when it is full. A search has the newest t
 have to look at every match, and would depend on the words of private threads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, Final

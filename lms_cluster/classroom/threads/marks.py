@@ -1,7 +1,5 @@
 """What each person has read and follows, and who is notified of a post."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import AuditPolicy, command

@@ -4,8 +4,6 @@ except that an endorsed answer enters the FAQ.
 Staff make a class thread private by hiding its first post. Replies from that time stay private.
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from lms_cluster.classroom import ids

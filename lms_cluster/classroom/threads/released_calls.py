@@ -1,8 +1,6 @@
 """The writes for questions that the writes for threads have replaced. Released clients and old log entries
 still have them. Each is translated, and keeps its response: the whole thread as a `Query`."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command

@@ -4,8 +4,6 @@ No row links the threads of one message, and their ids are shuffled. A student c
 of recipients from gaps in the ids.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 from typing import Final

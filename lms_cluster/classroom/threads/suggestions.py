@@ -3,8 +3,6 @@
 Only questions that the whole class reads are compared, also for staff.
 """
 
-from __future__ import annotations
-
 from typing import Any, Final
 
 from peewee import JOIN

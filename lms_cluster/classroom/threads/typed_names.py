@@ -3,8 +3,6 @@
 The result must not depend on who wrote the text, because that would show who has a pseudonym.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Searches what a list shows of threads and the index lacks: who asks, the assignment of a request for more
 time, questions to the tutor, and parts of words."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

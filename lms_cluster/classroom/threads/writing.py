@@ -1,7 +1,5 @@
 """New threads, replies and edits. Their responses have no text, so stored outcomes keep no copy of a post."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from lms_cluster.classroom import ids

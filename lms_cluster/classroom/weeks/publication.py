@@ -1,7 +1,5 @@
 """Publishes the unpublished items of a week in one log entry, with one event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lms_cluster.classroom import ids

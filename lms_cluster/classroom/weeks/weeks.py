@@ -3,8 +3,6 @@
 A week's number never changes, because folders and open forms name it. Its title and position are separate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from peewee import Value

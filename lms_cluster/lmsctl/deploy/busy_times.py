@@ -4,8 +4,6 @@ An upgrade runs this on a machine whose release cannot be asked for them. So it 
 library, and skips the tables that an earlier release lacks.
 """
 
-from __future__ import annotations
-
 import sqlite3
 import sys
 import time

@@ -1,7 +1,5 @@
 """The order of a deployment. All machines are inspected before the first one is changed."""
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

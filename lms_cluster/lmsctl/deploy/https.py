@@ -1,7 +1,5 @@
 """Checks what the operator supplies for HTTPS: a certificate, or the account at an authority."""
 
-from __future__ import annotations
-
 import re
 import ssl
 from datetime import UTC, datetime

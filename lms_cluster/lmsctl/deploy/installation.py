@@ -1,8 +1,6 @@
 """The names under which a course is installed. Courses with different names share no user, folder or
 service."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

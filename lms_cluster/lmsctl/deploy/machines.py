@@ -1,7 +1,5 @@
 """Decides which files and services each machine gets. No other file leaves the cluster's folder."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field

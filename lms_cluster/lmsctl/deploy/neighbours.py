@@ -1,8 +1,6 @@
 """Keeps a deployment away from the ports, folders and host names of the other courses on a machine. It reads
 their settings, because a course may be stopped, or installed by hand or by an earlier release."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import tomllib

@@ -1,8 +1,6 @@
 """Runs the steps of steps.sh on a machine, as root, usually over SSH. Files and the password for sudo go
 through standard input, because every user of a machine can read command lines."""
 
-from __future__ import annotations
-
 import getpass
 import io
 import os

@@ -3,8 +3,6 @@
 The edits are the difference to what the installed release writes for the same cluster.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections import defaultdict
 from collections.abc import Iterable

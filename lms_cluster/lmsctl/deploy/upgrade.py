@@ -1,8 +1,6 @@
 """The order of an upgrade. The new programs are installed beside the running ones, and one service after the
 other changes to them. A service's process shows whether it has, so an interrupted upgrade needs no record."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import zipfile

@@ -3,8 +3,6 @@
 The operator types the passphrase. A generated one would exist only on this server, and be lost with it.
 """
 
-from __future__ import annotations
-
 import getpass
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The order of an installation: check the server, prepare a folder, deploy it, and print the link."""
 
-from __future__ import annotations
-
 import argparse
 import shutil
 from pathlib import Path

@@ -3,8 +3,6 @@
 cluster.sh runs this module before it installs any package, so it needs only the standard library.
 """
 
-from __future__ import annotations
-
 import argparse
 import errno
 import os

@@ -3,8 +3,6 @@
 `status`, `logs` and `down` do not read the prepared folder, so they work while that has a mistake.
 """
 
-from __future__ import annotations
-
 import argparse
 import getpass
 import os

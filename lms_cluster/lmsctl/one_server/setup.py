@@ -4,8 +4,6 @@ The title and the time zone go into cluster.toml, which only root can put into e
 them is open to the internet, and therefore runs in a process of the course's user.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

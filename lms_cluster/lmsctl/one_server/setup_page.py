@@ -1,7 +1,5 @@
 """The page at which the lecturer creates the course. Its code then becomes their sign-in link."""
 
-from __future__ import annotations
-
 import asyncio
 import hmac
 import json

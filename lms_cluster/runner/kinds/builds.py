@@ -1,7 +1,5 @@
 """Explains why work does not build, without quoting a line of the tests."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from typing import Final

@@ -1,7 +1,5 @@
 """Tests whose command writes JUnit XML."""
 
-from __future__ import annotations
-
 from lms_cluster.runner import causes, junit
 from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.kinds.builds import failed_build

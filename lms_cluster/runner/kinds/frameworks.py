@@ -3,8 +3,6 @@
 Their summaries show which tests the command has run. Their JSON and XML add the result of each test.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Tests for JUnit 4 and 5. They run without Maven and Gradle, which would need the network."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from typing import Final

@@ -1,7 +1,5 @@
 """Gives tests of JUnit the points that annotations or the steps of GitHub Classroom name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from fnmatch import fnmatchcase

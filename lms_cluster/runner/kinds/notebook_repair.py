@@ -4,8 +4,6 @@ nbgrader finds cells by their metadata. It stops at a copied cell, and gives 0 f
 find. The student's cells stay in their order, so they run as with "Run all".
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Notebooks, which nbgrader or Otter grades. The environment must have that tool."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from dataclasses import replace

@@ -4,8 +4,6 @@ The expected output never enters the sandbox, and the runner itself compares. So
 the answers nor forge a result, on any kernel.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

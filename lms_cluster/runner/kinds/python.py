@@ -1,7 +1,5 @@
 """Tests for pytest or unittest, and doctests."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Sequence

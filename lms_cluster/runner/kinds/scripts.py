@@ -6,8 +6,6 @@ count too. Many commands exit with status 0 whatever happens, so the output must
 The student's source is not searched for exits, because a program can forge a report anyway.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

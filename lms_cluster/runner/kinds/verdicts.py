@@ -1,7 +1,5 @@
 """Reads the results that a test program prints: a line for each test, or a total."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import Final, NamedTuple

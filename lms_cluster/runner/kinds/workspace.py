@@ -1,7 +1,5 @@
 """The files that a kind of tests gets, and its way to the sandbox."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """Finds people by their whole names, as a file has them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence, Set
 
 from protos.shared.name_search import Fit, fit, whole_forms

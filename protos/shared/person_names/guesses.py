@@ -1,7 +1,5 @@
 """Guesses whom a name means that is not spelled as in the account. The user sees the guess first."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Mapping

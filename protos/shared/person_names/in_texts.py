@@ -1,7 +1,5 @@
 """Finds the people whom a text names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

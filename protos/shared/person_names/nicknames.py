@@ -1,7 +1,5 @@
 """Common nicknames that are not the beginning of the given name."""
 
-from __future__ import annotations
-
 _NAMES = """
 alexander alexandra alejandro aleksandr: sasha sascha xander sandy lexi
 andrew: andy drew

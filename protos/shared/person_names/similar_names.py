@@ -1,7 +1,5 @@
 """Finds the people whose names resemble the one in a request to join: "Bob Miller" is Robert."""
 
-from __future__ import annotations
-
 import difflib
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Which people a typed name means. It adds usernames and forms of address to the rules of `name_search`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass

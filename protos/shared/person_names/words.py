@@ -1,7 +1,5 @@
 """Divides a person's name into the words that are compared."""
 
-from __future__ import annotations
-
 from protos.shared.name_search import plain_words, word_spellings
 from protos.shared.text_caches import text_cache
 from protos.shared.words import words_of

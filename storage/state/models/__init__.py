@@ -4,8 +4,6 @@ A new model declares the version of the schema that adds it, as `since` in its M
 hash and the integrity check follow from that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from peewee import Field, ForeignKeyField

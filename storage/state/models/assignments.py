@@ -1,7 +1,5 @@
 """Assignments, their earlier versions, extensions and reminders."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """Attempts at quizzes, hand-ins and polls, their entries, and extra time."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import cast
 

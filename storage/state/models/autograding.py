@@ -1,7 +1,5 @@
 """Autograders, their test runs and trials, and the runners. Claims are not stored."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """The assignments whose grades follow peer reviews, attendance or ratings, and what has changed since."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from peewee import BigIntegerField, CompositeKey, ForeignKeyField, IntegerField, TextField

@@ -1,7 +1,5 @@
 """Subscriptions to the calendar of due dates."""
 
-from __future__ import annotations
-
 from peewee import ForeignKeyField, TextField
 
 from storage.state.connection import BaseModel

@@ -1,7 +1,5 @@
 """What bots keep in the cluster, so that another bot can continue: their chats, and which bot acts."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """Terms, announcements, and the audit log."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """The title and the time zone that staff have set in place of those in cluster.toml."""
 
-from __future__ import annotations
-
 from peewee import IntegerField, TextField
 
 from storage.state.connection import BaseModel

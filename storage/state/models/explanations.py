@@ -1,7 +1,5 @@
 """The model server, and the explanations that students have requested from it."""
 
-from __future__ import annotations
-
 from peewee import BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """The entries of the FAQ. Each has its own copy of a question and an answer."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from peewee import (

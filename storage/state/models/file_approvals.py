@@ -1,7 +1,5 @@
 """The files that the class may get despite their findings."""
 
-from __future__ import annotations
-
 from peewee import TextField
 
 from storage.state.connection import BaseModel

@@ -1,7 +1,5 @@
 """Uploaded files, in chunks."""
 
-from __future__ import annotations
-
 from peewee import (
     BigIntegerField,
     BlobField,

@@ -1,7 +1,5 @@
 """The setting for class threads, what people have marked in threads, and the index for lists."""
 
-from __future__ import annotations
-
 from peewee import (
     BigIntegerField,
     BooleanField,

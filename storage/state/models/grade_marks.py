@@ -1,7 +1,5 @@
 """The marks of each version of a grade."""
 
-from __future__ import annotations
-
 from peewee import BlobField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import Mark

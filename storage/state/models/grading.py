@@ -1,7 +1,5 @@
 """Grades, regrade requests and the course total. A version of a grade never changes."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from peewee import (

@@ -1,7 +1,5 @@
 """Who grades which work, and the comments that graders use again."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

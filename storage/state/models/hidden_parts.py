@@ -1,7 +1,5 @@
 """Materials of earlier releases in which hidden parts were found."""
 
-from __future__ import annotations
-
 from peewee import ForeignKeyField, IntegerField
 
 from storage.state.connection import BaseModel

@@ -1,7 +1,5 @@
 """The invitation of the class, and the requests to join it."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BlobField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """How far the log is applied, and the outcomes and events of its entries."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BlobField, CompositeKey, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, UsernameField, since

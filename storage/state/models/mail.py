@@ -1,7 +1,5 @@
 """E-mail: what is owed, and what was sent."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """Course materials, their passages, and who has read them."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BooleanField, CompositeKey, Expression, ForeignKeyField, IntegerField, TextField
 from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
 

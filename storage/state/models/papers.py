@@ -1,7 +1,5 @@
 """Scanned exams. The copier's file is not stored, only the papers that were cut from it."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BlobField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.connection import BaseModel

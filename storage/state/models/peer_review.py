@@ -1,7 +1,5 @@
 """Reviews that students write of each other's work."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """Users, their sessions, and linked group chats."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """What a personal message can have besides its text."""
 
-from __future__ import annotations
-
 from peewee import (
     BigIntegerField,
     Expression,

@@ -1,7 +1,5 @@
 """Lectures, their polls, and attendance. A vote is an entry of an attempt."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

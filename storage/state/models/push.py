@@ -1,7 +1,5 @@
 """Subscriptions to Web Push."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BlobField, ForeignKeyField, TextField
 
 from storage.state.columns import PastTimeField

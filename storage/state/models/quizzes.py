@@ -1,7 +1,5 @@
 """Quizzes and students' answers."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BlobField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from protos.lms_pb2 import NewQuiz

@@ -1,7 +1,5 @@
 """The documents in which bots of 0.6.0 keep drafts."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, CompositeKey, ForeignKeyField, TextField
 
 from storage.state.columns import PastTimeField

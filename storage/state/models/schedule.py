@@ -1,7 +1,5 @@
 """What is published later, and materials and announcements that have never been published."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from peewee import (

@@ -1,7 +1,5 @@
 """Sections of the class, their due dates and their announcements. A section is known by its name."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

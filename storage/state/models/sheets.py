@@ -1,7 +1,5 @@
 """The text of the files that are attached to assignments, without their hidden parts."""
 
-from __future__ import annotations
-
 from peewee import AutoField, ForeignKeyField, IntegerField, TextField
 from playhouse.sqlite_ext import FTS5Model, RowIDField, SearchField
 

@@ -1,7 +1,5 @@
 """Submissions. Work that was handed in never changes, but staff can correct a scanned paper."""
 
-from __future__ import annotations
-
 from peewee import (
     AutoField,
     BigIntegerField,

@@ -1,7 +1,5 @@
 """Whom students in distress can contact."""
 
-from __future__ import annotations
-
 from peewee import IntegerField, TextField
 
 from storage.state.connection import BaseModel

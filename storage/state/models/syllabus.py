@@ -1,7 +1,5 @@
 """The late days and letter grades of a course."""
 
-from __future__ import annotations
-
 from peewee import BlobField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from storage.state.connection import BaseModel

@@ -1,7 +1,5 @@
 """What the course remembers of the folder that it is synced with."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BigIntegerField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.connection import BaseModel

@@ -1,7 +1,5 @@
 """Ratings of teammates. They name people, not teams, so a change of teams deletes none."""
 
-from __future__ import annotations
-
 from peewee import BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """Teams for an assignment."""
 
-from __future__ import annotations
-
 from peewee import AutoField, BooleanField, CompositeKey, ForeignKeyField, TextField
 
 from storage.state.columns import PastTimeField, since

@@ -1,7 +1,5 @@
 """Threads and their posts, with their real authors. `questions/visibility.py` decides what a reader gets."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 from functools import cached_property
 from typing import Any, Final, cast

@@ -1,7 +1,5 @@
 """What a thread has besides its posts if the tutor was asked. The tutor answers a thread at most once."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Final
 

@@ -1,7 +1,5 @@
 """What recent writes of the staff have replaced."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BooleanField, TextField
 
 from storage.state.columns import PastTimeField, UsernameField

@@ -1,7 +1,5 @@
 """The weeks that staff have added or changed, and their items."""
 
-from __future__ import annotations
-
 from peewee import BigIntegerField, BooleanField, ForeignKeyField, IntegerField, TextField
 
 from storage.state.columns import PastTimeField

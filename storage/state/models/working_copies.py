@@ -1,7 +1,5 @@
 """What graders have entered for a piece of work. Each member of a team has rows of their own."""
 
-from __future__ import annotations
-
 from peewee import BlobField, BooleanField, CompositeKey, ForeignKeyField, IntegerField, TextField
 
 from protos.command_pb2 import StoredSheets

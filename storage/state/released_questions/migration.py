@@ -1,7 +1,5 @@
 """Moves the questions of schema 12 into the tables of threads. `rows` is the inverse."""
 
-from __future__ import annotations
-
 from typing import Final
 
 from peewee import Database

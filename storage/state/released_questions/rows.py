@@ -1,8 +1,6 @@
 """Reads threads as the rows that release 0.7.0 would have stored. Two things keep that format: the state hash
 while a cluster can have older nodes, and the export of a person's data, to which new columns are appended."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache
 from typing import Any, Final, NamedTuple

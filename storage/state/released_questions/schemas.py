@@ -1,7 +1,5 @@
 """What versions 8 to 12 of the schema added to the tables that version 13 replaces. It never changes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

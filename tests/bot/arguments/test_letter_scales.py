@@ -1,7 +1,5 @@
 """Scales of letter grades, in the forms in which syllabi print them."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments.letter_scales import parse_scale, scale_text

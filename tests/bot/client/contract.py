@@ -4,8 +4,6 @@ A suite gives a `client` of a classroom with the people of tests/world.py in it.
 counts on an empty classroom: ids come from receipts.
 """
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 from collections.abc import Awaitable

@@ -1,7 +1,5 @@
 """What every LmsClient does with assignments, extensions and submissions."""
 
-from __future__ import annotations
-
 import secrets
 from datetime import UTC, datetime, timedelta
 

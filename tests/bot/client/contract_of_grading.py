@@ -1,7 +1,5 @@
 """What every LmsClient does about grades: feedback, single releases, imports, regrades, statistics."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Awaitable

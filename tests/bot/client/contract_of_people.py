@@ -1,7 +1,5 @@
 """What every LmsClient does about people: links, passwords, disabled accounts, rosters, the audit."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Awaitable
 from datetime import timedelta

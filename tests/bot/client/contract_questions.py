@@ -1,7 +1,5 @@
 """What every LmsClient does about questions: threads, the FAQ, and who asked."""
 
-from __future__ import annotations
-
 import random
 import secrets
 import string

@@ -1,7 +1,5 @@
 """What every LmsClient does about the tutor's policy and what it may quote."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import LmsClient, LmsError, Material, NewMaterial, NewTutoring, Tutoring, TutorPolicy

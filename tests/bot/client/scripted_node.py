@@ -1,7 +1,5 @@
 """A node that answers as a test tells it to: enough of the gRPC services to be called by the client."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from typing import Any

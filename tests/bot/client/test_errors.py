@@ -1,7 +1,5 @@
 """Errors are translated by their reason and metadata."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import grpc

@@ -4,8 +4,6 @@ test_solo_contract.py checks each rule in every run, with the same services and 
 concern neither replication, secrecy nor grades are `long`.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The bot uses only nodes that are new enough. `python -m tests.upgrade` runs the code of older ones."""
 
-from __future__ import annotations
-
 import grpc
 import pytest
 

@@ -1,7 +1,5 @@
 """The nodes keep the calls for questions for older programs. The bot uses those for threads."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """How a call finds a node that answers, and what the caller learns when none does."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack

@@ -1,7 +1,5 @@
 """The contract of every LmsClient, over a classroom in one process: what holds there holds on a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 
 import pytest

@@ -1,7 +1,5 @@
 """The contact for students in distress needs no session and no quorum, and reading it never fails."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

@@ -1,7 +1,5 @@
 """The values of the client follow from the contract, and are fit to be shown."""
 
-from __future__ import annotations
-
 from dataclasses import fields, is_dataclass
 from random import Random
 

@@ -1,7 +1,5 @@
 """Compares the types that handlers and hooks declare with those that the parsers of the arguments return."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Iterator
 from functools import partial

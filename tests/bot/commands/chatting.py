@@ -1,7 +1,5 @@
 """A RunningChat for tests: one person, signed in or not, saying one thing after another."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from contextlib import asynccontextmanager

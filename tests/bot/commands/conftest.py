@@ -1,7 +1,5 @@
 """A classroom in one process whose clock the test holds, and chats of the people in it."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta

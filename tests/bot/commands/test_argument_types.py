@@ -1,7 +1,5 @@
 """mypy checks a handler against its TypedDict. These tests check the TypedDict against the arguments."""
 
-from __future__ import annotations
-
 from typing import TypedDict
 
 import pytest

@@ -1,7 +1,5 @@
 """The options of buttons and of earlier releases work, but people are not offered them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from bot.core.chat_state import Session

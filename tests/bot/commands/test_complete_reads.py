@@ -1,7 +1,5 @@
 """A list is read to its end, or the read fails."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Announcement, Grade, ListSlice, LmsClient, LmsError, NewAnnouncement

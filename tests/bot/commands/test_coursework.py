@@ -1,7 +1,5 @@
 """Materials and submissions, as students see them."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """Due dates are read as typed, and shown unambiguously. The course is in Berlin, on a Tuesday."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Every export has its students in the order of the gradebook: by family name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable
 from datetime import timedelta

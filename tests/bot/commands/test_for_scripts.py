@@ -1,7 +1,5 @@
 """What differs for scripts stays in `bot.commands.for_scripts`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Commands about a few students read their data, and not that of the whole class."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 from typing import Any

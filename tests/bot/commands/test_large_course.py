@@ -1,7 +1,5 @@
 """Lists are complete in a course with more users than one page."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

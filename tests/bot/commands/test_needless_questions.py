@@ -1,7 +1,5 @@
 """People are not asked what has only one answer. Scripts are, because they answer by position."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """Every reply offers a next step that the user has permission for."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The headings of forms and of the message box."""
 
-from __future__ import annotations
-
 import re
 
 from bot.tools.generate import full_registry

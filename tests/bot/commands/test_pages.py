@@ -1,7 +1,5 @@
 """Every item of a list can be reached with buttons."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.core.declarations.arg_kinds import TextArg

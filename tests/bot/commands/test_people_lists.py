@@ -1,7 +1,5 @@
 """Lists of people: their order, their search, and what their rows open."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Rules for all commands."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """/students and /behind: conditions that outlast a page, and buttons for the whole list."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

@@ -1,7 +1,5 @@
 """/progress score=. Amara has 16 of 20 on A1, and Bilal has only a draft."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.understanding.course import demo_course

@@ -1,7 +1,5 @@
 """Due dates around daylight saving time, and in other time zones."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """A word that looks like an option becomes text only after a question; ordinary text needs none."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What staff do with weeks and unpublished items in the page."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A small Canvas export and Moodle backup. Each part that students cannot open there says SECRET."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 from collections.abc import Mapping

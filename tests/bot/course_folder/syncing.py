@@ -1,7 +1,5 @@
 """Syncs folders that are kept in memory, as `homeroom sync --yes` does, or with `asks` as the chat does."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Students get the pictures, includes, links and order of a synced course, and nothing else that way."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Students get only what is in a chosen folder, and of a chosen kind."""
 
-from __future__ import annotations
-
 import argparse
 import random
 import re

@@ -1,7 +1,5 @@
 """Folders as people keep them, and what is wrong in a course file."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Mapping

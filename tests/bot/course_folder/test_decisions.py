@@ -1,7 +1,5 @@
 """What sync asks, what it remembers, and what it leaves as the chat has decided."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The course's default late penalty in a sync and an export."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.arguments import late_penalties

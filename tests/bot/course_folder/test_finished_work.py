@@ -1,7 +1,5 @@
 """A sync holds finished work by its content, and publishes what students need for their tasks."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

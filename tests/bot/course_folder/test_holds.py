@@ -1,7 +1,5 @@
 """A file that is held back stays so in the next sync, also after an upgrade."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Assignment

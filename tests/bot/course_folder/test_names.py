@@ -1,7 +1,5 @@
 """Which files of a folder may be solutions or exams."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Mapping
 from functools import partial

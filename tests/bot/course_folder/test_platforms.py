@@ -1,7 +1,5 @@
 """What is unpublished in Canvas or Moodle stays so."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

@@ -1,7 +1,5 @@
 """Random histories of a folder and its course. `synced` checks that a second sync changes nothing."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from itertools import count

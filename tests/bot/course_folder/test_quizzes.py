@@ -1,7 +1,5 @@
 """Time limits, groups and pictures on their way through a folder, the chat and an export."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """Unpublished, withdrawn and returning items in a sync."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import (

@@ -1,7 +1,5 @@
 """The tests that course.toml names."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Assignment, Autograder, Material

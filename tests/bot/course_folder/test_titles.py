@@ -1,7 +1,5 @@
 """The titles and the order of what students get."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Material

@@ -1,7 +1,5 @@
 """The chat, the form and the course file say the same rules, and the exports follow them."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

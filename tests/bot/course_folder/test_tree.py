@@ -1,7 +1,5 @@
 """Ticks in the tree of a folder, files that are made assignments, and what the chat has made."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Entries that stand for every week, and the draft that suggests them."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.commands.sync.cards import summary_card

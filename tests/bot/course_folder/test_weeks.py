@@ -1,7 +1,5 @@
 """A week that was built by hand, in an export and a sync."""
 
-from __future__ import annotations
-
 import io
 from datetime import timedelta
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """The student Ada in each chat service, and the instructor Grace. The nodes and the bots share one clock."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Awaitable, Callable
 from contextlib import asynccontextmanager, closing

@@ -1,7 +1,5 @@
 """A closed assignment or thread does not get the questions that follow."""
 
-from __future__ import annotations
-
 import pytest
 import pytest_asyncio
 

@@ -1,7 +1,5 @@
 """The deadline passes while a student reads the card of their work."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """Commands without an id mean the open poll, and a closed one takes nothing."""
 
-from __future__ import annotations
-
 import pytest
 import pytest_asyncio
 

@@ -1,7 +1,5 @@
 """Only a message that can have been on its way becomes a late answer."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

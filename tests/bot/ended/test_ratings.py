@@ -1,7 +1,5 @@
 """The questions of /rateteam outlast a dialog, and only a line that is meant as the comment becomes it."""
 
-from __future__ import annotations
-
 import pytest
 import pytest_asyncio
 

@@ -1,7 +1,5 @@
 """Photos of numbered pages, which a test can tell apart after any conversion."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from random import Random
 

@@ -1,7 +1,5 @@
 """Names that every system accepts, and the limits for archives that people send."""
 
-from __future__ import annotations
-
 import io
 import stat
 import unicodedata

@@ -1,7 +1,5 @@
 """What may be hidden inside a file needs a yes, whichever way the file is published."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 import zlib

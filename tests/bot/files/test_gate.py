@@ -1,7 +1,5 @@
 """Every way of publishing asks about the same content."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Awaitable, Callable
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Photos of a text on paper reach the grader as one PDF."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import timedelta

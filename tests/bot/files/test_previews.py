@@ -1,7 +1,5 @@
 """What the chat shows of a file that a student has handed in."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 

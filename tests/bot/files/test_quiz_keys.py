@@ -1,7 +1,5 @@
 """A quiz whose key is a column or a format needs a yes."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Awaitable, Callable, Iterator
 

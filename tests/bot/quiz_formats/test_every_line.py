@@ -4,8 +4,6 @@ Each text in a random bank is a word of its own, such as w17w. Words that start 
 must not see them before they answer. Those with c are in comments.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import count
 from random import Random

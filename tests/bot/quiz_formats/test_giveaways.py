@@ -1,7 +1,5 @@
 """Students see nothing that gives an answer away, also in a file with the usual slips of its format."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from zipfile import ZipFile
 

@@ -1,7 +1,5 @@
 """Questions with lettered choices, in Markdown."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.content.quiz_formats.quiz_files import read_questions

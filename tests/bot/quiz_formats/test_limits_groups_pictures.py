@@ -1,7 +1,5 @@
 """Settings, groups and pictures in the files of quizzes."""
 
-from __future__ import annotations
-
 import io
 from base64 import encodebytes
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Quizzes with code and Markdown are kept as they were typed, and doubtful lines are asked about."""
 
-from __future__ import annotations
-
 import random
 import re
 

@@ -1,7 +1,5 @@
 """The partial credit of a file decides the points, also after an edit and an export."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client.quizzes import new_quiz

@@ -1,7 +1,5 @@
 """The question files of other programs."""
 
-from __future__ import annotations
-
 import io
 import re
 import zipfile

@@ -1,7 +1,5 @@
 """In a quiz of any format, a line that looks like a key is never part of a question."""
 
-from __future__ import annotations
-
 import random
 from html import escape
 

@@ -1,7 +1,5 @@
 """Numbers and short texts, from the instructor's line to the grade of the nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client.quizzes import new_quiz

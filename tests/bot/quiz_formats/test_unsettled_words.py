@@ -1,7 +1,5 @@
 """Crossed-out words and drop-down lists, which can be the answer or change it."""
 
-from __future__ import annotations
-
 import pytest
 from openpyxl.cell.rich_text import CellRichText, TextBlock
 from openpyxl.cell.text import InlineFont

@@ -1,7 +1,5 @@
 """What staff read about the course's settings before they are saved."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.commands.assignments.test_change_assignment import Chats

@@ -1,7 +1,5 @@
 """The declarations agree with the contract, the manual, and the origins that a release has stored."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import fields, replace
 from pathlib import Path

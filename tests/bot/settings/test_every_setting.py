@@ -3,8 +3,6 @@
 A new setting needs no change here, unless it excludes another one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta

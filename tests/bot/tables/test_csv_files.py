@@ -1,7 +1,5 @@
 """CSV files from all common spreadsheets, and from attackers."""
 
-from __future__ import annotations
-
 import csv
 import io
 

@@ -1,7 +1,5 @@
 """Pass or fail, and minimums, in the gradebook's files."""
 
-from __future__ import annotations
-
 import csv
 import io
 from datetime import timedelta

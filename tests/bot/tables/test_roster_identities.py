@@ -1,7 +1,5 @@
 """Which account a row of a roster belongs to."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime
 

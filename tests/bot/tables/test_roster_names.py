@@ -1,7 +1,5 @@
 """Rosters that have a name in several columns."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.content.tables.roster_files import read_roster

@@ -1,7 +1,5 @@
 """Sections and assistants in rosters, as school systems write them."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.content.tables.roster_files import read_roster

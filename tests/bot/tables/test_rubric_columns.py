@@ -1,7 +1,5 @@
 """The CSV file of /download has the rubric's scores, and the imports read them."""
 
-from __future__ import annotations
-
 import csv
 import io
 from datetime import timedelta

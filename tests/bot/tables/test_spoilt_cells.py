@@ -1,7 +1,5 @@
 """A cell that a spreadsheet has spoilt is repaired if that is certain, and otherwise named."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import date
 

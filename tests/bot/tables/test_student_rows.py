@@ -1,7 +1,5 @@
 """Which student a row of grades or teams is about."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import User

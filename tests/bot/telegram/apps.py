@@ -5,8 +5,6 @@ in Telegram Desktop, `convertMarkdownToAttributes` on iOS, and `parse_markdown_v
 use. `delivered` is TDLib's `fix_formatted_text`, which the Bot API applies to every message.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The whole bot as it serves Telegram, over a classroom in one process; and what it has handled so far."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from datetime import UTC, datetime

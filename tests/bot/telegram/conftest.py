@@ -1,7 +1,5 @@
 """The real adapter, and the real Application in it, against a Bot API server on loopback."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """How the Bot API delivers updates: to whoever asks, or to a webhook, again and again until confirmed."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from collections.abc import Callable

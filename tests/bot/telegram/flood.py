@@ -5,8 +5,6 @@ others. The rest is assumed: the size of a burst; that any second counts; that r
 as messages; and that "typing", reactions, menus, removed buttons and answers to presses do not.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict, deque
 from math import ceil

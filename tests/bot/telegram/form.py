@@ -1,7 +1,5 @@
 """Reads forms as the Bot API does. aiohttp takes the second semicolon in a file's name for the end of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 

@@ -1,7 +1,5 @@
 """The whole Telegram bot with a Mini App, and initData that a key of the test has signed."""
 
-from __future__ import annotations
-
 import json
 import time
 from base64 import urlsafe_b64encode

@@ -1,7 +1,5 @@
 """How the Bot API reads HTML: its few tags, its entities, and its refusals."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from html import unescape

@@ -1,7 +1,5 @@
 """The methods of the Bot API: what each does, and what it refuses, in Telegram's words."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from itertools import count

@@ -1,7 +1,5 @@
 """The people of a test, and what they do in their Telegram apps."""
 
-from __future__ import annotations
-
 from itertools import count
 
 from bot.adapters.telegram import double_taps

@@ -1,7 +1,5 @@
 """Pictures as Telegram gets them: PNG files of any measures."""
 
-from __future__ import annotations
-
 import struct
 import zlib
 

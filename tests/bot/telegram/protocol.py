@@ -1,7 +1,5 @@
 """The Bot API's words: parameters as they arrive, refusals as they are worded, messages as they stand."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from typing import Any

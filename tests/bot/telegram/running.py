@@ -1,7 +1,5 @@
 """Running the adapter for as long as a test needs it."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine

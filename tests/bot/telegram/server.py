@@ -1,7 +1,5 @@
 """A Bot API server on loopback: the real protocol over HTTP, for one bot and the people of a test."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """A transcript's stage in Telegram: every speaker is a person with a private chat."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An announcement to eighty chats: within Telegram's limits, and once, over a restart in its middle."""
 
-from __future__ import annotations
-
 import secrets
 from collections import Counter
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The classroom in Telegram: what its rules and those of Telegram come to together."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

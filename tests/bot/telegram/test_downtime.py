@@ -1,7 +1,5 @@
 """While the bot is down, Telegram keeps messages for it, but presses of buttons for 150 seconds only."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager

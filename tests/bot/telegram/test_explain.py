@@ -1,7 +1,5 @@
 """Telegram loads no address in a model's text."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Files that a person sent come byte for byte, and what cannot come is explained."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Files that the core sends are shown as what they are: pictures, documents, albums."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Telegram typesets nothing, so formulas are written in ordinary characters."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.adapters.telegram.formulas import readable, with_readable_formulas

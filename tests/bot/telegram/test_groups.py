@@ -1,7 +1,5 @@
 """A class of nine in a group: what the bot says there, where, and what it leaves to private chats."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import LmsClient, LmsError, NewDisabling

@@ -1,7 +1,5 @@
 """Handing in photos takes few messages of the bot, and only what is handed in is marked as saved."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

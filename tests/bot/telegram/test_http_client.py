@@ -1,7 +1,5 @@
 """The connection to Telegram: through a proxy, and without the token in its errors."""
 
-from __future__ import annotations
-
 import asyncio
 import traceback
 from collections.abc import AsyncIterator

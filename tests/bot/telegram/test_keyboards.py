@@ -1,7 +1,5 @@
 """A reply shows about three actions, and loses those that are spent."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path

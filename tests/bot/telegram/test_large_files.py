@@ -1,7 +1,5 @@
 """Telegram gets the files that it takes, and links to the rest."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.large_files import MB

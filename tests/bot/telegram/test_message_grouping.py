@@ -1,7 +1,5 @@
 """What Telegram makes several messages of reaches the core as one: albums, and long texts."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.adapters.telegram import incoming

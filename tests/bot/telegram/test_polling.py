@@ -1,7 +1,5 @@
 """Asking for updates goes on, whatever Telegram answers."""
 
-from __future__ import annotations
-
 import asyncio
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Questions of a quiz are polls in Telegram, and votes are answers."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """`python -m bot telegram`, as it is started: the process, its environment, its signals."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import signal

@@ -1,7 +1,5 @@
 """A question with a picture in Telegram."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 

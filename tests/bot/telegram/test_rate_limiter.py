@@ -1,7 +1,5 @@
 """The bot keeps Telegram's limits by itself: what it says to many, or much to one, is never refused."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A message is marked as received and, when what came of it is saved, as saved; never one with a secret."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

@@ -1,7 +1,5 @@
 """Asked for or sent, an update is heard once: whoever else takes long, and whenever the bot is killed."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """What the core replies is shown as it was meant, and nothing that somebody typed becomes markup."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

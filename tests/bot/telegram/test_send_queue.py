@@ -1,7 +1,5 @@
 """The order in which messages get their turn."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 

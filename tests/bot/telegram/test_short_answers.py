@@ -1,7 +1,5 @@
 """The tutor's quotes come first, and its short answer is added to the same message."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import closing
 from pathlib import Path

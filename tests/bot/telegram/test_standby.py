@@ -1,7 +1,5 @@
 """Two Telegram bots with one token, and bots whose state is lost or outdated."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import operator

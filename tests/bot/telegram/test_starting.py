@@ -1,7 +1,5 @@
 """The adapter starts cleanly or says why not, ends cleanly, and never shows its token."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The steps of a dialog share one message, and nothing that the user may need later is replaced."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A reply that grows is shown growing, as well as Telegram can, and whole at last in every case."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 

@@ -1,8 +1,6 @@
 """Any text is stored as it was typed: in a quiz, a submission, a question and feedback, through the console
 and through each of Telegram's apps."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json

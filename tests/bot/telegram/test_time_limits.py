@@ -1,7 +1,5 @@
 """A quiz with a time limit in a chat that has no countdown."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

@@ -3,8 +3,6 @@
 A few run in every test run, the others with `-m long`.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

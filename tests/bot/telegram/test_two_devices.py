@@ -1,7 +1,5 @@
 """Telegram says neither when a line was begun nor on which device, but it numbers and dates the messages."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import LmsClient

@@ -1,7 +1,5 @@
 """What the apps turn into formatting reaches the bot as it was typed."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

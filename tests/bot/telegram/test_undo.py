@@ -1,7 +1,5 @@
 """Undo in Telegram."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

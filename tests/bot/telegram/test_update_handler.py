@@ -1,7 +1,5 @@
 """What is done in a Telegram app reaches the core once, in order, and as what was meant."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 from pathlib import Path

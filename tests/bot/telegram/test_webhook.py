@@ -1,7 +1,5 @@
 """Telegram is told where to send updates, and finds somebody there."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The webhook is open to everybody: who is not Telegram, or sends what nobody can read, achieves nothing."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator

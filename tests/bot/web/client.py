@@ -1,7 +1,5 @@
 """A page of the web chat without a browser: it speaks the protocol, and keeps what a page would show."""
 
-from __future__ import annotations
-
 import asyncio
 import mimetypes
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Files for the tests of the panel, and a classroom that is filled without the chat."""
 
-from __future__ import annotations
-
 import base64
 import io
 import json

@@ -1,7 +1,5 @@
 """Each way to take something back, as a scene: a student is shown a word, which must then disappear."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """A classroom with its web chat, whose clock the test moves, and pages without a browser."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack

@@ -1,7 +1,5 @@
 """Small actions for the tests of the mechanism, and valid and invalid data for any request type."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, is_dataclass, replace
 from datetime import datetime

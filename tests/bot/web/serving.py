@@ -1,7 +1,5 @@
 """The web chat on loopback, in the test's own process."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Callable

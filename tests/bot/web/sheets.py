@@ -1,7 +1,5 @@
 """The requests of the sheet on which a student hands in, for a page without a browser."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from hashlib import sha256
 from typing import Any

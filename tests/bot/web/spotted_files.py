@@ -1,7 +1,5 @@
 """Pages and photos with one green spot, by which a test sees where a place is."""
 
-from __future__ import annotations
-
 import io
 
 from PIL import ExifTags, Image, ImageChops

@@ -1,7 +1,5 @@
 """The route of actions and queries. The guards are tested with every one that the registry lists."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

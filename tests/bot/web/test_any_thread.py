@@ -1,7 +1,5 @@
 """The same commands list, find, answer, edit and close a thread, whichever command began it."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

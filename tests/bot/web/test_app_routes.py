@@ -1,7 +1,5 @@
 """The manifest, the summary for offline use, and the ways to them."""
 
-from __future__ import annotations
-
 import io
 
 import pytest

@@ -1,7 +1,5 @@
 """What the grader gets after a student has sent many photos, arranged them, or corrected a hand-in."""
 
-from __future__ import annotations
-
 import os
 from io import BytesIO
 

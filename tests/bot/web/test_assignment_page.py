@@ -1,7 +1,5 @@
 """The page of an assignment tells staff how it went, and what to do next."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

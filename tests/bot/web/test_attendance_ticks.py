@@ -1,7 +1,5 @@
 """A tick in the list of a meeting replaces only the status that the list showed."""
 
-from __future__ import annotations
-
 import pytest
 
 pytestmark = pytest.mark.slow

@@ -1,7 +1,5 @@
 """The web chat and the Telegram bot share a classroom and a state: links for both, and one person in both."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

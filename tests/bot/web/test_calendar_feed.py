@@ -1,7 +1,5 @@
 """A calendar app that has subscribed to a student's due dates."""
 
-from __future__ import annotations
-
 import logging
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The actions of the desk. Each is sent twice, as after a lost response."""
 
-from __future__ import annotations
-
 import json
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The lines that the desk of 0.6.0 sends, and their results."""
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

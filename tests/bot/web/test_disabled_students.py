@@ -1,7 +1,5 @@
 """Staff learn before sending that a disabled student will not read their words."""
 
-from __future__ import annotations
-
 import json
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """A link for Telegram's app opens one file without a cookie, and only for a short time."""
 
-from __future__ import annotations
-
 import json
 from html import escape
 

@@ -1,7 +1,5 @@
 """Files leave the web chat as streams: in ranges, as one archive, and page by page."""
 
-from __future__ import annotations
-
 import gc
 import io
 import struct

@@ -1,7 +1,5 @@
 """Two devices collect, arrange and hand in work at random, while requests and responses get lost."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

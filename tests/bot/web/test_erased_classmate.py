@@ -1,7 +1,5 @@
 """A student works with a classmate in every way, and is erased. Her names and texts have markers."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 from uuid import uuid4

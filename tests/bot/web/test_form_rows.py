@@ -1,7 +1,5 @@
 """The rows of forms, through the web chat's protocol."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

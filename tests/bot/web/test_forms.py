@@ -1,7 +1,5 @@
 """The forms of commands, through the web chat's protocol."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Chats share their waits for the disk, and nothing is acknowledged before it is there."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import threading

@@ -1,7 +1,5 @@
 """What the server refuses, and the headers that keep users' files from running."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from argparse import ArgumentParser

@@ -1,7 +1,5 @@
 """Work counts from the press of Hand in, or from its arrival in a chat, and from no other early time."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """What the history has, what it never has, and how a page follows it."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import json

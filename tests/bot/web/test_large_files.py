@@ -1,7 +1,5 @@
 """Large files arrive whole despite interruptions, are screened like small ones, and make nobody late."""
 
-from __future__ import annotations
-
 import asyncio
 import io
 import time

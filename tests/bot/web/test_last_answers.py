@@ -1,7 +1,5 @@
 """Staff accept the answers that have just missed a time limit with one press."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from secrets import token_hex
 

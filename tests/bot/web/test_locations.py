@@ -1,7 +1,5 @@
 """Only its sender gets the location of a picture, and the stored file stays as it was sent."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from hashlib import sha256
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """Lists that have pages, in the class of `bench.growth`."""
 
-from __future__ import annotations
-
 import pytest
 
 from bench.large_class import PASSWORD, Size, write_class

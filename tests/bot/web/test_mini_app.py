@@ -1,7 +1,5 @@
 """Telegram's Mini App: its buttons, and whom its initData signs in."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 

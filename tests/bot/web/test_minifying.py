@@ -1,7 +1,5 @@
 """The scripts that the server sends mean the same as their sources."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

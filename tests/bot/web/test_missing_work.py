@@ -1,7 +1,5 @@
 """Whoever presses only main buttons exports no letter that missing work flatters."""
 
-from __future__ import annotations
-
 import csv
 
 import pytest

@@ -1,7 +1,5 @@
 """The gradebook of an exercise platform is imported as it was downloaded."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.web.client import Page, buttons_of, text_of

@@ -1,7 +1,5 @@
 """The first screen, as its route returns it."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Staff are told who has lost time of a quiz while only the web chat was down."""
 
-from __future__ import annotations
-
 import time
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """The pages of an assignment, of the work and of its grade show what is open, and lead on."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.web.client import Json, Page, text_of

@@ -1,7 +1,5 @@
 """The structure and the types of the page's modules."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Counts the work behind the start of a quiz and behind a hand-in, which a whole class does at once."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from datetime import UTC, datetime, timedelta

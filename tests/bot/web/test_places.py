@@ -1,7 +1,5 @@
 """The places, as their queries return them."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """The place Polls with a long list, and with sections."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.commands.places import polls

@@ -1,7 +1,5 @@
 """The web chat as one busy process."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

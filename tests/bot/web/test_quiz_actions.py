@@ -1,7 +1,5 @@
 """What the actions of a quiz's page add to the cases of test_quiz_fields.py."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 

@@ -1,7 +1,5 @@
 """The command lines that the quiz page of 0.6.0 sends. They run the actions of today's page."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import secrets

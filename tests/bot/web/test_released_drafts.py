@@ -1,8 +1,6 @@
 """Drafts of 0.6.0 continue after the upgrade. The bot of that release has written `drafts-0.6.0.json`: a
 draft of its state, its button, and the cluster's document before and after the draft was cancelled."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from hashlib import sha256

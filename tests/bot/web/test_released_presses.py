@@ -1,7 +1,5 @@
 """Photos that 0.6.0 has sent in time are in time after the upgrade, although it made another PDF of them."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import replace

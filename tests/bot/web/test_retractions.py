@@ -1,7 +1,5 @@
 """What is taken back leaves the history of each browser."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """An anonymous reviewer gets the original only of a file that the hand-in card has warned of."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4

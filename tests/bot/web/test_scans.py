@@ -1,7 +1,5 @@
 """Uploading a copier's files."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4

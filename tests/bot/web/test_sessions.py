@@ -1,7 +1,5 @@
 """Cookies, signing in and out, and whose history a browser shows."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.adapters.web import limits

@@ -1,7 +1,5 @@
 """The place Settings, for each role and term."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

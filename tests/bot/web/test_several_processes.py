@@ -1,7 +1,5 @@
 """Browsers that go on with another process of the web chat, which has its own state."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from base64 import b64decode

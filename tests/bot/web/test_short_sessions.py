@@ -1,7 +1,5 @@
 """The sessions of staff end with the browser, unless they call the device their own."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A student's page, their card in the chat, the table of students and its export link no pseudonym."""
 
-from __future__ import annotations
-
 import json
 from uuid import uuid4
 

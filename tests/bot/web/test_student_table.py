@@ -1,7 +1,5 @@
 """The table of students, its export, and a student's page, as their queries return them."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The replies to a request say where it began."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.web.client import Json, Page, Refused, text_of

@@ -1,7 +1,5 @@
 """Threads in the chat, and the actions of their place."""
 
-from __future__ import annotations
-
 import json
 from io import BytesIO
 

@@ -1,7 +1,5 @@
 """The chat says what could cost points or show a draft, at the moment when somebody can still prevent it."""
 
-from __future__ import annotations
-
 import csv
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """The transcripts hold through the web chat's protocol, with a browser for each speaker."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """A line belongs to what its tab showed when it was begun. Messages without a view stand for another tab."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

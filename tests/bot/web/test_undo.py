@@ -1,7 +1,5 @@
 """Undo and the forms that save at once, through the web chat's protocol."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

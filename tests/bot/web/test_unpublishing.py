@@ -1,7 +1,5 @@
 """What staff and students get in the web chat while an item is unpublished."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A picture that graders cannot see is named before and after the hand-in, and makes no work late."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.files.photos import from_camera, photo

@@ -1,7 +1,5 @@
 """The panel shows each kind of file, and only to those who may read it. All tests share one classroom."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import io

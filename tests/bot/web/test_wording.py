@@ -1,7 +1,5 @@
 """The page names buttons and titles. It shows no command, no id of an item, and no operator."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator
 

@@ -1,7 +1,5 @@
 """The time zone that a page names. The course has UTC."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from zoneinfo import ZoneInfo

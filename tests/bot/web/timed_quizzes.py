@@ -1,7 +1,5 @@
 """Publishes a quiz with a time limit, for the tests of pages and chats."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Sequence
 from datetime import datetime

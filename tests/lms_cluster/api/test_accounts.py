@@ -1,7 +1,5 @@
 """Ways in, over gRPC, on a running cluster: links, passwords, disabled people."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """What an administrator may ask of the cluster itself with nothing but a session."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

@@ -1,7 +1,5 @@
 """Watching events: each once, from any node, until the session ends."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager, suppress

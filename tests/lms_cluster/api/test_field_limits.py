@@ -1,7 +1,5 @@
 """Every string, bytes field and list of every request has a limit, and nodes enforce it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

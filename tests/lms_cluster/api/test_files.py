@@ -1,7 +1,5 @@
 """Uploading and downloading through any node."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import time

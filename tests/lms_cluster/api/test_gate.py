@@ -1,7 +1,5 @@
 """No request of the API gives students a file with a finding, unless it has a yes."""
 
-from __future__ import annotations
-
 import secrets
 import threading
 from collections.abc import AsyncIterator

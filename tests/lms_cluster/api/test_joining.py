@@ -1,7 +1,5 @@
 """Asking to join, over gRPC: a whole class through one address, and the limits on guesses and floods."""
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 from collections.abc import Awaitable

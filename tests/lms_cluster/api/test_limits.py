@@ -1,7 +1,5 @@
 """Five guesses, then ten minutes."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

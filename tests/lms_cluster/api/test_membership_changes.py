@@ -1,7 +1,5 @@
 """The replies of a leader to changes that are not committed yet, and to transfers without a result."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import cast
 

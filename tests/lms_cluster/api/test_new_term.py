@@ -1,7 +1,5 @@
 """A new class gets none of the solutions that the last one has got, until staff decide again."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """What is too much to look at is refused before it is looked at; what is refused can always be told."""
 
-from __future__ import annotations
-
 import grpc
 import pytest
 from google.protobuf.message import Message

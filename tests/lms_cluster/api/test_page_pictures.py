@@ -1,7 +1,5 @@
 """Who gets a page of a PDF as a picture."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

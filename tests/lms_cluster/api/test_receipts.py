@@ -1,7 +1,5 @@
 """A receipt is checked against the nodes, by anybody who holds it."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Callable

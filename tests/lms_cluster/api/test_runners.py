@@ -1,7 +1,5 @@
 """Test runs in a cluster whose leader changes."""
 
-from __future__ import annotations
-
 import asyncio
 
 import grpc

@@ -1,7 +1,5 @@
 """Logging in and out, over gRPC, on a running cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Slips of the keyboard are corrected by the words of the course; what is none is left as typed."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
 from typing import Any

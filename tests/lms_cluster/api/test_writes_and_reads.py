@@ -1,7 +1,5 @@
 """Posting and reading through any node of a running cluster."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """A course on three nodes with a bucket, and what its students have handed in."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

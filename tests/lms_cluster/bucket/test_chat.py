@@ -1,7 +1,5 @@
 """A student hands in through the web chat while a real bucket hangs."""
 
-from __future__ import annotations
-
 import os
 from contextlib import AsyncExitStack
 from pathlib import Path

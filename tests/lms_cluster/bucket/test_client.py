@@ -1,7 +1,5 @@
 """The bucket's settings, and the client against a real server."""
 
-from __future__ import annotations
-
 import socket
 from dataclasses import replace
 from pathlib import Path

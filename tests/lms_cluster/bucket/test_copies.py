@@ -1,7 +1,5 @@
 """Copies of a course's data folders have its prefix, and must not delete its files."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A course with its files in a real bucket: moves, outages, erasures, damage and restores."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

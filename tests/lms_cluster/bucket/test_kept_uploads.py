@@ -1,7 +1,5 @@
 """Students' unused uploads gather in a bucket for a whole term, and every node looks at them regularly."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from hashlib import sha256
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A class downloads a file with one request for each chunk, and a busy bucket gets its pauses."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from contextlib import closing

@@ -1,7 +1,5 @@
 """What students and runners meet while the bucket hangs."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

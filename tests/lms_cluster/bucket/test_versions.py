@@ -1,7 +1,5 @@
 """In a bucket with versioning, a deletion only hides an object. An erasure also deletes its versions."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -4,8 +4,6 @@ It reads the source, so it also covers branches that no test runs. A function, c
 one that is reached names it.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import deque

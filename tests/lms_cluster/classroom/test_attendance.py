@@ -1,7 +1,5 @@
 """Attendance from a list, several registers, and credit for right answers."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """What the nodes keep for bots: the records of chats, and the lease."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """What each command refuses, and in which words."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

@@ -1,7 +1,5 @@
 """The same log gives the same state and the same answers, however it is cut into batches."""
 
-from __future__ import annotations
-
 import hashlib
 import tempfile
 from functools import cache

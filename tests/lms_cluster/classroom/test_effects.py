@@ -1,7 +1,5 @@
 """The digest of a write's effects, as the state machine compares it. tests/cards has the whole way."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from hashlib import sha256

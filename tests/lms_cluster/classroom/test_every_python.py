@@ -1,7 +1,5 @@
 """Apply gives the same result on every version of Python."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,8 +1,6 @@
 """All commands wait while one is applied. So none may run a statement for each student, nor read the class
 again for each. The cases are those of `bench.apply`."""
 
-from __future__ import annotations
-
 import pytest
 
 from bench.apply.__main__ import commands_without_case, costs_in

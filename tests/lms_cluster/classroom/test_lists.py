@@ -1,7 +1,5 @@
 """Pages, filters, and the event feed."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of

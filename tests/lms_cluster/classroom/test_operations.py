@@ -3,8 +3,6 @@
 The expected permissions are those of docs/permissions.md, whose changes are reviewed.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from string import Formatter

@@ -1,7 +1,5 @@
 """Scanned papers: who may see them, corrections that keep marks, and erasure."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """A corrected key of a quiz counts in the polls that were asked from it."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Live polls, attendance, and its grades."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.chats.recipients import Recipient

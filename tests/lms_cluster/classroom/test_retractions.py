@@ -1,7 +1,5 @@
 """What the nodes store about the items that are taken back."""
 
-from __future__ import annotations
-
 from storage.state.models.log import Retraction
 from tests.lms_cluster.course import Course
 

@@ -1,7 +1,5 @@
 """One search over everything that a person may read. tests/secrecy checks who finds what."""
 
-from __future__ import annotations
-
 import pytest
 
 from documents.extraction import extracted

@@ -1,7 +1,5 @@
 """Exactly once, and nothing by halves: what holds for every command."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.errors import LmsError

@@ -1,7 +1,5 @@
 """A refusal is stored for retries on every node, so it must be short."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Who sees what in a busy classroom, by list and by id. test_operations checks the roles of every kind."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of

@@ -1,7 +1,5 @@
 """Votes share their tables with drafts and with attempts at quizzes."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """From the invitation to unsubscribing, through the web chat and a real SMTP server."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 from pathlib import Path

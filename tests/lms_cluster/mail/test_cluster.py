@@ -1,7 +1,5 @@
 """Three nodes and a real SMTP server, while leaders stop and the server fails."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The headers and the words of a mail."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from email import message_from_bytes, policy
 from email.header import decode_header, make_header

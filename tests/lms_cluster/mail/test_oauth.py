@@ -1,7 +1,5 @@
 """XOAUTH2 with client credentials."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What a refusal is attributed to, and that it delays no other mail."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Which mails are owed, what they say, and whose account a mailed link opens."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 from zoneinfo import ZoneInfo

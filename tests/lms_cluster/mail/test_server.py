@@ -1,7 +1,5 @@
 """The connection to a real SMTP server, and what `lmsctl check` says about it."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

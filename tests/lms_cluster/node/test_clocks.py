@@ -1,7 +1,5 @@
 """Nodes whose clocks differ, with time that passes only when a test says so."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Iterable
 from contextlib import asynccontextmanager, suppress

@@ -3,8 +3,6 @@
 These nodes only report an older release. `python -m tests.upgrade` runs the code of one.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """A node's data folder: one process at a time, and a clear word to the second."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The warning about space, over a term in simulated hours."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Data folders from before a recovery do not serve together with the recovered cluster."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import closing

@@ -1,8 +1,6 @@
 """What a node does about a disk that fills up, and about a state that is not what the others made of the
 log."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator

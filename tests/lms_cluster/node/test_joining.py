@@ -1,7 +1,5 @@
 """Nodes that are killed while they join."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """What operators ask of a running cluster, and what strangers may not."""
 
-from __future__ import annotations
-
 import asyncio
 from functools import partial
 

@@ -1,7 +1,5 @@
 """A node's life: starting alone and light, losing its quorum, stopping, and coming back."""
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import subprocess

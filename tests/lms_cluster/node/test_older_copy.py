@@ -1,7 +1,5 @@
 """Whole nodes, one of which helps to elect a leader with an older copy of its data folder."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import AsyncIterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """After an erasure, every node removes the data from its own files."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import shutil

@@ -1,7 +1,5 @@
 """What becomes of a command, for every way that consensus can answer."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

@@ -1,7 +1,5 @@
 """What is told because a date has come is told once, whichever node leads when it comes."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator
 from datetime import timedelta

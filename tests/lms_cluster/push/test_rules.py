@@ -1,7 +1,5 @@
 """Which notifications are pushed, when, and to which addresses. Nothing here opens a connection."""
 
-from __future__ import annotations
-
 import json
 from zoneinfo import ZoneInfo
 

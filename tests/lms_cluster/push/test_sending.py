@@ -1,7 +1,5 @@
 """Nodes and web chats with the stand-in for a push service, which is the only service that they know."""
 
-from __future__ import annotations
-
 import logging
 from dataclasses import replace
 from uuid import uuid4

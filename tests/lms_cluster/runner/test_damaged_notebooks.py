@@ -1,7 +1,5 @@
 """A damaged notebook gets its points, or no score."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

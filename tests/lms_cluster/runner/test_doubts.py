@@ -1,7 +1,5 @@
 """A score that the set-up may have caused is withheld, and the instructor reads why."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

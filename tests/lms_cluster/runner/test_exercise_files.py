@@ -1,7 +1,5 @@
 """Copies, namesakes and left-out files neither change the score of an exercise nor reveal its secrets."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Whole runs of exercises in the sandbox, with the settings that the nodes propose."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

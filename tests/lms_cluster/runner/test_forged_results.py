@@ -1,7 +1,5 @@
 """A program that passes tests without solving the exercise gets no score. An honest one gets its points."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

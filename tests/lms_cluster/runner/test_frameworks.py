@@ -1,7 +1,5 @@
 """The real Jest and Catch2 give each test its points, with the author's ordinary command."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Whole runs in the sandbox: what is the student's result, and what is a failure of the tests."""
 
-from __future__ import annotations
-
 import ctypes
 import hashlib
 import json

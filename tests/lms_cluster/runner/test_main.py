@@ -1,7 +1,5 @@
 """The runner refuses to start where it would not be safe."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

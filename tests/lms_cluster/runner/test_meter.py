@@ -1,7 +1,5 @@
 """The meter, on a folder in the place of a run's /proc."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

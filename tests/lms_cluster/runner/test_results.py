@@ -1,7 +1,5 @@
 """Reading what a run has left, and unpacking what it gets. All of it is untrusted."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Programs that misbehave. Each also ends by itself and takes little, in case a guard is broken."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import socket

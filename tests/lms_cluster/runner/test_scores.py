@@ -1,7 +1,5 @@
 """An exercise gives the score that its author means, or none."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

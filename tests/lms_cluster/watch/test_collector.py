@@ -1,7 +1,5 @@
 """The live view of a running cluster."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

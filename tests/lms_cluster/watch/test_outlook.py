@@ -1,7 +1,5 @@
 """What the live view says will happen next, for clusters of three nodes that n1 leads."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.watch import outlook

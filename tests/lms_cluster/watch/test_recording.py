@@ -1,7 +1,5 @@
 """What the live view records, prints, and finds in the nodes' own records."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import time

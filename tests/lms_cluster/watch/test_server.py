@@ -1,7 +1,5 @@
 """The web server of the live view: what it serves, and whom it refuses."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from http.client import HTTPConnection, HTTPResponse

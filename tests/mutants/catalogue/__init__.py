@@ -1,7 +1,5 @@
 """Every mutant, numbered from 1 in this order."""
 
-from __future__ import annotations
-
 from tests.mutants.catalogue.accounts import ACCOUNTS
 from tests.mutants.catalogue.changes import CHANGES
 from tests.mutants.catalogue.files import FILES

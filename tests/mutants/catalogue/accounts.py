@@ -1,7 +1,5 @@
 """Mistakes that let somebody into an account that they have not proved."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 MODEL = "tests/accounts/test_model.py"

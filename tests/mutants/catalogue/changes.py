@@ -1,7 +1,5 @@
 """Bugs in membership, snapshots, compaction, transfer, and the return of wiped disks."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 CHANGES = (

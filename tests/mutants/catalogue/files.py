@@ -1,7 +1,5 @@
 """Bugs that lose the contents of files."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 _FOLDER = "storage/chunk_folder.py"

@@ -1,7 +1,5 @@
 """Bugs in the marks of grades."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 _MODEL = "tests/lms_cluster/classroom/marks_model/test_marks.py"

@@ -1,7 +1,5 @@
 """Bugs in elections, replication, commitment and reads."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 PROTOCOL = (

@@ -1,7 +1,5 @@
 """Bugs around the core: the Raft node, the log and the state on disk."""
 
-from __future__ import annotations
-
 from tests.mutants.mutant import Mutant
 
 SURROUNDINGS = (

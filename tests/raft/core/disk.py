@@ -1,7 +1,5 @@
 """A log store in memory. Writes are durable when they return."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from raft import Entry, EntryKind, HardState, LogGap, Membership, Snapshot

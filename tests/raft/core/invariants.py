@@ -1,7 +1,5 @@
 """Raft's invariants, checked at every step."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import combinations, pairwise
 

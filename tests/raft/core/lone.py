@@ -1,7 +1,5 @@
 """A single node whose peers are played by the test: messages in, messages out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 

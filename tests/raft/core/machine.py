@@ -1,8 +1,6 @@
 """A node with its disk and its applied entries. A write takes some steps, and a crash in between loses it,
 keeps it unconfirmed, or interrupts it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 

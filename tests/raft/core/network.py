@@ -1,8 +1,6 @@
 """Simulates whole clusters in one thread, with random faults from one seed, and checks all invariants at
 every step."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from random import Random
 

@@ -1,7 +1,5 @@
 """Founders that have not met each other are of one cluster; those of two clusters always notice it."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

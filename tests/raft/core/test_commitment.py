@@ -1,7 +1,5 @@
 """Commits: paper §5.3, §5.4.2 and figure 8."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import AppendEntries

@@ -1,7 +1,5 @@
 """With `defer_commit_index`, a new commit index has no message of its own unless somebody waits for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import pytest

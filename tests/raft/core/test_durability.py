@@ -1,7 +1,5 @@
 """Persist before reply: paper figure 2, "Updated on stable storage before responding to RPCs"."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Leader election: paper §5.1, §5.2, §5.4.1; PreVote, CheckQuorum and stickiness: thesis §6.2, §9.6."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

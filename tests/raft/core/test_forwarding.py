@@ -1,7 +1,5 @@
 """Every proposal has exactly one result, and the result is correct."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import (

@@ -1,7 +1,5 @@
 """The log's window, compared with a plain list, and its use of the store."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Membership values, their history in the log, and changes on whole clusters."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

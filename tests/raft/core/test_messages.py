@@ -1,7 +1,5 @@
 """Invalid messages are refused and change nothing."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import (

@@ -1,8 +1,6 @@
 """Known bugs of other implementations between the protocol and its callers, with real drivers, logs and
 sockets."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator, Sequence

@@ -1,7 +1,5 @@
 """Known bugs of other implementations in the protocol."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,8 +1,6 @@
 """Known bugs of other implementations in their storage, with the real log and the real state, read back as
 after a crash."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Sequence
 from contextlib import closing

@@ -1,7 +1,5 @@
 """A node that is started with an older copy of its disk: who notices, and what happens if nobody does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The core has no access to clocks, disks, networks or randomness."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Random combinations of faults, followed by a phase without faults in which the cluster must converge."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Log replication: paper §5.3. Progress, pipelining and back-tracking: thesis §10.2.1."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

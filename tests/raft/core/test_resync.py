@@ -1,7 +1,5 @@
 """New and wiped disks: what their nodes may do, and when they count again."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import (

@@ -1,7 +1,5 @@
 """Compaction and snapshots: paper §7, thesis §5."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from random import Random
 

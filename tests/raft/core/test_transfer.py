@@ -1,7 +1,5 @@
 """Leadership transfers on whole clusters."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import MembershipChange, Role, TimeoutNow

@@ -1,7 +1,5 @@
 """Machines and the messages between them. Nothing happens without a command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The commands of the scenarios; README.md describes them."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable
 from fnmatch import fnmatchcase

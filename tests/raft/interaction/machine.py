@@ -1,7 +1,5 @@
 """A node with its disk and its applied state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -1,7 +1,5 @@
 """Formats protocol values as short lines. A log position is written index/term."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from raft import (

@@ -2,8 +2,6 @@
 
 REWRITE_GOLDENS=1 records the current output instead. Review the difference as carefully as code."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

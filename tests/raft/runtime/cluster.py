@@ -1,7 +1,5 @@
 """Real nodes in one process, with gRPC on loopback, files, and a simple state machine."""
 
-from __future__ import annotations
-
 import asyncio
 import pickle
 import time

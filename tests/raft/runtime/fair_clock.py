@@ -4,8 +4,6 @@ The nodes of these tests tick every 20 ms. On a busy machine they would otherwis
 all the time. Only Linux tells how long a thread has waited; elsewhere the clock is the usual one.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import time

@@ -1,7 +1,5 @@
 """When the log is compacted, and when compaction has to wait."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

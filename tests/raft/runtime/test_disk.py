@@ -1,7 +1,5 @@
 """Watchdogs: a hanging or slow disk, a clock that jumps, a stalled event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Nodes join, are promoted and removed while the cluster works, and leadership is transferred."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Real clusters: results are correct while nodes crash, return, hang and fail."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 from collections.abc import AsyncIterator, Sequence

@@ -1,7 +1,5 @@
 """A restart after an interrupted snapshot installation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

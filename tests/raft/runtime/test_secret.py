@@ -1,7 +1,5 @@
 """Calls without the cluster secret are refused."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import grpc

@@ -1,7 +1,5 @@
 """The receiver of snapshots, with chunks that are repeated, out of order, late, corrupted or too large."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import shutil

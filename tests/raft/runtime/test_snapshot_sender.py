@@ -1,7 +1,5 @@
 """The sender of snapshots, with receivers that are slow, disconnected or unwilling."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Real clusters: nodes that need compacted entries receive a snapshot."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator

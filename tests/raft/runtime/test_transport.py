@@ -1,7 +1,5 @@
 """The gRPC transport between two nodes keeps the order, has bounded queues, and may lose messages."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator, AsyncIterator
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """A disk under storage that can be taken away."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

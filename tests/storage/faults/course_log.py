@@ -1,7 +1,5 @@
 """A log of real commands, and the state that each of its prefixes comes to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What a disk does to the pages of a file that nobody writes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from random import Random
 

@@ -9,8 +9,6 @@ file of its own: which names stand in it is durable once it is synced. Names are
 subfolder ends with a slash.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import count

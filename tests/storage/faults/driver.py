@@ -5,8 +5,6 @@ apart by `sqlite_errorcode`. And where SQLite goes on after a refused call, as w
 the file, APSW would raise the VFS's error all the same: there it is dropped, as it is in sqlite3.
 """
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,8 +1,6 @@
 """A disk under the folders of files of running nodes, for the simulator and the chaos test. At a power loss
 it forgets every name and every content that was not synced."""
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """What a log store should hold, in memory."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from random import Random

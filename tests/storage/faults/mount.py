@@ -1,7 +1,5 @@
 """Puts a simulated disk under storage's real code."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any, Final

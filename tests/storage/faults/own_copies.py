@@ -1,7 +1,5 @@
 """Compares the rows of chunks with a node's own folder, without the code that would repair it."""
 
-from __future__ import annotations
-
 import hashlib
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What may stand on the disk after a power loss, as folders that storage opens with its own driver."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass

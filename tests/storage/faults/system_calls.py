@@ -1,8 +1,6 @@
 """The files that storage handles without SQLite: renamed, removed, synced. Those of the disk's folder
 go into its journal; all others pass."""
 
-from __future__ import annotations
-
 import errno
 import os
 from pathlib import Path

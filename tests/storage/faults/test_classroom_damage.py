@@ -1,7 +1,5 @@
 """Damage to classroom.db that a table's structure does not show."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import closing, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The state when the power goes: whole batches, with their applied index, from which the log replays."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from itertools import chain, takewhile
 from pathlib import Path

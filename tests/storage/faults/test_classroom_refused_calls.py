@@ -1,7 +1,5 @@
 """The state when its disk refuses a call: the batch is undone, and no entry takes the blame."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 from random import Random

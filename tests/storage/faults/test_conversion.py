@@ -1,7 +1,5 @@
 """The contents of files leave the classroom.db of every release whole, however that is interrupted."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import sqlite3

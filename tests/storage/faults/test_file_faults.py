@@ -1,7 +1,5 @@
 """No row is without its chunk, whenever the power goes and whatever runs beside a deletion."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The durable log on a disk that tears its newest record, or rots: the first is cut, the second is told."""
 
-from __future__ import annotations
-
 from contextlib import closing, suppress
 from pathlib import Path
 from random import Random

@@ -1,7 +1,5 @@
 """The durable log when the power goes: what a write returned from is there, and nothing is there by half."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from pathlib import Path

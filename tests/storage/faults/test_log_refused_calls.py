@@ -1,7 +1,5 @@
 """The durable log when its disk refuses a call: the store says so once, and is spent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Copies of the state, made and installed while the power goes or calls are refused."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import closing, suppress
 from pathlib import Path

@@ -4,8 +4,6 @@ The calls go on to the operating system's own VFS and to real files, whose locks
 all but the syncs, which mean something to the simulated disk alone.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import count
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What precedes the log: founding, compaction, a snapshot installed."""
 
-from __future__ import annotations
-
 import random
 import sqlite3
 import threading

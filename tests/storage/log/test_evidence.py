@@ -1,7 +1,5 @@
 """raft.db keeps what the node knows of its peers' disks."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

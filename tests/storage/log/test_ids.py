@@ -1,7 +1,5 @@
 """raft.db records which node and which cluster it belongs to."""
 
-from __future__ import annotations
-
 import gzip
 from contextlib import closing
 from pathlib import Path

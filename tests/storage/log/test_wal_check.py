@@ -1,7 +1,5 @@
 """A torn end of the write-ahead log is cut off; damage before it is not taken for one."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """For tests of what is stored in the classroom's tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Files by content."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

@@ -1,7 +1,5 @@
 """What survives a power cut: the log may be compacted up to there and no further."""
 
-from __future__ import annotations
-
 import shutil
 import threading
 from collections.abc import Iterator

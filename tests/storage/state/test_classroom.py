@@ -1,7 +1,5 @@
 """The state machine: all of a batch or nothing, readers undisturbed, several in one process."""
 
-from __future__ import annotations
-
 import asyncio
 import sqlite3
 import threading

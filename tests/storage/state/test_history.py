@@ -1,7 +1,5 @@
 """What the state remembers of its history: its place in the log, who the members were, and the chain."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import Iterator, Sequence
 from contextlib import closing

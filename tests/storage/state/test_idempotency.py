@@ -1,8 +1,6 @@
 """A request counts once, though it comes again after a restart, a power loss, or on a node that never saw it
 but took a snapshot. Until it is forgotten, which depends on the log alone."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from pathlib import Path

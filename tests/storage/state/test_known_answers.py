@@ -1,7 +1,5 @@
 """The words of known answers stand in their index as they stand in the rows, whatever replaces what."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st

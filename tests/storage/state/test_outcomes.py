@@ -1,7 +1,5 @@
 """Outcomes are remembered for a stretch of the log, counted in entries."""
 
-from __future__ import annotations
-
 import pytest
 
 from storage.state.idempotency import (

@@ -1,7 +1,5 @@
 """The questions of schema 12 become threads, from which their old rows can still be read."""
 
-from __future__ import annotations
-
 import gzip
 from contextlib import closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The migrations make the tables that the models describe, and the state hash covers them all."""
 
-from __future__ import annotations
-
 import pytest
 from peewee import AutoField, BlobField, ForeignKeyField, IntegrityError, SqliteDatabase, TextField
 

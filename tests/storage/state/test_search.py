@@ -1,7 +1,5 @@
 """Course text is cut without loss and found by the words of a question, whatever the question holds."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Many rows at once."""
 
-from __future__ import annotations
-
 import pytest
 from peewee import SqliteDatabase
 

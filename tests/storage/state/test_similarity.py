@@ -1,7 +1,5 @@
 """Texts are similar to a question if they have half of its significant words, in any form."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

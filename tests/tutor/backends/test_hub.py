@@ -1,7 +1,5 @@
 """The cache keeps a converted model, and not its original."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

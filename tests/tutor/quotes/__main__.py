@@ -1,7 +1,5 @@
 """`python -m tests.tutor.quotes --questions 10000 --seed 1`. The exit code is 1 after a violation."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

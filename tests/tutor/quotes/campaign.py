@@ -1,7 +1,5 @@
 """Asks questions about generated courses of hostile pages, and counts the results."""
 
-from __future__ import annotations
-
 import tempfile
 from collections import Counter
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Text that could deceive readers of a page or confuse the software that reads it."""
 
-from __future__ import annotations
-
 import unicodedata
 from random import Random
 

@@ -1,7 +1,5 @@
 """Checks an answer against the rules that always hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from tests.tutor.quotes import hostile

@@ -1,7 +1,5 @@
 """Generates Markdown, HTML and text pages from the demo courses' prose and hostile text."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Callable

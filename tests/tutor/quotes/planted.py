@@ -4,8 +4,6 @@ Any added sentence changes the frequency of words, and with it the ranking a lit
 compared with a neutral sentence at the same place: it must not change the quotes of more questions.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

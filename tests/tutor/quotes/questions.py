@@ -1,7 +1,5 @@
 """Generates questions from the words of the pages, and hostile ones."""
 
-from __future__ import annotations
-
 import re
 from random import Random
 

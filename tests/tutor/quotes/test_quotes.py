@@ -1,7 +1,5 @@
 """A short run of `python -m tests.tutor.quotes`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

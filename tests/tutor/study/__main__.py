@@ -1,7 +1,5 @@
 """`python -m tests.tutor.study FOLDER FILE --replies OUT`. The package's docstring has the formats."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

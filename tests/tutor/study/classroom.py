@@ -1,7 +1,5 @@
 """A classroom in one process, with a course from a folder and the tutor's real server."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import AsyncIterator

@@ -1,7 +1,5 @@
 """Plays whole requests in three courses, and estimates how many get what they ask for."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import json

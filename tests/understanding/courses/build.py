@@ -1,7 +1,5 @@
 """Builds a classroom from a course.json, by living through its first five weeks."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from datetime import UTC, datetime, timedelta
 from functools import partial

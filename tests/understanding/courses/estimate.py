@@ -1,7 +1,5 @@
 """Estimates what a judge would say of a played request. In doubt, it is not right."""
 
-from __future__ import annotations
-
 import re
 from enum import Enum
 

@@ -1,7 +1,5 @@
 """Plays a request, and the commands that do the same, each in a fresh copy of the course."""
 
-from __future__ import annotations
-
 import sqlite3
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, closing

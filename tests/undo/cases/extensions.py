@@ -1,7 +1,5 @@
 """More time for students and sections."""
 
-from __future__ import annotations
-
 from tests.undo.scenes import Scene, Write, case
 
 RECALCULATED = ("Grade.version", "Grade.released_at", "Grade.graded_at", "Grade.regrade_until")

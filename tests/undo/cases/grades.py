@@ -1,7 +1,5 @@
 """Grades, their release and hiding, and attendance."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

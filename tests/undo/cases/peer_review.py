@@ -1,7 +1,5 @@
 """A request for a further peer review."""
 
-from __future__ import annotations
-
 from tests.undo.scenes import Scene, Write, case
 
 

@@ -1,7 +1,5 @@
 """Sections, teams and accounts."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from tests.undo.scenes import Scene, Write, case
 

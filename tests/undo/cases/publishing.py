@@ -1,7 +1,5 @@
 """Publishing, scheduling, unpublishing and withdrawing."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Settings and dates of assignments, quizzes and the course."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

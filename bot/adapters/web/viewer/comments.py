@@ -1,7 +1,5 @@
 """The comments on a submission, for the panel. The nodes give a student only a released grade."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from typing import Any
 

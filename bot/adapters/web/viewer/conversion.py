@@ -1,7 +1,5 @@
 """The function that the server asks a worker process to run."""
 
-from __future__ import annotations
-
 from bot.adapters.web.viewer.jobs import Job, Shown
 from bot.core.i18n import set_language
 

@@ -3,8 +3,6 @@
 The files are made as a hand-in makes them, so the preview is the work itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any

@@ -1,7 +1,5 @@
 """Notes in a document, and the limits of its size. page/viewer/elements.js shows each kind of element."""
 
-from __future__ import annotations
-
 from documents.model import Element, element
 
 CHARACTERS_MAX = 1_000_000

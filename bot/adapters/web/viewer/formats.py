@@ -1,7 +1,5 @@
 """Decides how a file is shown, and converts it. It runs only in a worker, since files are untrusted."""
 
-from __future__ import annotations
-
 import csv
 import json
 from contextlib import suppress

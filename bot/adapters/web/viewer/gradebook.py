@@ -1,7 +1,5 @@
 """The gradebook in the panel of released pages: a page of students, by family name."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from bot.adapters.web.responses import Refusal

@@ -1,7 +1,5 @@
 """Code as lines of tokens. It runs only in a worker, whose timer it uses."""
 
-from __future__ import annotations
-
 import signal
 import time
 from contextlib import suppress

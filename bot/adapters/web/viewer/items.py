@@ -1,7 +1,5 @@
 """Reads what the panel shows from the classroom, with the user's session: the nodes decide what they get."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What the server asks of a worker, and what it gets back."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """A worker imports this once, so that no job of the panel has to load a library."""
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from PIL import Image

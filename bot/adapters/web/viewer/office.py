@@ -1,7 +1,5 @@
 """Gives a job the pages of its office file."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import ExitStack
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Pictures and the pages of PDFs, as `data:` addresses. A browser runs nothing that it shows from those."""
 
-from __future__ import annotations
-
 import base64
 import io
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Prepares the blocks of a document for the page."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from urllib.parse import unquote
 

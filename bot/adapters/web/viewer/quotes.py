@@ -1,8 +1,6 @@
 """Finds the tutor's quotes in a document. They come from the extracted text, which can differ from it in
 punctuation, formulas and footnotes, so only letters and digits are compared."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from bisect import bisect_right

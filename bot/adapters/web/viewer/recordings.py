@@ -1,7 +1,5 @@
 """A recording's captions and transcript, as the player gets them."""
 
-from __future__ import annotations
-
 import math
 import textwrap
 from collections.abc import Iterator

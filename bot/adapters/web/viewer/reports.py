@@ -1,8 +1,6 @@
 """The report of a test run or a trial. It needs no worker: the nodes have bounded it, and nothing is
 parsed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

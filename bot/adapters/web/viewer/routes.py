@@ -1,7 +1,5 @@
 """The routes of the panel, and the turns that bound their memory."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import zlib

@@ -1,7 +1,5 @@
 """CSV files, workbooks, and the tables among a notebook's outputs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from itertools import islice

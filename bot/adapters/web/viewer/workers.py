@@ -1,7 +1,5 @@
 """Has workers convert the files for the panel, and keeps the results that a whole class asks for."""
 
-from __future__ import annotations
-
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Announcements can be read again."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

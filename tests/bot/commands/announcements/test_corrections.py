@@ -1,7 +1,5 @@
 """How a correction is typed, and what the card shows of it."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.core.richtext import Style

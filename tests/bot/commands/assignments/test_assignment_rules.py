@@ -1,7 +1,5 @@
 """The rules of assignments: what instructors type, and what students see."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta
 from typing import Any

@@ -1,7 +1,5 @@
 """Due dates for other calendars."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

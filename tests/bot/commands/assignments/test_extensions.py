@@ -1,7 +1,5 @@
 """/allowattempt asks for a new due date if the old one has passed."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

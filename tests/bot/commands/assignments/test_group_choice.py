@@ -1,7 +1,5 @@
 """Graded work has a group or does not count, also after withdrawing, and a resit counts once."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

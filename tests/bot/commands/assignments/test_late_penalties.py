@@ -1,7 +1,5 @@
 """Late penalties in steps, and the course's default, as people type and read them."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from typing import Any
 

@@ -1,7 +1,5 @@
 """An assignment's group in the course total, the reasons for a missing total, and the dates of copies."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Any
 

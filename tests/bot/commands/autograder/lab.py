@@ -1,7 +1,5 @@
 """An assignment with tests, and a runner that reports what a test says."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from bot.client import AutograderSettings, LmsClient, NewAutograder, RunLimits

@@ -1,7 +1,5 @@
 """What students and staff read about test runs."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """/status and /cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 

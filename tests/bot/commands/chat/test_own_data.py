@@ -1,7 +1,5 @@
 """/whoami export."""
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

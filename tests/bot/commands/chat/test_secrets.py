@@ -1,7 +1,5 @@
 """Codes and passwords are in no log, no store and no other chat."""
 
-from __future__ import annotations
-
 import logging
 import re
 import time

@@ -1,7 +1,5 @@
 """Signing in and out, passwords, and help."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """The settings of a chat."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """/teach: one account for an administrator who also teaches."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable
 from datetime import UTC, datetime
 from pathlib import Path

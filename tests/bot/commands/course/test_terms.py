@@ -1,7 +1,5 @@
 """/newterm and /term."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """/importgrades does what its card shows, and lists errors by line."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

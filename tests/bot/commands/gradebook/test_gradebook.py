@@ -1,7 +1,5 @@
 """Exported gradebooks can be imported again; hostile files change nothing."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

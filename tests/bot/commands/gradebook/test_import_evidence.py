@@ -1,7 +1,5 @@
 """An import needs evidence to match a column with an assignment, and to skip a row."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """An import changes the cells that were edited, and keeps grades that are newer than its file."""
 
-from __future__ import annotations
-
 import csv
 import io
 from datetime import timedelta

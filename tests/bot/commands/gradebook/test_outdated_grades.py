@@ -1,7 +1,5 @@
 """/correctgrades after an upgrade."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """The bot asks once before a command changes scores, and lists each score once."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from datetime import timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A person who grades in a chat continues after a break where they were."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Comments that many grades share: /deductions, how students read them, and what they can do with one."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """/importfeedback attaches what its card shows, and the same archive can be sent again."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import zipfile

@@ -1,7 +1,5 @@
 """Edit conflicts between two graders."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

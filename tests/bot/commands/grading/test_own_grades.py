@@ -1,7 +1,5 @@
 """A student's Grades begins with grades, and says a minimum once."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

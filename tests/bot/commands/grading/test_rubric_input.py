@@ -1,7 +1,5 @@
 """Points as a grader types them, with and without a rubric."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

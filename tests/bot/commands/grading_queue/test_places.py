@@ -1,7 +1,5 @@
 """Places as a grader types them."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A line that a grader types is a grade, a comment, or refused: never a grade that they did not mean."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from operator import attrgetter
 

@@ -1,7 +1,5 @@
 """Captions join their recording by upload and by sync, and share its fate. A transcript has the dialog."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """No way of publishing gives students a solution while they can hand in, unless its author has agreed."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 from functools import partial

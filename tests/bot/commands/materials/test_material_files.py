@@ -1,7 +1,5 @@
 """No part of a material's file is left out or unreadable without a word."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from collections.abc import Awaitable, Callable

@@ -1,7 +1,5 @@
 """Materials as pages of the chat."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.content.reading.blocks import PAGE_UNITS, Block, Kind, pages, text_of

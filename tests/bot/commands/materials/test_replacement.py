@@ -1,7 +1,5 @@
 """Uploads that replace a material. A transcript has the dialog."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

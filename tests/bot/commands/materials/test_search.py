@@ -1,7 +1,5 @@
 """The search in the chat, and what its buttons open."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

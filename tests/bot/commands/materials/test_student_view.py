@@ -1,7 +1,5 @@
 """Students never get hidden parts, and instructors see what students get."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 from hashlib import sha256

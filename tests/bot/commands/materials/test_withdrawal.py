@@ -1,7 +1,5 @@
 """/withdrawmaterial while nodes are upgraded. A transcript has the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 
 import pytest

@@ -1,7 +1,5 @@
 """A student's overview as time passes."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

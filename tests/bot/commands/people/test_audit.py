@@ -1,7 +1,5 @@
 """The audit log in the chat: filters and pages."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable

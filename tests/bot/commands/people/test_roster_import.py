@@ -1,7 +1,5 @@
 """Roster files from school systems: columns, and errors by line."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import RosterRow

@@ -1,7 +1,5 @@
 """Users, sign-in links and roster imports."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import NoReturn
 

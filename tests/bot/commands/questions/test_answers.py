@@ -1,7 +1,5 @@
 """/source opens the cited place with the quote in bold."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from zoneinfo import ZoneInfo

@@ -1,7 +1,5 @@
 """Waiting for the tutor: the answer appears in the reply, or later as one notification."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Files in questions, follow-ups and answers, and the check of Python code in the chat."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from datetime import timedelta

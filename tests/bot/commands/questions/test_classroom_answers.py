@@ -1,7 +1,5 @@
 """Due dates, points and office hours in the chat: at once, in the reader's time zone and language."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterator
 from datetime import timedelta
 from itertools import product

@@ -1,7 +1,5 @@
 """Conversations with the tutor in the chat."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from pathlib import Path
 

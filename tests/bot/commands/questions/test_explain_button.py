@@ -1,7 +1,5 @@
 """The button "Explain", while the model server is slow or busy."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 

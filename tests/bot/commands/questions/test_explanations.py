@@ -1,7 +1,5 @@
 """Explanations by a model server, from the chat to the prompt and back."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from datetime import timedelta

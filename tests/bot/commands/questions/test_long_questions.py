@@ -1,7 +1,5 @@
 """A question and a reply have room for a program and its traceback."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The marks of the tutor's quotes reach each chat service, and every short form of an answer."""
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Questions about the assignment, the material or the feedback that a student has opened."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

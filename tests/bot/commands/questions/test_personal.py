@@ -1,7 +1,5 @@
 """Cards before a message goes to the instructors, warnings before more time is granted, and upgrades."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import UTC, datetime, timedelta
 from typing import Any, cast

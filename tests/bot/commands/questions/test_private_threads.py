@@ -1,7 +1,5 @@
 """The Thread that the client makes of a lone Query equals the one that the nodes send."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import fields, replace
 from datetime import timedelta

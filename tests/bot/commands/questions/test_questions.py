@@ -1,7 +1,5 @@
 """Questions and answers: who sees them, and what can be done next."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import replace
 from datetime import timedelta

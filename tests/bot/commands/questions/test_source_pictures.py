@@ -1,7 +1,5 @@
 """Quotes from slides, in a chat that shows pictures and in one that does not."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

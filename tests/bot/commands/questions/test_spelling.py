@@ -1,7 +1,5 @@
 """Corrected spelling is shown, and a button undoes it."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import AsyncIterator
 from pathlib import Path

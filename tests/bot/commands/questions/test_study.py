@@ -1,7 +1,5 @@
 """Outlines, help with homework, next steps and the tutor's limits, through the chat, a node and the tutor."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from datetime import timedelta
 from pathlib import Path

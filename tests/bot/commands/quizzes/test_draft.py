@@ -1,7 +1,5 @@
 """Questions that are drafted from the text of a material."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """What a student reads about the forum while their time limit runs."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.cards.course import mid_term

@@ -1,7 +1,5 @@
 """Drawn questions, held scores and the paused tutor, through the whole bot."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

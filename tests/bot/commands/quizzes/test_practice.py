@@ -1,7 +1,5 @@
 """/quiz practice, through the chat and a node."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Answers in words, from the message to the classroom."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """A message that may be for a quiz, or mean something else, through the whole bot."""
 
-from __future__ import annotations
-
 import re
 from datetime import timedelta
 from hashlib import sha256

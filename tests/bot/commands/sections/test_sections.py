@@ -1,7 +1,5 @@
 """Commands that are limited to a section."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from datetime import timedelta
 

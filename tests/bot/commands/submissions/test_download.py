@@ -1,7 +1,5 @@
 """/download sends the submissions of an assignment in folders that people and /importfeedback can match."""
 
-from __future__ import annotations
-
 import csv
 import io
 import zipfile

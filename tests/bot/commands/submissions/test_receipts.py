@@ -1,7 +1,5 @@
 """The reply to a write ends with its log entry, and is marked as saved."""
 
-from __future__ import annotations
-
 from bot.client import Receipt
 from bot.replies import button, card, saved_card
 

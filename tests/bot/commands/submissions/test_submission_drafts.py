@@ -1,7 +1,5 @@
 """What was collected and not handed in is listed, and its student is reminded of it once."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """/submitfor after the due date."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A folder becomes the course, in the chat and on the command line."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import zipfile

@@ -1,7 +1,5 @@
 """Teams that are drawn at random."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

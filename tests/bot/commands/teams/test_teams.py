@@ -1,7 +1,5 @@
 """/setteams, /team and the grade of a team."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Awaitable, Callable
 from datetime import timedelta

@@ -3,8 +3,6 @@
 A file needs `pytestmark = pytest.mark.asyncio(loop_scope="module")`, because the browser has an event loop.
 """
 
-from __future__ import annotations
-
 from contextlib import AsyncExitStack
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a browser has stored, for the tests of the app."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from playwright.async_api import expect

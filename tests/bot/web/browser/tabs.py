@@ -1,7 +1,5 @@
 """The page of the web chat in Chromium, used as a person would use it."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

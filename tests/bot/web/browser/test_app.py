@@ -1,7 +1,5 @@
 """The app on a phone, with the real service worker. The server is stopped for an outage."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The page of an assignment, as staff see it."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Staff tick a list on a phone."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """Nothing is lost or doubled when the connection, the page or the server goes away."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

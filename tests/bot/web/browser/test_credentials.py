@@ -1,7 +1,5 @@
 """The forms for signing in, joining and a new password."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """A student's and an instructor's day, and the screens that they see."""
 
-from __future__ import annotations
-
 from io import BytesIO
 from pathlib import Path
 

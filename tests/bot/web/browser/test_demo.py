@@ -1,7 +1,5 @@
 """The first screen of the demo, in the demo course."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

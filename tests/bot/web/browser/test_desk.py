@@ -1,7 +1,5 @@
 """The grading desk in Chromium."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

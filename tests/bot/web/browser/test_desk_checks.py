@@ -1,7 +1,5 @@
 """Regions, checking the graders and corrections, in Chromium."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 from pypdfium2 import PdfDocument

@@ -1,7 +1,5 @@
 """At the desk, no part gets points without a decision on it."""
 
-from __future__ import annotations
-
 import time
 from random import Random
 from uuid import uuid4

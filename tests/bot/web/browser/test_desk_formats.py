@@ -1,7 +1,5 @@
 """The desk's keys work alike beside every kind of file."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.bot.web.browser.conftest import Site

@@ -1,7 +1,5 @@
 """The list of students beside the desk, in Chromium."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import Locator, expect
 

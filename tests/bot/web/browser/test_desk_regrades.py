@@ -1,7 +1,5 @@
 """A regrade at the desk changes only the points that the grader types."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """Zeros and releases for all assignments, from the gradebook."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """An instructor turns explanations on in Settings, and a student gets one that loads nothing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The overview, the bar and the addresses."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 

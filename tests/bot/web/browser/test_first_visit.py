@@ -1,7 +1,5 @@
 """An administrator's first visit to a course that nobody teaches."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Forms in the page."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

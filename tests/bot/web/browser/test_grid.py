@@ -1,7 +1,5 @@
 """The gradebook's grid in the browser."""
 
-from __future__ import annotations
-
 import re
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """A student presses Hand in while the upload is still held. The rules are tested without a browser."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

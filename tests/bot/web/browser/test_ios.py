@@ -1,8 +1,6 @@
 """Chromium with the habits of iOS: a page ends without `beforeunload` or `pagehide`, and the system closes
 its connections to IndexedDB (https://github.com/enketo/enketo/pull/1576)."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """A large upload shows its progress, and never sends again what the server has."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """The default late penalty, from Settings to a new assignment."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

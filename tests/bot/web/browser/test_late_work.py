@@ -1,7 +1,5 @@
 """Late work after a solution, and an earlier attempt that counts, on the page."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The slips with which a class signs in if its roster has only names."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

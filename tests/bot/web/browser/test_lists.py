@@ -1,7 +1,5 @@
 """Lists in the page."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 import pytest

@@ -1,7 +1,5 @@
 """A main button takes all that is typed, at its first press."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The page inside stand-ins for Telegram's app and its web client, and the small things of every week."""
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """One short walk in Firefox and one in WebKit. All other tests of the page use Chromium."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client import Submission

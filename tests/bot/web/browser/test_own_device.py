@@ -1,7 +1,5 @@
 """Sessions that end without a sign-out: those of staff, and of a student who is disabled."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

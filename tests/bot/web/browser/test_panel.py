@@ -1,7 +1,5 @@
 """The document panel in Chromium."""
 
-from __future__ import annotations
-
 import io
 import wave
 

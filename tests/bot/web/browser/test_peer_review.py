@@ -1,7 +1,5 @@
 """A student reviews on a phone, and staff read the review."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4

@@ -1,7 +1,5 @@
 """A live poll on the projector and on the students' phones."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import Locator, expect
 

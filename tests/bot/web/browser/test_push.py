@@ -5,8 +5,6 @@ decrypted message to the worker.
 The headless shell cannot display notifications, so there a list replaces the display.
 """
 
-from __future__ import annotations
-
 import asyncio
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """Actions, messages and fields in the page's one queue."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

@@ -1,7 +1,5 @@
 """Writing and correcting a quiz in the editor."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

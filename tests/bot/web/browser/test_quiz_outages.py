@@ -1,7 +1,5 @@
 """Answers and work that the page could not send before a deadline."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

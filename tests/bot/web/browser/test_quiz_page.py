@@ -1,7 +1,5 @@
 """A quiz as one page."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """A student rates their team in one grid."""
 
-from __future__ import annotations
-
 import re
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """The reader in Chromium as a phone."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

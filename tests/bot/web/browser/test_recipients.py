@@ -1,7 +1,5 @@
 """The message box says who gets its text."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import Locator, expect
 

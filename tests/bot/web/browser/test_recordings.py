@@ -1,7 +1,5 @@
 """A recording with its captions in Chromium."""
 
-from __future__ import annotations
-
 import struct
 
 import pytest

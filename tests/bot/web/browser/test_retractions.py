@@ -1,7 +1,5 @@
 """What is taken back leaves the page in Chromium: the chat, the overview, a place and an open document."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """The rows of forms in the page."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import Locator, expect
 

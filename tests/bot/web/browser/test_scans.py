@@ -1,7 +1,5 @@
 """From a copier's file to the students' papers."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """Signing in and out, links, and the keyboard."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """An instructor changes settings without a command, and stays in the place."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The page at which a lecturer creates the course after `lmsctl install`."""
 
-from __future__ import annotations
-
 import asyncio
 
 import pytest

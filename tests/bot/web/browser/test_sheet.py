@@ -1,7 +1,5 @@
 """A student arranges photos on a phone, and the desk opens at the pages that they have marked."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

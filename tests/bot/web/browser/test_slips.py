@@ -1,7 +1,5 @@
 """A double tap, a second Enter or Cancel loses nothing, and a receipt is true."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import Locator, expect
 

@@ -1,7 +1,5 @@
 """A quote from a slide in the browser."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The table of students and a student's page in the browser."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import pytest

@@ -1,7 +1,5 @@
 """A request that begins in a place stays there."""
 
-from __future__ import annotations
-
 import re
 import time
 from dataclasses import replace

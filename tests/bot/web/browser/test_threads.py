@@ -1,7 +1,5 @@
 """The place for questions."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """A quiz with a time limit, on the phones of a student and an instructor."""
 
-from __future__ import annotations
-
 import re
 import time
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """A browser in another time zone than the course, which has UTC."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from zoneinfo import ZoneInfo
 

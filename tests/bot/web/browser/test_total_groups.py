@@ -1,7 +1,5 @@
 """The group of new work in the course total, on the page."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """The page tells the bot what it showed when a line was begun."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Undo in Chromium."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

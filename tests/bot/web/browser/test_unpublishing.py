@@ -1,7 +1,5 @@
 """Staff unpublish and prepare items in the page, and a phone forgets what it has kept."""
 
-from __future__ import annotations
-
 import pytest
 from playwright.async_api import expect
 

@@ -1,7 +1,5 @@
 """Staff build a week in the place Materials."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 import pytest

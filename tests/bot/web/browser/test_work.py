@@ -1,7 +1,5 @@
 """A submission with comments at their places, in Chromium."""
 
-from __future__ import annotations
-
 import io
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """Firefox and WebKitGTK over the W3C's WebDriver protocol. Playwright drives only its own builds of them."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Runs the tests of the page that need no browser, with Node's test runner."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Published assignments that are changed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

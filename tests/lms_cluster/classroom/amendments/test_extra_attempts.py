@@ -1,7 +1,5 @@
 """An instructor can allow one student another attempt, also after the cut-off."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

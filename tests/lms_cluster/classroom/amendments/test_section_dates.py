@@ -1,7 +1,5 @@
 """Due dates of sections, together with extensions, teams, reminders and changes of section."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """Assignments that are withdrawn after they were published."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.course.reminders import assignments_to_announce, due_reminders

@@ -1,7 +1,5 @@
 """What a node says that a student may do is what it then accepts."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

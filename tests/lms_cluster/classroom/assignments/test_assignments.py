@@ -1,7 +1,5 @@
 """Assignments with all their dates and rules: what may be set, and who sees what of it when."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Late penalties by the hour and in steps, and the course's default."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

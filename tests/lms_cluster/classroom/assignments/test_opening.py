@@ -1,7 +1,5 @@
 """Nothing of an assignment opens after its withdrawal or the end of its term."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 

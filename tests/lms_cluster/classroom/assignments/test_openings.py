@@ -1,7 +1,5 @@
 """An assignment that is posted before it opens is told of when it opens, once, and not before."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.scheduled_work import scheduled_commands

@@ -1,7 +1,5 @@
 """A day before a due date, those who have not handed in are told, each once."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.course.reminders import due_reminders

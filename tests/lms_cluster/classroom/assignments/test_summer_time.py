@@ -1,7 +1,5 @@
 """Days of 25 hours: how they are found, and how late penalties count them."""
 
-from __future__ import annotations
-
 from zoneinfo import ZoneInfo
 
 from lms_cluster.classroom.times import changes_in

@@ -1,7 +1,5 @@
 """An assignment with tests, and results as the leader would record them."""
 
-from __future__ import annotations
-
 from itertools import count
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Which runner gets which run, and when one is reported as missing."""
 
-from __future__ import annotations
-
 from lms_cluster.classroom.autograding.queue import Waiting
 from lms_cluster.node.run_claims import SILENCE_SECONDS, RunClaims
 from protos.runner_pb2 import Run

@@ -1,7 +1,5 @@
 """How the points from the tests become grades."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

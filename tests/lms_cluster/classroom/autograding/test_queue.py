@@ -1,7 +1,5 @@
 """Which work is tested when, and what happens if that fails."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

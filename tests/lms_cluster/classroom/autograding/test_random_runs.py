@@ -1,7 +1,5 @@
 """Random hand-ins, changes, crashes and late reports, checked against the rules of queue and grade."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 from random import Random

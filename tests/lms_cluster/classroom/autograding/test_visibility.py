@@ -1,7 +1,5 @@
 """What students see of a report, and when."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A roster that marks students as dropped."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

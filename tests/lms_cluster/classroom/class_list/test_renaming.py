@@ -1,7 +1,5 @@
 """Users who get another username or name, and people who share a name."""
 
-from __future__ import annotations
-
 import pytest
 from peewee import ForeignKeyField
 

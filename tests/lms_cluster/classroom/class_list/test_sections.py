@@ -1,7 +1,5 @@
 """Assistants and sections: who is in which, and who reads, hears and may do what."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

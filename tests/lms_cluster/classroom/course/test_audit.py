@@ -1,7 +1,5 @@
 """Every act of a person, by whom and to what, with its place in the log; for administrators."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION

@@ -1,7 +1,5 @@
 """Published is a state that goes both ways: what students get in each state, and what stays."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import permutations
 from typing import Any

@@ -1,7 +1,5 @@
 """Scheduled materials and announcements: who knows them before their time, and what happens then."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

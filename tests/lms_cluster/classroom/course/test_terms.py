@@ -1,7 +1,5 @@
 """A new term starts from the old one without its students, and the old one stays readable."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Corrections of announcements, instructors' answers and questions in the FAQ."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.api.spelling import Vocabulary

@@ -1,7 +1,5 @@
 """A classroom whose time has run ahead, and the command that sets it back."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Weeks: who knows an unpublished item, and what a publication does."""
 
-from __future__ import annotations
-
 from typing import Any
 from zoneinfo import ZoneInfo
 

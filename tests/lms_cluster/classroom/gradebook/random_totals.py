@@ -1,7 +1,5 @@
 """Random groups and grades. This module also runs with release 0.6.0, to record its totals."""
 
-from __future__ import annotations
-
 import hashlib
 from random import Random
 

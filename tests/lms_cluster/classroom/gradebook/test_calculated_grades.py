@@ -1,7 +1,5 @@
 """Grades from peer reviews, ratings and attendance follow their sources."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.gradebook.calculations import QUIET_MS

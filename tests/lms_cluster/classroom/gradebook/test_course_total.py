@@ -1,7 +1,5 @@
 """The course total, as the instructors define it."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import combinations
 from math import floor

@@ -1,7 +1,5 @@
 """Grades from a spreadsheet: all or none, guarded against graders at work, and drafts until released."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.api.request_checks import check_request

@@ -1,7 +1,5 @@
 """The frequent deductions of an assignment, and the comparison of its graders."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """The gradebook's grid, and the scores that are typed into it."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

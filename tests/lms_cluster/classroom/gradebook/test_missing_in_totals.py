@@ -1,7 +1,5 @@
 """A student's total names the missing work that it leaves out, and predicts the total with its zeros."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """How far each part is graded, and its mean."""
 
-from __future__ import annotations
-
 from math import floor
 from random import Random
 

@@ -1,7 +1,5 @@
 """Number grades, and how far a student is with a minimum."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

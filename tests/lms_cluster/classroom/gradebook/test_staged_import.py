@@ -1,7 +1,5 @@
 """A staged import, and the zeros for missing work, take effect at once or not at all."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """What an assignment came to, checked against Python's own statistics and by hand."""
 
-from __future__ import annotations
-
 import statistics
 from fractions import Fraction
 

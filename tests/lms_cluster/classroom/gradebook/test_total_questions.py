@@ -1,7 +1,5 @@
 """The scores that a student needs for a goal, compared with the total that they really give."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 from typing import Any

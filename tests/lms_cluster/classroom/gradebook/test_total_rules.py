@@ -1,7 +1,5 @@
 """The rules of a syllabus in the course total, and final grades by hand."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from random import Random
 

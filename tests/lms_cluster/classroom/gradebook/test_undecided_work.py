@@ -1,7 +1,5 @@
 """A total has no letter while the student's overdue work is undecided."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

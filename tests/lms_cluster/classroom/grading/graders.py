@@ -1,7 +1,5 @@
 """An assignment with five pieces, and what graders do with them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

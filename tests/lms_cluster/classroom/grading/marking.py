@@ -1,7 +1,5 @@
 """Helpers for tests of grades with marks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

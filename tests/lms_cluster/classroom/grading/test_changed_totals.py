@@ -1,7 +1,5 @@
 """A new total changes no part, and new points for a part change no other."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Grades follow a comment that is reworded, repriced, merged or deleted."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """No command releases a draft as a side effect, not even a new one that forgets about drafts."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.context import ApplyContext

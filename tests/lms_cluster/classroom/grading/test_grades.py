@@ -1,7 +1,5 @@
 """Rubrics, feedback, lateness and release: what a grade is made of, and who sees which part of it when."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

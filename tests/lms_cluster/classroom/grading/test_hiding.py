@@ -1,7 +1,5 @@
 """Released grades are hidden again, and released anew."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

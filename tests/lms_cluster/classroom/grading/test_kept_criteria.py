@@ -1,7 +1,5 @@
 """A grade keeps the scores of its criteria, also if they do not add up to its points."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A grade with marks adds up, whatever writes its next version."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A new attempt after grading: whether there is one, and what its grader gets from the earlier one."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

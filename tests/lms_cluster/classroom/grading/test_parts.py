@@ -1,7 +1,5 @@
 """Grading one criterion or essay for the whole class."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A regrade in one command: the new grade, its release and the answer."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

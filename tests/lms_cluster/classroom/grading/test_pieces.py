@@ -1,7 +1,5 @@
 """Grading in a row: shares, claims and comments."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Continuing after a break, and saving the whole of work that is graded by parts."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

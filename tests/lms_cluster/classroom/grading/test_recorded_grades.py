@@ -1,7 +1,5 @@
 """Fractions of points, bonus points, excused students, and grades for work that was not handed in here."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

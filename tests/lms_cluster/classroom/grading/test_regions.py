@@ -1,7 +1,5 @@
 """The regions of an assignment's papers."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.marking import task
 from tests.lms_cluster.course import Course

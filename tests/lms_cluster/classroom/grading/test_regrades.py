@@ -1,7 +1,5 @@
 """A grade is looked at again: asked for by its student, answered and closed by an instructor."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.grading.regrades import MESSAGES_MAX

@@ -1,7 +1,5 @@
 """Graded work follows a changed maximum."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A typed adjustment keeps its exact size when the maximum is scaled."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from random import Random
 

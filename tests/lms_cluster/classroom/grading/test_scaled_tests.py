@@ -1,7 +1,5 @@
 """Points from automatic tests are scaled exactly, and rounded together with the others."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from math import floor
 

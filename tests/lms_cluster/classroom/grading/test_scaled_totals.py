@@ -1,7 +1,5 @@
 """After scaling, a total is the exact sum of its parts, rounded once. The shown parts add up to it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from fractions import Fraction
 from math import floor

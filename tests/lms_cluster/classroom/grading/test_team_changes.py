@@ -1,7 +1,5 @@
 """A change of a graded piece is for the team's members, whatever points each of them has."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

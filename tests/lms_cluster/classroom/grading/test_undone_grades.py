@@ -1,7 +1,5 @@
 """What an undo does to grades, beyond what the seeded test of all reverses compares."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.write_reports import restored_by

@@ -1,7 +1,5 @@
 """The marks that a grader is choosing, on new and on reopened work."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A release gives the zeros for missing work, and so does the close of a quiz without essays."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

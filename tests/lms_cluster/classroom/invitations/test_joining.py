@@ -1,7 +1,5 @@
 """The invitation, requests to join, and their approval."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import patch
 

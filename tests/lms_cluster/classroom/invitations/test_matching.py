@@ -1,7 +1,5 @@
 """Which student an introduction means."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.invitations.introductions import read_introduction

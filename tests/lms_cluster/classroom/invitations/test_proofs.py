@@ -1,7 +1,5 @@
 """What a classmate knows opens no account."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.invitations.guesses import WRONG_GUESSES_MAX

@@ -1,7 +1,5 @@
 """The grades that follow from what people have done. Points are in hundredths."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The model takes from the classroom the ids, the due dates, and which members of 
 The model of standings checks those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from itertools import count

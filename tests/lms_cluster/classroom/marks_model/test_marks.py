@@ -1,8 +1,6 @@
 """After any order of marking, repricing, new attempts, team changes, late penalties, imports and releases,
 the points equal what the student's comments add up to, and no student sees a draft's comment."""
 
-from __future__ import annotations
-
 import re
 from decimal import Decimal
 

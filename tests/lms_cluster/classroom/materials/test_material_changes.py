@@ -1,7 +1,5 @@
 """Materials that are withdrawn or replaced after they were published."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.api.spelling import Vocabulary

@@ -1,7 +1,5 @@
 """A course whose assignment A1 has peer review."""
 
-from __future__ import annotations
-
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course import START_MS, Course, at
 

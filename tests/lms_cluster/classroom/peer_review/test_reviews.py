@@ -1,7 +1,5 @@
 """Who reviews what and when, and the grades that follow."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from random import Random
 

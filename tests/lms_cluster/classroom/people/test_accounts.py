@@ -1,7 +1,5 @@
 """Who may come in and how: links, passwords, disabled people, whole rosters."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

@@ -1,7 +1,5 @@
 """A linked group chat sees what is published for everybody, until the link ends."""
 
-from __future__ import annotations
-
 import hashlib
 
 import pytest

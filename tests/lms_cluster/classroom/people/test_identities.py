@@ -1,7 +1,5 @@
 """Whatever the client, nobody gets a second account or that of somebody else."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Links, approved requests and passwords never leave two people in an account."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

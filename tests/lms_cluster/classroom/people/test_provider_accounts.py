@@ -1,7 +1,5 @@
 """Whose account a person gets whom the OpenID provider has confirmed."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

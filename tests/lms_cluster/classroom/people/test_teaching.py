@@ -1,7 +1,5 @@
 """An administrator who becomes an instructor as well."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos.command_pb2 import AddUser, ResetPassword

@@ -1,7 +1,5 @@
 """A course in which one student has done everything, with a marker in each of her names and texts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

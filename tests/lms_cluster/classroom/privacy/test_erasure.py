@@ -1,7 +1,5 @@
 """What an erasure removes from the classroom, and what it leaves."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

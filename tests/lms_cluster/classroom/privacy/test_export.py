@@ -1,7 +1,5 @@
 """A user's own data."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 

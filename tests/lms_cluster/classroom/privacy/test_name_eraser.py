@@ -1,7 +1,5 @@
 """Which words of other people's texts count as an erased person's name."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.privacy.name_eraser import NameEraser, Names

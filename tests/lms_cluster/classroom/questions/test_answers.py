@@ -1,7 +1,5 @@
 """A question is answered by the tutor once, by instructors as often as they like, and never lost."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries

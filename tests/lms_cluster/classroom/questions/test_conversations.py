@@ -1,7 +1,5 @@
 """What the tutor gets of a student's earlier questions."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.conversations import PAUSE_MS_MAX, conversation_for

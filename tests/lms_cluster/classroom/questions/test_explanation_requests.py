@@ -1,7 +1,5 @@
 """Who may request an explanation, how often, and what the model server gets."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.explanation_requests import pending_explanations

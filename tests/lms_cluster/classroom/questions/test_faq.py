@@ -1,7 +1,5 @@
 """What instructors stand by is shown to everybody without a name, and given to the tutor before the pages."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import PASSAGES_BY_WORDS, passages_for

@@ -1,7 +1,5 @@
 """The words of a reworded or erased question are in no answer that others read."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

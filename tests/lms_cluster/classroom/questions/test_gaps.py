@@ -1,7 +1,5 @@
 """Replies without a sure answer, and the gaps in the materials that they show."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import passages_for

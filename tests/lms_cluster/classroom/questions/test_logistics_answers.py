@@ -1,7 +1,5 @@
 """Answers from the classroom's own data hold when they are read, and for whoever reads them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Questions about dates and rules of assignments are recognised however they are asked, and no others are."""
 
-from __future__ import annotations
-
 import cProfile
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """When and where events are is found in what instructors announced, the newest first."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.logistics_statements import Statement, beginning, find_announced

@@ -1,7 +1,5 @@
 """Personal messages have their student's name, reach few readers, and never leave their thread."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

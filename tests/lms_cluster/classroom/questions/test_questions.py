@@ -1,7 +1,5 @@
 """A question is a thread: followed up, handed to the instructors, closed, opened again."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries

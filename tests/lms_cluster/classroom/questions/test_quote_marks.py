@@ -1,7 +1,5 @@
 """The nodes check the marks of a quote, and never show them on other words."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Short answers that are recorded after the tutor's quotes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

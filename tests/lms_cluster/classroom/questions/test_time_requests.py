@@ -1,7 +1,5 @@
 """Requests for more time wait until they are decided, and granting one is an ordinary extension."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

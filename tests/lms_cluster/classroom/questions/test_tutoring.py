@@ -1,7 +1,5 @@
 """The instructors say how the tutor may answer, and which materials it never sees."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import passages_for, pending_tutor_queries

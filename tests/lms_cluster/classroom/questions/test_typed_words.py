@@ -1,7 +1,5 @@
 """People read a question as it was typed. Only the tutor gets the corrected spelling."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.conversations import conversation_for

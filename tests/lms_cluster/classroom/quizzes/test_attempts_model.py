@@ -4,8 +4,6 @@ leader fails. Every acknowledged answer counts or is listed, and none counts lat
 The model has its own deadline, and every answer has a number that no other one has.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from itertools import count
 from random import Random

@@ -1,7 +1,5 @@
 """Answers that are changed until the student hands in, or the quiz closes."""
 
-from __future__ import annotations
-
 from itertools import combinations
 from random import Random
 from typing import Any

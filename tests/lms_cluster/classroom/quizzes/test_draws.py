@@ -1,7 +1,5 @@
 """Each student's own quiz. The students here know questions and choices only by their texts."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from random import Random

@@ -1,7 +1,5 @@
 """Answers of every kind that arrive after their attempt has ended."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.rules_versions import SIXTH_RULES_VERSION

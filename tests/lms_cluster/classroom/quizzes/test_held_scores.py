@@ -1,7 +1,5 @@
 """Scores that wait for the close, and the tutor during a timed attempt."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

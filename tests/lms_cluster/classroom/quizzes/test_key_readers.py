@@ -1,7 +1,5 @@
 """Who gets the right answers of a graded quiz after its close."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

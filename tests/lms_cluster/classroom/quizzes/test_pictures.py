@@ -1,7 +1,5 @@
 """Who can download the picture of a question, and how long it is kept."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of

@@ -1,7 +1,5 @@
 """A text that was sent in time is never lost, and never marked as wrong without a person."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.errors import LmsError

@@ -1,7 +1,5 @@
 """Questions can be worth a fraction of a point, and so can the quiz."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos.lms_pb2 import (

@@ -1,7 +1,5 @@
 """Essays, matching questions and opinions."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos.command_pb2 import CloseQuiz

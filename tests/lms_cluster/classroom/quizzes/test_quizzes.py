@@ -1,7 +1,5 @@
 """Quizzes: every answer is stored at once, the last one or the closing time gives the grade."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

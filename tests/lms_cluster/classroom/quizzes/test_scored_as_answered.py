@@ -1,7 +1,5 @@
 """A quiz scores what was answered: no replaced question inherits answers, and a rounded fraction is right."""
 
-from __future__ import annotations
-
 import pytest
 
 from bot.client.quizzes import new_quiz

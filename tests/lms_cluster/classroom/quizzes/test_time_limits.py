@@ -1,7 +1,5 @@
 """Quizzes with a time limit: Start, the end, extra time, added minutes and outages."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of

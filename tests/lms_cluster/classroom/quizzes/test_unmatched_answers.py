@@ -1,7 +1,5 @@
 """Delayed answers to a quiz that was changed meanwhile."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of

@@ -1,7 +1,5 @@
 """Reads selections from a test's course."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from protos import lms_pb2 as lms

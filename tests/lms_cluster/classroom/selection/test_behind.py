@@ -1,7 +1,5 @@
 """Who is falling behind, and what counts as activity."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

@@ -1,7 +1,5 @@
 """Random selections in random courses, against a plain calculation from the test's own notes."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from fractions import Fraction
 from math import floor

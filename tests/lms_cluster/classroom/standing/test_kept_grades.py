@@ -1,7 +1,5 @@
 """Grades that an earlier release stored with an outdated late penalty."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION

@@ -1,7 +1,5 @@
 """Free late days. Random terms are compared with a model in `standing_model`."""
 
-from __future__ import annotations
-
 from typing import Any
 from zoneinfo import ZoneInfo
 

@@ -1,7 +1,5 @@
 """What a student sees and gets depends on the other members of the class, and only on them."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """The triggers that find touched grades belong to a connection. Its past must not show in any result."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 

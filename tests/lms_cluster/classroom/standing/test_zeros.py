@@ -1,7 +1,5 @@
 """A zero for missing work counts only while the work is missing, and an upgrade ends none."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The commands that cannot touch a standing, each with an example that the classroom accepts."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from typing import Any

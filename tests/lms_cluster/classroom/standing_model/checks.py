@@ -1,7 +1,5 @@
 """What must hold after every step. Each check yields a sentence for each fault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 

@@ -4,8 +4,6 @@ Times are in milliseconds, points in hundredths. Assignments are named by their 
 first username.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

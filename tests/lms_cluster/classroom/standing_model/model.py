@@ -3,8 +3,6 @@
 It imports nothing from the product, and prefers trying all possibilities to being fast.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from fractions import Fraction
 from itertools import combinations

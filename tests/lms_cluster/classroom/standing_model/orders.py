@@ -1,7 +1,5 @@
 """Draws facts, and orders in which a course can arrive at them."""
 
-from __future__ import annotations
-
 from random import Random
 
 from tests.lms_cluster.classroom.standing_model.facts import Group, Penalty

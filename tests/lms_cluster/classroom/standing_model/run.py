@@ -1,7 +1,5 @@
 """A classroom, its facts, and the checks between the steps."""
 
-from __future__ import annotations
-
 import tempfile
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Draws a run from a seed, and shortens one that fails."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

@@ -1,7 +1,5 @@
 """The standing of all students as the API shows it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 

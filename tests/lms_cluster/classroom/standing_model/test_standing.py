@@ -1,7 +1,5 @@
 """Every student's standing follows from the facts, whichever commands have led to them."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

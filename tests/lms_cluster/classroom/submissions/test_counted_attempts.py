@@ -1,7 +1,5 @@
 """Staff let an earlier attempt count, with its own lateness and grade."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

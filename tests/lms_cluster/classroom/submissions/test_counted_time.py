@@ -1,7 +1,5 @@
 """Work counts at the time of the student's press, if that was a moment ago."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from hashlib import sha256
 from typing import Any

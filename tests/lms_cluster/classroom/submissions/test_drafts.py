@@ -1,7 +1,5 @@
 """The entries of a draft, as two devices change them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

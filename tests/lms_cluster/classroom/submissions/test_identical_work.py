@@ -1,7 +1,5 @@
 """A release names the students who have handed in the same."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.submissions.identical_work import identical_work

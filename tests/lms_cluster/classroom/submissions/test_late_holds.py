@@ -1,7 +1,5 @@
 """Late work waits for staff if it comes after the solution, or after a grade."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.rules_versions import NINTH_RULES_VERSION

@@ -1,7 +1,5 @@
 """A client's word about when work was sent changes nothing until an instructor accepts it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

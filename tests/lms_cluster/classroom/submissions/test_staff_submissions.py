@@ -1,7 +1,5 @@
 """Staff hand in for a student."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Work is taken from the opening to the cut-off, so many times, and a receipt says what was taken."""
 
-from __future__ import annotations
-
 import hashlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Letters, extra credit, the best attempt, exams on paper, and who is falling behind."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import combinations
 from random import Random

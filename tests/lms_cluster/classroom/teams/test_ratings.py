@@ -1,7 +1,5 @@
 """Teammates rate each other: the factors, the grades that follow, and what a student can learn."""
 
-from __future__ import annotations
-
 from contextlib import closing, suppress
 from itertools import product
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Students form teams, or instructors set them; what one member hands in counts for all."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

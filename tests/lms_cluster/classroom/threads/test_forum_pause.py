@@ -1,7 +1,5 @@
 """While a student's time limit runs, they neither write to the class nor read its new posts."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.mail.notifications import with_current_items

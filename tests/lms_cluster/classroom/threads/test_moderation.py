@@ -1,7 +1,5 @@
 """What staff do with threads, and what the tutor, the next term and an erasure make of them."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Writing, reading and finding threads."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.chats.recipients import Recipient

@@ -1,7 +1,5 @@
 """A text enters the FAQ only after its author has seen exactly what the class will read."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Private threads that staff begin."""
 
-from __future__ import annotations
-
 import pytest
 
 from protos import lms_pb2 as lms

@@ -1,7 +1,5 @@
 """Similar threads and the tutor's passage, before a question is posted."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """What the calls for threads do with questions to the staff and to the tutor."""
 
-from __future__ import annotations
-
 import pytest
 
 from lms_cluster.classroom.questions.tutoring import passages_for

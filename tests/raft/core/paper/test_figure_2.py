@@ -1,7 +1,5 @@
 """Figure 2 of the paper, rule by rule. GUARANTEES.md lists where the other rules are tested."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

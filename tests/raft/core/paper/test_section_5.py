@@ -1,8 +1,6 @@
 """Sections 5.1 to 5.6 and figure 3 of the paper, on whole clusters. The network also checks Election Safety,
 Log Matching, Leader Completeness and State Machine Safety at every step."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Section 6 of the paper and chapter 4 of the thesis: membership changes."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

@@ -1,7 +1,5 @@
 """Section 7 of the paper: the end of a snapshot replaces the log before it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

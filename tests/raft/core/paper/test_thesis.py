@@ -1,7 +1,5 @@
 """Guarantees from the thesis only: PreVote (§9.6), CheckQuorum (§6.2) and leadership transfer (§3.10)."""
 
-from __future__ import annotations
-
 import pytest
 
 from raft import (

@@ -1,7 +1,5 @@
 """The commands that can touch a standing, as steps that a run draws."""
 
-from __future__ import annotations
-
 from tests.lms_cluster.classroom.standing_model.run import Step
 from tests.lms_cluster.classroom.standing_model.steps import (
     attempts,

@@ -1,7 +1,5 @@
 """The step by which an earlier attempt counts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

@@ -1,7 +1,5 @@
 """Draws the students, assignments and dates of steps. There are few of each, so that steps meet."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from random import Random
 

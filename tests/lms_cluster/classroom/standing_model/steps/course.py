@@ -1,7 +1,5 @@
 """Steps that set up the course: assignments, late days, weights, letters, terms and the clock."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from random import Random

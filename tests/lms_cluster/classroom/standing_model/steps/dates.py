@@ -1,7 +1,5 @@
 """Steps that give students or sections more time, or accept an earlier time of sending."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

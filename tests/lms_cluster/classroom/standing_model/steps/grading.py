@@ -1,7 +1,5 @@
 """Steps that give, import and release grades. Points of None excuse the student."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

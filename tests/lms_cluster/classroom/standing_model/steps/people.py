@@ -1,7 +1,5 @@
 """Steps that change who is in the class, in which section, and under which name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

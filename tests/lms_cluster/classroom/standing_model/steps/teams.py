@@ -1,7 +1,5 @@
 """Steps that form and end teams. The model takes the members of each team from the classroom."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random

@@ -1,7 +1,5 @@
 """Steps by which work arrives: handing in, and quizzes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from random import Random
