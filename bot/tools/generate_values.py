@@ -123,7 +123,7 @@ def _module(classes: Mapping[str, str], homes: Mapping[str, str]) -> str:
         hinted = f"\nif TYPE_CHECKING:\n{hinted}"
         used.add("TYPE_CHECKING")
     imports = _imports(used, _IMPORTED_FROM) + hinted
-    return f"{_DOCSTRING}\n\n{imports}\n\n{body}"
+    return f"{_DOCSTRING}\n\nfrom __future__ import annotations\n\n{imports}\n\n{body}"
 
 
 def _imports(used: set[str], homes: Mapping[str, str], indent: str = "") -> str:
