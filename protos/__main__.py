@@ -1,8 +1,9 @@
 """Generate the stubs: `python -m protos`. `--check` fails if the committed stubs are outdated."""
 
-import filecmp
+import re
 import sys
 import tempfile
+from collections.abc import Iterable
 from pathlib import Path
 
 import grpc_tools
@@ -14,31 +15,44 @@ ROOT = HERE.parent
 
 def generate(out: Path) -> None:
     """Write the stubs of all `.proto` files to `out`/protos. Raises SystemExit if one is invalid."""
-    sources = sorted(f"protos/{path.name}" for path in HERE.glob("*.proto"))
+    sources = sorted(HERE.rglob("*.proto"))
+    services = [path for path in sources if re.search(r"^service ", path.read_text("utf-8"), re.M)]
+    _compile(sources, out, built_in="python", plugin="mypy")
+    _compile(services, out, built_in="grpc_python", plugin="mypy_grpc")
+
+
+def _compile(sources: Iterable[Path], out: Path, *, built_in: str, plugin: str) -> None:
     well_known = Path(grpc_tools.__file__).parent / "_proto"
-    outputs = [f"--{kind}_out={out}" for kind in ("python", "grpc_python", "mypy", "mypy_grpc")]
     # The plugins are in this interpreter's folder, which may not be on the PATH.
-    scripts = Path(sys.executable).parent
-    plugins = [
-        f"--plugin=protoc-gen-{kind}={scripts / f'protoc-gen-{kind}'}" for kind in ("mypy", "mypy_grpc")
-    ]
-    status = protoc.main(["protoc", *plugins, f"-I{ROOT}", f"-I{well_known}", *outputs, *sources])
-    if status:
+    program = Path(sys.executable).with_name(f"protoc-gen-{plugin}")
+    options = [f"--plugin={program.name}={program}", f"--{built_in}_out={out}", f"--{plugin}_out=quiet:{out}"]
+    names = [path.relative_to(ROOT).as_posix() for path in sources]
+    if status := protoc.main(["protoc", f"-I{ROOT}", f"-I{well_known}", *options, *names]):
         raise SystemExit(status)
 
 
+def _stubs(root: Path) -> dict[Path, bytes]:
+    """The content of each stub, by its path from `root`."""
+    paths = (path for suffix in ("py", "pyi") for path in root.glob(f"protos/**/*_pb2*.{suffix}"))
+    return {path.relative_to(root): path.read_bytes() for path in paths}
+
+
 def main() -> None:
-    if sys.argv[1:] != ["--check"]:
-        generate(ROOT)
-        return
     with tempfile.TemporaryDirectory() as folder:
         generate(Path(folder))
-        fresh = Path(folder) / "protos"
-        stubs = [path.name for path in fresh.iterdir()]
-        _same, changed, missing = filecmp.cmpfiles(fresh, HERE, stubs, shallow=False)
-        if names := sorted(changed + missing):
-            raise SystemExit(f"stale stubs: {', '.join(names)}; run `python -m protos`")
-    print("generated stubs are current")
+        fresh = _stubs(Path(folder))
+    present = _stubs(ROOT)
+    stale = sorted(path for path in fresh.keys() | present.keys() if fresh.get(path) != present.get(path))
+    if sys.argv[1:] == ["--check"]:
+        if stale:
+            raise SystemExit(f"stale stubs: {', '.join(map(str, stale))}; run `python -m protos`")
+        print("generated stubs are current")
+        return
+    for path in stale:
+        if path in fresh:
+            (ROOT / path).write_bytes(fresh[path])
+        else:
+            (ROOT / path).unlink()
 
 
 if __name__ == "__main__":

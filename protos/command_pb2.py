@@ -24,6 +24,142 @@ _sym_db = _symbol_database.Default()
 
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 from protos import lms_pb2 as protos_dot_lms__pb2
+try:
+  protos_dot_lms_dot_assignments__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_assignments__pb2
+except AttributeError:
+  protos_dot_lms_dot_assignments__pb2 = protos_dot_lms__pb2.protos.lms.assignments_pb2
+try:
+  protos_dot_lms_dot_attendance__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_attendance__pb2
+except AttributeError:
+  protos_dot_lms_dot_attendance__pb2 = protos_dot_lms__pb2.protos.lms.attendance_pb2
+try:
+  protos_dot_lms_dot_autograders__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_autograders__pb2
+except AttributeError:
+  protos_dot_lms_dot_autograders__pb2 = protos_dot_lms__pb2.protos.lms.autograders_pb2
+try:
+  protos_dot_lms_dot_backups__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_backups__pb2
+except AttributeError:
+  protos_dot_lms_dot_backups__pb2 = protos_dot_lms__pb2.protos.lms.backups_pb2
+try:
+  protos_dot_lms_dot_chats__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_chats__pb2
+except AttributeError:
+  protos_dot_lms_dot_chats__pb2 = protos_dot_lms__pb2.protos.lms.chats_pb2
+try:
+  protos_dot_lms_dot_class__lists__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_class__lists__pb2
+except AttributeError:
+  protos_dot_lms_dot_class__lists__pb2 = protos_dot_lms__pb2.protos.lms.class_lists_pb2
+try:
+  protos_dot_lms_dot_cluster__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_cluster__pb2
+except AttributeError:
+  protos_dot_lms_dot_cluster__pb2 = protos_dot_lms__pb2.protos.lms.cluster_pb2
+try:
+  protos_dot_lms_dot_course__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_course__pb2
+except AttributeError:
+  protos_dot_lms_dot_course__pb2 = protos_dot_lms__pb2.protos.lms.course_pb2
+try:
+  protos_dot_lms_dot_drafts__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_drafts__pb2
+except AttributeError:
+  protos_dot_lms_dot_drafts__pb2 = protos_dot_lms__pb2.protos.lms.drafts_pb2
+try:
+  protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_effects__pb2
+except AttributeError:
+  protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos.lms.effects_pb2
+try:
+  protos_dot_lms_dot_events__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_events__pb2
+except AttributeError:
+  protos_dot_lms_dot_events__pb2 = protos_dot_lms__pb2.protos.lms.events_pb2
+try:
+  protos_dot_lms_dot_files__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_files__pb2
+except AttributeError:
+  protos_dot_lms_dot_files__pb2 = protos_dot_lms__pb2.protos.lms.files_pb2
+try:
+  protos_dot_lms_dot_gradebook__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_gradebook__pb2
+except AttributeError:
+  protos_dot_lms_dot_gradebook__pb2 = protos_dot_lms__pb2.protos.lms.gradebook_pb2
+try:
+  protos_dot_lms_dot_grading__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_grading__pb2
+except AttributeError:
+  protos_dot_lms_dot_grading__pb2 = protos_dot_lms__pb2.protos.lms.grading_pb2
+try:
+  protos_dot_lms_dot_grading__queue__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_grading__queue__pb2
+except AttributeError:
+  protos_dot_lms_dot_grading__queue__pb2 = protos_dot_lms__pb2.protos.lms.grading_queue_pb2
+try:
+  protos_dot_lms_dot_invitations__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_invitations__pb2
+except AttributeError:
+  protos_dot_lms_dot_invitations__pb2 = protos_dot_lms__pb2.protos.lms.invitations_pb2
+try:
+  protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_materials__pb2
+except AttributeError:
+  protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos.lms.materials_pb2
+try:
+  protos_dot_lms_dot_notifications__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_notifications__pb2
+except AttributeError:
+  protos_dot_lms_dot_notifications__pb2 = protos_dot_lms__pb2.protos.lms.notifications_pb2
+try:
+  protos_dot_lms_dot_options__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_options__pb2
+except AttributeError:
+  protos_dot_lms_dot_options__pb2 = protos_dot_lms__pb2.protos.lms.options_pb2
+try:
+  protos_dot_lms_dot_papers__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_papers__pb2
+except AttributeError:
+  protos_dot_lms_dot_papers__pb2 = protos_dot_lms__pb2.protos.lms.papers_pb2
+try:
+  protos_dot_lms_dot_peer__review__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_peer__review__pb2
+except AttributeError:
+  protos_dot_lms_dot_peer__review__pb2 = protos_dot_lms__pb2.protos.lms.peer_review_pb2
+try:
+  protos_dot_lms_dot_people__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_people__pb2
+except AttributeError:
+  protos_dot_lms_dot_people__pb2 = protos_dot_lms__pb2.protos.lms.people_pb2
+try:
+  protos_dot_lms_dot_polls__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_polls__pb2
+except AttributeError:
+  protos_dot_lms_dot_polls__pb2 = protos_dot_lms__pb2.protos.lms.polls_pb2
+try:
+  protos_dot_lms_dot_privacy__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_privacy__pb2
+except AttributeError:
+  protos_dot_lms_dot_privacy__pb2 = protos_dot_lms__pb2.protos.lms.privacy_pb2
+try:
+  protos_dot_lms_dot_publishing__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_publishing__pb2
+except AttributeError:
+  protos_dot_lms_dot_publishing__pb2 = protos_dot_lms__pb2.protos.lms.publishing_pb2
+try:
+  protos_dot_lms_dot_questions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_questions__pb2
+except AttributeError:
+  protos_dot_lms_dot_questions__pb2 = protos_dot_lms__pb2.protos.lms.questions_pb2
+try:
+  protos_dot_lms_dot_quizzes__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_quizzes__pb2
+except AttributeError:
+  protos_dot_lms_dot_quizzes__pb2 = protos_dot_lms__pb2.protos.lms.quizzes_pb2
+try:
+  protos_dot_lms_dot_search__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_search__pb2
+except AttributeError:
+  protos_dot_lms_dot_search__pb2 = protos_dot_lms__pb2.protos.lms.search_pb2
+try:
+  protos_dot_lms_dot_sessions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_sessions__pb2
+except AttributeError:
+  protos_dot_lms_dot_sessions__pb2 = protos_dot_lms__pb2.protos.lms.sessions_pb2
+try:
+  protos_dot_lms_dot_submissions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_submissions__pb2
+except AttributeError:
+  protos_dot_lms_dot_submissions__pb2 = protos_dot_lms__pb2.protos.lms.submissions_pb2
+try:
+  protos_dot_lms_dot_teams__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_teams__pb2
+except AttributeError:
+  protos_dot_lms_dot_teams__pb2 = protos_dot_lms__pb2.protos.lms.teams_pb2
+try:
+  protos_dot_lms_dot_texts__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_texts__pb2
+except AttributeError:
+  protos_dot_lms_dot_texts__pb2 = protos_dot_lms__pb2.protos.lms.texts_pb2
+try:
+  protos_dot_lms_dot_threads__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_threads__pb2
+except AttributeError:
+  protos_dot_lms_dot_threads__pb2 = protos_dot_lms__pb2.protos.lms.threads_pb2
+try:
+  protos_dot_lms_dot_tutoring__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_tutoring__pb2
+except AttributeError:
+  protos_dot_lms_dot_tutoring__pb2 = protos_dot_lms__pb2.protos.lms.tutoring_pb2
 from protos import runner_pb2 as protos_dot_runner__pb2
 from protos import tutor_pb2 as protos_dot_tutor__pb2
 

@@ -13,6 +13,32 @@ from google.protobuf.internal import containers as _containers
 from protos import lms_pb2 as _lms_pb2
 from protos import runner_pb2 as _runner_pb2
 from protos import tutor_pb2 as _tutor_pb2
+from protos.lms import assignments_pb2 as _assignments_pb2
+from protos.lms import attendance_pb2 as _attendance_pb2
+from protos.lms import autograders_pb2 as _autograders_pb2
+from protos.lms import chats_pb2 as _chats_pb2
+from protos.lms import class_lists_pb2 as _class_lists_pb2
+from protos.lms import course_pb2 as _course_pb2
+from protos.lms import drafts_pb2 as _drafts_pb2
+from protos.lms import effects_pb2 as _effects_pb2
+from protos.lms import gradebook_pb2 as _gradebook_pb2
+from protos.lms import grading_pb2 as _grading_pb2
+from protos.lms import grading_queue_pb2 as _grading_queue_pb2
+from protos.lms import invitations_pb2 as _invitations_pb2
+from protos.lms import materials_pb2 as _materials_pb2
+from protos.lms import notifications_pb2 as _notifications_pb2
+from protos.lms import papers_pb2 as _papers_pb2
+from protos.lms import peer_review_pb2 as _peer_review_pb2
+from protos.lms import people_pb2 as _people_pb2
+from protos.lms import polls_pb2 as _polls_pb2
+from protos.lms import privacy_pb2 as _privacy_pb2
+from protos.lms import publishing_pb2 as _publishing_pb2
+from protos.lms import questions_pb2 as _questions_pb2
+from protos.lms import quizzes_pb2 as _quizzes_pb2
+from protos.lms import submissions_pb2 as _submissions_pb2
+from protos.lms import teams_pb2 as _teams_pb2
+from protos.lms import threads_pb2 as _threads_pb2
+from protos.lms import tutoring_pb2 as _tutoring_pb2
 import builtins as _builtins
 import sys
 import typing as _typing
@@ -275,7 +301,7 @@ class Command(_message.Message):
     @_builtins.property
     def create_own_link(self) -> Global___CreateOwnLink: ...
     @_builtins.property
-    def allow_reconnection(self) -> _lms_pb2.NewReconnection: ...
+    def allow_reconnection(self) -> _people_pb2.NewReconnection: ...
     @_builtins.property
     def add_user(self) -> Global___AddUser: ...
     @_builtins.property
@@ -285,77 +311,77 @@ class Command(_message.Message):
     @_builtins.property
     def publish_material(self) -> Global___PublishMaterial: ...
     @_builtins.property
-    def create_assignment(self) -> _lms_pb2.NewAssignment: ...
+    def create_assignment(self) -> _assignments_pb2.NewAssignment: ...
     @_builtins.property
-    def submit(self) -> _lms_pb2.NewSubmission: ...
+    def submit(self) -> _submissions_pb2.NewSubmission: ...
     @_builtins.property
-    def grade(self) -> _lms_pb2.NewGrade: ...
+    def grade(self) -> _grading_pb2.NewGrade: ...
     @_builtins.property
-    def release(self) -> _lms_pb2.NewRelease: ...
+    def release(self) -> _grading_pb2.NewRelease: ...
     @_builtins.property
-    def hide_grades(self) -> _lms_pb2.NewGradeHiding: ...
+    def hide_grades(self) -> _grading_pb2.NewGradeHiding: ...
     @_builtins.property
-    def ask(self) -> _lms_pb2.NewQuery: ...
+    def ask(self) -> _questions_pb2.NewQuery: ...
     @_builtins.property
-    def answer(self) -> _lms_pb2.NewAnswer: ...
+    def answer(self) -> _questions_pb2.NewAnswer: ...
     @_builtins.property
     def record_tutor_answer(self) -> Global___RecordTutorAnswer: ...
     @_builtins.property
-    def announce(self) -> _lms_pb2.NewAnnouncement: ...
+    def announce(self) -> _course_pb2.NewAnnouncement: ...
     @_builtins.property
-    def read_material(self) -> _lms_pb2.NewReading: ...
+    def read_material(self) -> _materials_pb2.NewReading: ...
     @_builtins.property
     def add_first_administrator(self) -> Global___AddFirstAdministrator: ...
     @_builtins.property
     def report_tutor_delay(self) -> Global___ReportTutorDelay: ...
     @_builtins.property
-    def grant_extension(self) -> _lms_pb2.NewExtension: ...
+    def grant_extension(self) -> _assignments_pb2.NewExtension: ...
     @_builtins.property
-    def grant_extensions(self) -> _lms_pb2.NewExtensionList: ...
+    def grant_extensions(self) -> _assignments_pb2.NewExtensionList: ...
     @_builtins.property
     def index_sheet(self) -> Global___IndexSheet: ...
     @_builtins.property
-    def import_grades(self) -> _lms_pb2.NewGradeImport: ...
+    def import_grades(self) -> _grading_pb2.NewGradeImport: ...
     @_builtins.property
-    def enter_scores(self) -> _lms_pb2.NewScores: ...
+    def enter_scores(self) -> _class_lists_pb2.NewScores: ...
     @_builtins.property
-    def request_regrade(self) -> _lms_pb2.NewRegrade: ...
+    def request_regrade(self) -> _grading_pb2.NewRegrade: ...
     @_builtins.property
-    def reply_regrade(self) -> _lms_pb2.NewRegradeReply: ...
+    def reply_regrade(self) -> _grading_pb2.NewRegradeReply: ...
     @_builtins.property
-    def withdraw_regrade(self) -> _lms_pb2.NewRegradeWithdrawal: ...
+    def withdraw_regrade(self) -> _grading_pb2.NewRegradeWithdrawal: ...
     @_builtins.property
-    def follow_up(self) -> _lms_pb2.NewFollowUp: ...
+    def follow_up(self) -> _questions_pb2.NewFollowUp: ...
     @_builtins.property
-    def start_thread(self) -> _lms_pb2.NewThread: ...
+    def start_thread(self) -> _threads_pb2.NewThread: ...
     @_builtins.property
-    def message_students(self) -> _lms_pb2.NewStaffMessage: ...
+    def message_students(self) -> _threads_pb2.NewStaffMessage: ...
     @_builtins.property
-    def reply_in_thread(self) -> _lms_pb2.NewReply: ...
+    def reply_in_thread(self) -> _threads_pb2.NewReply: ...
     @_builtins.property
-    def edit_post(self) -> _lms_pb2.NewPostEdit: ...
+    def edit_post(self) -> _threads_pb2.NewPostEdit: ...
     @_builtins.property
-    def mark_thread(self) -> _lms_pb2.NewThreadMark: ...
+    def mark_thread(self) -> _threads_pb2.NewThreadMark: ...
     @_builtins.property
-    def report_post(self) -> _lms_pb2.NewPostReport: ...
+    def report_post(self) -> _threads_pb2.NewPostReport: ...
     @_builtins.property
-    def delete_posts(self) -> _lms_pb2.NewPostDeletion: ...
+    def delete_posts(self) -> _threads_pb2.NewPostDeletion: ...
     @_builtins.property
-    def moderate_thread(self) -> _lms_pb2.NewModeration: ...
+    def moderate_thread(self) -> _threads_pb2.NewModeration: ...
     @_builtins.property
-    def set_forum_mode(self) -> _lms_pb2.NewForumMode: ...
+    def set_forum_mode(self) -> _threads_pb2.NewForumMode: ...
     @_builtins.property
-    def resolve(self) -> _lms_pb2.NewResolution: ...
+    def resolve(self) -> _questions_pb2.NewResolution: ...
     @_builtins.property
-    def endorse(self) -> _lms_pb2.NewEndorsement: ...
+    def endorse(self) -> _questions_pb2.NewEndorsement: ...
     @_builtins.property
-    def correct(self) -> _lms_pb2.NewCorrection: ...
+    def correct(self) -> _questions_pb2.NewCorrection: ...
     @_builtins.property
-    def rate(self) -> _lms_pb2.NewRating: ...
+    def rate(self) -> _questions_pb2.NewRating: ...
     @_builtins.property
-    def reveal(self) -> _lms_pb2.NewReveal: ...
+    def reveal(self) -> _privacy_pb2.NewReveal: ...
     @_builtins.property
-    def import_roster(self) -> _lms_pb2.NewRoster: ...
+    def import_roster(self) -> _people_pb2.NewRoster: ...
     @_builtins.property
     def create_link_codes(self) -> Global___CreateLinkCodes: ...
     @_builtins.property
@@ -363,7 +389,7 @@ class Command(_message.Message):
     @_builtins.property
     def reset_password(self) -> Global___ResetPassword: ...
     @_builtins.property
-    def set_disabled(self) -> _lms_pb2.NewDisabling: ...
+    def set_disabled(self) -> _people_pb2.NewDisabling: ...
     @_builtins.property
     def remind_of_due(self) -> Global___RemindOfDue: ...
     @_builtins.property
@@ -371,7 +397,7 @@ class Command(_message.Message):
     @_builtins.property
     def record_backup(self) -> Global___RecordBackup: ...
     @_builtins.property
-    def set_tutoring(self) -> _lms_pb2.NewTutoring: ...
+    def set_tutoring(self) -> _tutoring_pb2.NewTutoring: ...
     @_builtins.property
     def reset_administrator(self) -> Global___ResetPassword:
         """By an operator: resets an administrator's password."""
@@ -379,7 +405,7 @@ class Command(_message.Message):
     @_builtins.property
     def announce_opening(self) -> Global___AnnounceOpening: ...
     @_builtins.property
-    def withdraw(self) -> _lms_pb2.NewWithdrawal: ...
+    def withdraw(self) -> _questions_pb2.NewWithdrawal: ...
     @_builtins.property
     def delete_uploads(self) -> Global___DeleteUploads:
         """Since version 6 of the rules."""
@@ -389,89 +415,89 @@ class Command(_message.Message):
         """Since version 7."""
 
     @_builtins.property
-    def start_teaching(self) -> _lms_pb2.NewTeaching:
+    def start_teaching(self) -> _people_pb2.NewTeaching:
         """Since version 8."""
 
     @_builtins.property
-    def change_assignment(self) -> _lms_pb2.NewAssignmentChange: ...
+    def change_assignment(self) -> _assignments_pb2.NewAssignmentChange: ...
     @_builtins.property
-    def withdraw_assignment(self) -> _lms_pb2.NewAssignmentWithdrawal: ...
+    def withdraw_assignment(self) -> _assignments_pb2.NewAssignmentWithdrawal: ...
     @_builtins.property
-    def withdraw_material(self) -> _lms_pb2.NewMaterialWithdrawal: ...
+    def withdraw_material(self) -> _materials_pb2.NewMaterialWithdrawal: ...
     @_builtins.property
     def replace_material(self) -> Global___ReplaceMaterial: ...
     @_builtins.property
-    def set_grade_weights(self) -> _lms_pb2.NewGradeWeights: ...
+    def set_grade_weights(self) -> _gradebook_pb2.NewGradeWeights: ...
     @_builtins.property
-    def answer_quiz(self) -> _lms_pb2.NewQuizAnswer: ...
+    def answer_quiz(self) -> _quizzes_pb2.NewQuizAnswer: ...
     @_builtins.property
     def close_quiz(self) -> Global___CloseQuiz: ...
     @_builtins.property
     def give_quiz_zeros(self) -> Global___GiveQuizZeros: ...
     @_builtins.property
-    def hand_in_quiz(self) -> _lms_pb2.NewQuizHandIn: ...
+    def hand_in_quiz(self) -> _quizzes_pb2.NewQuizHandIn: ...
     @_builtins.property
-    def grade_team(self) -> _lms_pb2.NewTeamGrade: ...
+    def grade_team(self) -> _teams_pb2.NewTeamGrade: ...
     @_builtins.property
-    def change_team_membership(self) -> _lms_pb2.NewTeamMembership: ...
+    def change_team_membership(self) -> _teams_pb2.NewTeamMembership: ...
     @_builtins.property
-    def set_teams(self) -> _lms_pb2.NewTeams: ...
+    def set_teams(self) -> _teams_pb2.NewTeams: ...
     @_builtins.property
-    def allow_attempt(self) -> _lms_pb2.NewExtraAttempt: ...
+    def allow_attempt(self) -> _assignments_pb2.NewExtraAttempt: ...
     @_builtins.property
-    def start_term(self) -> _lms_pb2.NewTerm: ...
+    def start_term(self) -> _course_pb2.NewTerm: ...
     @_builtins.property
-    def edit_announcement(self) -> _lms_pb2.NewAnnouncementEdit: ...
+    def edit_announcement(self) -> _course_pb2.NewAnnouncementEdit: ...
     @_builtins.property
-    def edit_answer(self) -> _lms_pb2.NewAnswerEdit: ...
+    def edit_answer(self) -> _questions_pb2.NewAnswerEdit: ...
     @_builtins.property
-    def reword_question(self) -> _lms_pb2.NewWording: ...
+    def reword_question(self) -> _questions_pb2.NewWording: ...
     @_builtins.property
-    def rename_user(self) -> _lms_pb2.NewName: ...
+    def rename_user(self) -> _people_pb2.NewName: ...
     @_builtins.property
     def replace_password(self) -> Global___ResetPassword:
         """By the person whose password or sign-in link was exposed."""
 
     @_builtins.property
-    def link_group(self) -> _lms_pb2.NewGroup: ...
+    def link_group(self) -> _people_pb2.NewGroup: ...
     @_builtins.property
     def reextract_material(self) -> Global___ReextractMaterial:
         """Since version 9."""
 
     @_builtins.property
-    def accept_sent_time(self) -> _lms_pb2.NewSentTimeAcceptance: ...
+    def accept_sent_time(self) -> _submissions_pb2.NewSentTimeAcceptance: ...
     @_builtins.property
-    def count_attempt(self) -> _lms_pb2.NewCountedAttempt: ...
+    def count_attempt(self) -> _submissions_pb2.NewCountedAttempt: ...
     @_builtins.property
-    def submit_for_student(self) -> _lms_pb2.NewStaffSubmission: ...
+    def submit_for_student(self) -> _submissions_pb2.NewStaffSubmission: ...
     @_builtins.property
     def review_totals(self) -> Global___ReviewTotals: ...
     @_builtins.property
-    def set_sections(self) -> _lms_pb2.NewSections: ...
+    def set_sections(self) -> _people_pb2.NewSections: ...
     @_builtins.property
-    def change_staff(self) -> _lms_pb2.NewStaffChange: ...
+    def change_staff(self) -> _people_pb2.NewStaffChange: ...
     @_builtins.property
-    def set_section_due(self) -> _lms_pb2.NewSectionDue: ...
+    def set_section_due(self) -> _people_pb2.NewSectionDue: ...
     @_builtins.property
-    def erase(self) -> _lms_pb2.NewErasure: ...
+    def erase(self) -> _privacy_pb2.NewErasure: ...
     @_builtins.property
-    def set_course_rules(self) -> _lms_pb2.NewCourseRules: ...
+    def set_course_rules(self) -> _gradebook_pb2.NewCourseRules: ...
     @_builtins.property
-    def grant_late_days(self) -> _lms_pb2.NewExtraLateDays: ...
+    def grant_late_days(self) -> _gradebook_pb2.NewExtraLateDays: ...
     @_builtins.property
-    def set_final_grade(self) -> _lms_pb2.NewFinalGrade: ...
+    def set_final_grade(self) -> _gradebook_pb2.NewFinalGrade: ...
     @_builtins.property
     def schedule_material(self) -> Global___ScheduleMaterial: ...
     @_builtins.property
-    def schedule_announcement(self) -> _lms_pb2.NewScheduledAnnouncement: ...
+    def schedule_announcement(self) -> _publishing_pb2.NewScheduledAnnouncement: ...
     @_builtins.property
-    def change_schedule(self) -> _lms_pb2.NewScheduleChange: ...
+    def change_schedule(self) -> _publishing_pb2.NewScheduleChange: ...
     @_builtins.property
     def publish_scheduled(self) -> Global___PublishScheduled: ...
     @_builtins.property
-    def set_invitation(self) -> _lms_pb2.NewInvitation: ...
+    def set_invitation(self) -> _invitations_pb2.NewInvitation: ...
     @_builtins.property
-    def decide_join_requests(self) -> _lms_pb2.NewJoinDecisions: ...
+    def decide_join_requests(self) -> _invitations_pb2.NewJoinDecisions: ...
     @_builtins.property
     def ask_to_join(self) -> Global___AskToJoin: ...
     @_builtins.property
@@ -479,55 +505,55 @@ class Command(_message.Message):
     @_builtins.property
     def expire_join_requests(self) -> Global___ExpireJoinRequests: ...
     @_builtins.property
-    def claim(self) -> _lms_pb2.NewClaim: ...
+    def claim(self) -> _grading_queue_pb2.NewClaim: ...
     @_builtins.property
-    def grade_piece(self) -> _lms_pb2.NewPieceGrade: ...
+    def grade_piece(self) -> _grading_queue_pb2.NewPieceGrade: ...
     @_builtins.property
-    def change_comment(self) -> _lms_pb2.NewCommentChange: ...
+    def change_comment(self) -> _grading_queue_pb2.NewCommentChange: ...
     @_builtins.property
-    def divide_grading(self) -> _lms_pb2.NewDivision: ...
+    def divide_grading(self) -> _grading_queue_pb2.NewDivision: ...
     @_builtins.property
-    def set_region(self) -> _lms_pb2.NewRegion: ...
+    def set_region(self) -> _grading_queue_pb2.NewRegion: ...
     @_builtins.property
     def record_short_answers(self) -> Global___RecordShortAnswers: ...
     @_builtins.property
     def record_model_server(self) -> Global___RecordModelServer: ...
     @_builtins.property
-    def record_model_check(self) -> _lms_pb2.RecordModelCheckRequest: ...
+    def record_model_check(self) -> _tutoring_pb2.RecordModelCheckRequest: ...
     @_builtins.property
-    def set_explanations(self) -> _lms_pb2.NewModelConsent: ...
+    def set_explanations(self) -> _tutoring_pb2.NewModelConsent: ...
     @_builtins.property
-    def request_explanation(self) -> _lms_pb2.NewExplanation: ...
+    def request_explanation(self) -> _questions_pb2.NewExplanation: ...
     @_builtins.property
     def record_explanation(self) -> Global___RecordExplanation: ...
     @_builtins.property
-    def send_personal_message(self) -> _lms_pb2.NewPersonalMessage:
+    def send_personal_message(self) -> _questions_pb2.NewPersonalMessage:
         """Since version 10."""
 
     @_builtins.property
-    def decide_time_request(self) -> _lms_pb2.NewTimeDecision: ...
+    def decide_time_request(self) -> _questions_pb2.NewTimeDecision: ...
     @_builtins.property
-    def set_support_contact(self) -> _lms_pb2.NewSupportContact: ...
+    def set_support_contact(self) -> _course_pb2.NewSupportContact: ...
     @_builtins.property
-    def set_course_details(self) -> _lms_pb2.NewCourseDetails: ...
+    def set_course_details(self) -> _course_pb2.NewCourseDetails: ...
     @_builtins.property
     def follow_configuration(self) -> Global___FollowConfiguration: ...
     @_builtins.property
-    def correct_grades(self) -> _lms_pb2.NewGradeCorrection: ...
+    def correct_grades(self) -> _grading_pb2.NewGradeCorrection: ...
     @_builtins.property
-    def record_sync(self) -> _lms_pb2.NewSyncRecords: ...
+    def record_sync(self) -> _materials_pb2.NewSyncRecords: ...
     @_builtins.property
-    def change_week(self) -> _lms_pb2.NewWeekChange:
+    def change_week(self) -> _publishing_pb2.NewWeekChange:
         """Since version 14."""
 
     @_builtins.property
-    def order_weeks(self) -> _lms_pb2.NewWeekOrder: ...
+    def order_weeks(self) -> _publishing_pb2.NewWeekOrder: ...
     @_builtins.property
-    def publish_week(self) -> _lms_pb2.NewWeekPublication: ...
+    def publish_week(self) -> _publishing_pb2.NewWeekPublication: ...
     @_builtins.property
-    def set_publication(self) -> _lms_pb2.NewPublication: ...
+    def set_publication(self) -> _publishing_pb2.NewPublication: ...
     @_builtins.property
-    def publish_scheduled_week(self) -> _lms_pb2.NewWeekPublication: ...
+    def publish_scheduled_week(self) -> _publishing_pb2.NewWeekPublication: ...
     @_builtins.property
     def save_chats(self) -> Global___SaveChats:
         """Since version 11."""
@@ -537,7 +563,7 @@ class Command(_message.Message):
     @_builtins.property
     def set_autograder(self) -> Global___SetAutograder: ...
     @_builtins.property
-    def rerun_tests(self) -> _lms_pb2.NewRerun: ...
+    def rerun_tests(self) -> _autograders_pb2.NewRerun: ...
     @_builtins.property
     def start_trial(self) -> Global___StartTrial: ...
     @_builtins.property
@@ -545,7 +571,7 @@ class Command(_message.Message):
     @_builtins.property
     def report_missing_runner(self) -> Global___ReportMissingRunner: ...
     @_builtins.property
-    def change_runner(self) -> _lms_pb2.ChangeRunnerRequest: ...
+    def change_runner(self) -> _autograders_pb2.ChangeRunnerRequest: ...
     @_builtins.property
     def record_environments(self) -> Global___RecordEnvironments: ...
     @_builtins.property
@@ -553,7 +579,7 @@ class Command(_message.Message):
     @_builtins.property
     def queue_notification_mails(self) -> Global___QueueNotificationMails: ...
     @_builtins.property
-    def mail_invitations(self) -> _lms_pb2.NewMailInvitations: ...
+    def mail_invitations(self) -> _invitations_pb2.NewMailInvitations: ...
     @_builtins.property
     def request_mail_link(self) -> Global___RequestMailLink: ...
     @_builtins.property
@@ -563,15 +589,15 @@ class Command(_message.Message):
     @_builtins.property
     def unsubscribe(self) -> Global___Unsubscribe: ...
     @_builtins.property
-    def set_mail(self) -> _lms_pb2.NewMailSetting: ...
+    def set_mail(self) -> _notifications_pb2.NewMailSetting: ...
     @_builtins.property
-    def set_calendar_feed(self) -> _lms_pb2.NewCalendarFeed: ...
+    def set_calendar_feed(self) -> _notifications_pb2.NewCalendarFeed: ...
     @_builtins.property
-    def save_drafts(self) -> _lms_pb2.SavedDrafts:
+    def save_drafts(self) -> _drafts_pb2.SavedDrafts:
         """Since version 12."""
 
     @_builtins.property
-    def change_draft(self) -> _lms_pb2.DraftChange: ...
+    def change_draft(self) -> _drafts_pb2.DraftChange: ...
     @_builtins.property
     def revoke_secrets(self) -> Global___RevokeSecrets: ...
     @_builtins.property
@@ -579,63 +605,63 @@ class Command(_message.Message):
         """Since version 13."""
 
     @_builtins.property
-    def claim_review(self) -> _lms_pb2.NewReviewClaim: ...
+    def claim_review(self) -> _peer_review_pb2.NewReviewClaim: ...
     @_builtins.property
-    def write_review(self) -> _lms_pb2.NewPeerReview: ...
+    def write_review(self) -> _peer_review_pb2.NewPeerReview: ...
     @_builtins.property
-    def hide_review(self) -> _lms_pb2.NewReviewHiding: ...
+    def hide_review(self) -> _peer_review_pb2.NewReviewHiding: ...
     @_builtins.property
-    def grade_reviews(self) -> _lms_pb2.NewReviewGrades: ...
+    def grade_reviews(self) -> _peer_review_pb2.NewReviewGrades: ...
     @_builtins.property
-    def add_reviewer(self) -> _lms_pb2.NewReviewer: ...
+    def add_reviewer(self) -> _peer_review_pb2.NewReviewer: ...
     @_builtins.property
     def update_calculated_grades(self) -> Global___UpdateCalculatedGrades: ...
     @_builtins.property
-    def add_papers(self) -> _lms_pb2.NewPapers: ...
+    def add_papers(self) -> _papers_pb2.NewPapers: ...
     @_builtins.property
-    def change_papers(self) -> _lms_pb2.NewPaperChange: ...
+    def change_papers(self) -> _papers_pb2.NewPaperChange: ...
     @_builtins.property
-    def match_paper(self) -> _lms_pb2.NewPaperMatch: ...
+    def match_paper(self) -> _papers_pb2.NewPaperMatch: ...
     @_builtins.property
-    def start_quiz(self) -> _lms_pb2.NewQuizStart: ...
+    def start_quiz(self) -> _quizzes_pb2.NewQuizStart: ...
     @_builtins.property
-    def open_poll(self) -> _lms_pb2.NewPoll: ...
+    def open_poll(self) -> _polls_pb2.NewPoll: ...
     @_builtins.property
-    def change_poll(self) -> _lms_pb2.NewPollChange: ...
+    def change_poll(self) -> _polls_pb2.NewPollChange: ...
     @_builtins.property
-    def vote(self) -> _lms_pb2.NewVote: ...
+    def vote(self) -> _polls_pb2.NewVote: ...
     @_builtins.property
-    def correct_attendance(self) -> _lms_pb2.NewAttendance: ...
+    def correct_attendance(self) -> _attendance_pb2.NewAttendance: ...
     @_builtins.property
-    def grade_attendance(self) -> _lms_pb2.NewAttendanceGrades: ...
+    def grade_attendance(self) -> _attendance_pb2.NewAttendanceGrades: ...
     @_builtins.property
-    def rate_team(self) -> _lms_pb2.NewTeamRating: ...
+    def rate_team(self) -> _teams_pb2.NewTeamRating: ...
     @_builtins.property
-    def grade_ratings(self) -> _lms_pb2.NewRatingGrades: ...
+    def grade_ratings(self) -> _teams_pb2.NewRatingGrades: ...
     @_builtins.property
     def request_ratings(self) -> Global___RequestRatings: ...
     @_builtins.property
-    def prepare_poll(self) -> _lms_pb2.NewPreparedPoll: ...
+    def prepare_poll(self) -> _polls_pb2.NewPreparedPoll: ...
     @_builtins.property
-    def set_register(self) -> _lms_pb2.NewRegister: ...
+    def set_register(self) -> _attendance_pb2.NewRegister: ...
     @_builtins.property
-    def take_attendance(self) -> _lms_pb2.NewAttendanceList: ...
+    def take_attendance(self) -> _attendance_pb2.NewAttendanceList: ...
     @_builtins.property
-    def add_time(self) -> _lms_pb2.NewAddedTime: ...
+    def add_time(self) -> _quizzes_pb2.NewAddedTime: ...
     @_builtins.property
-    def set_extra_time(self) -> _lms_pb2.NewExtraTime: ...
+    def set_extra_time(self) -> _quizzes_pb2.NewExtraTime: ...
     @_builtins.property
     def mark_uptime(self) -> Global___MarkUptime: ...
     @_builtins.property
-    def report_outage(self) -> _lms_pb2.NewOutage: ...
+    def report_outage(self) -> _quizzes_pb2.NewOutage: ...
     @_builtins.property
-    def set_push_subscription(self) -> _lms_pb2.NewPushSubscription:
+    def set_push_subscription(self) -> _notifications_pb2.NewPushSubscription:
         """Since version 14."""
 
     @_builtins.property
     def record_pushes(self) -> Global___RecordPushes: ...
     @_builtins.property
-    def undo(self) -> _lms_pb2.NewUndo:
+    def undo(self) -> _effects_pb2.NewUndo:
         """Since version 15."""
 
     def __init__(
@@ -664,175 +690,175 @@ class Command(_message.Message):
         sign_in_by_provider: Global___SignInByProvider | None = ...,
         connect_provider: Global___ConnectProvider | None = ...,
         create_own_link: Global___CreateOwnLink | None = ...,
-        allow_reconnection: _lms_pb2.NewReconnection | None = ...,
+        allow_reconnection: _people_pb2.NewReconnection | None = ...,
         add_user: Global___AddUser | None = ...,
         put_chunk: Global___PutChunk | None = ...,
         put_file: Global___PutFile | None = ...,
         publish_material: Global___PublishMaterial | None = ...,
-        create_assignment: _lms_pb2.NewAssignment | None = ...,
-        submit: _lms_pb2.NewSubmission | None = ...,
-        grade: _lms_pb2.NewGrade | None = ...,
-        release: _lms_pb2.NewRelease | None = ...,
-        hide_grades: _lms_pb2.NewGradeHiding | None = ...,
-        ask: _lms_pb2.NewQuery | None = ...,
-        answer: _lms_pb2.NewAnswer | None = ...,
+        create_assignment: _assignments_pb2.NewAssignment | None = ...,
+        submit: _submissions_pb2.NewSubmission | None = ...,
+        grade: _grading_pb2.NewGrade | None = ...,
+        release: _grading_pb2.NewRelease | None = ...,
+        hide_grades: _grading_pb2.NewGradeHiding | None = ...,
+        ask: _questions_pb2.NewQuery | None = ...,
+        answer: _questions_pb2.NewAnswer | None = ...,
         record_tutor_answer: Global___RecordTutorAnswer | None = ...,
-        announce: _lms_pb2.NewAnnouncement | None = ...,
-        read_material: _lms_pb2.NewReading | None = ...,
+        announce: _course_pb2.NewAnnouncement | None = ...,
+        read_material: _materials_pb2.NewReading | None = ...,
         add_first_administrator: Global___AddFirstAdministrator | None = ...,
         report_tutor_delay: Global___ReportTutorDelay | None = ...,
-        grant_extension: _lms_pb2.NewExtension | None = ...,
-        grant_extensions: _lms_pb2.NewExtensionList | None = ...,
+        grant_extension: _assignments_pb2.NewExtension | None = ...,
+        grant_extensions: _assignments_pb2.NewExtensionList | None = ...,
         index_sheet: Global___IndexSheet | None = ...,
-        import_grades: _lms_pb2.NewGradeImport | None = ...,
-        enter_scores: _lms_pb2.NewScores | None = ...,
-        request_regrade: _lms_pb2.NewRegrade | None = ...,
-        reply_regrade: _lms_pb2.NewRegradeReply | None = ...,
-        withdraw_regrade: _lms_pb2.NewRegradeWithdrawal | None = ...,
-        follow_up: _lms_pb2.NewFollowUp | None = ...,
-        start_thread: _lms_pb2.NewThread | None = ...,
-        message_students: _lms_pb2.NewStaffMessage | None = ...,
-        reply_in_thread: _lms_pb2.NewReply | None = ...,
-        edit_post: _lms_pb2.NewPostEdit | None = ...,
-        mark_thread: _lms_pb2.NewThreadMark | None = ...,
-        report_post: _lms_pb2.NewPostReport | None = ...,
-        delete_posts: _lms_pb2.NewPostDeletion | None = ...,
-        moderate_thread: _lms_pb2.NewModeration | None = ...,
-        set_forum_mode: _lms_pb2.NewForumMode | None = ...,
-        resolve: _lms_pb2.NewResolution | None = ...,
-        endorse: _lms_pb2.NewEndorsement | None = ...,
-        correct: _lms_pb2.NewCorrection | None = ...,
-        rate: _lms_pb2.NewRating | None = ...,
-        reveal: _lms_pb2.NewReveal | None = ...,
-        import_roster: _lms_pb2.NewRoster | None = ...,
+        import_grades: _grading_pb2.NewGradeImport | None = ...,
+        enter_scores: _class_lists_pb2.NewScores | None = ...,
+        request_regrade: _grading_pb2.NewRegrade | None = ...,
+        reply_regrade: _grading_pb2.NewRegradeReply | None = ...,
+        withdraw_regrade: _grading_pb2.NewRegradeWithdrawal | None = ...,
+        follow_up: _questions_pb2.NewFollowUp | None = ...,
+        start_thread: _threads_pb2.NewThread | None = ...,
+        message_students: _threads_pb2.NewStaffMessage | None = ...,
+        reply_in_thread: _threads_pb2.NewReply | None = ...,
+        edit_post: _threads_pb2.NewPostEdit | None = ...,
+        mark_thread: _threads_pb2.NewThreadMark | None = ...,
+        report_post: _threads_pb2.NewPostReport | None = ...,
+        delete_posts: _threads_pb2.NewPostDeletion | None = ...,
+        moderate_thread: _threads_pb2.NewModeration | None = ...,
+        set_forum_mode: _threads_pb2.NewForumMode | None = ...,
+        resolve: _questions_pb2.NewResolution | None = ...,
+        endorse: _questions_pb2.NewEndorsement | None = ...,
+        correct: _questions_pb2.NewCorrection | None = ...,
+        rate: _questions_pb2.NewRating | None = ...,
+        reveal: _privacy_pb2.NewReveal | None = ...,
+        import_roster: _people_pb2.NewRoster | None = ...,
         create_link_codes: Global___CreateLinkCodes | None = ...,
         set_password: Global___SetPassword | None = ...,
         reset_password: Global___ResetPassword | None = ...,
-        set_disabled: _lms_pb2.NewDisabling | None = ...,
+        set_disabled: _people_pb2.NewDisabling | None = ...,
         remind_of_due: Global___RemindOfDue | None = ...,
         record_transfer: Global___RecordTransfer | None = ...,
         record_backup: Global___RecordBackup | None = ...,
-        set_tutoring: _lms_pb2.NewTutoring | None = ...,
+        set_tutoring: _tutoring_pb2.NewTutoring | None = ...,
         reset_administrator: Global___ResetPassword | None = ...,
         announce_opening: Global___AnnounceOpening | None = ...,
-        withdraw: _lms_pb2.NewWithdrawal | None = ...,
+        withdraw: _questions_pb2.NewWithdrawal | None = ...,
         delete_uploads: Global___DeleteUploads | None = ...,
         reset_time: Global___ResetTime | None = ...,
-        start_teaching: _lms_pb2.NewTeaching | None = ...,
-        change_assignment: _lms_pb2.NewAssignmentChange | None = ...,
-        withdraw_assignment: _lms_pb2.NewAssignmentWithdrawal | None = ...,
-        withdraw_material: _lms_pb2.NewMaterialWithdrawal | None = ...,
+        start_teaching: _people_pb2.NewTeaching | None = ...,
+        change_assignment: _assignments_pb2.NewAssignmentChange | None = ...,
+        withdraw_assignment: _assignments_pb2.NewAssignmentWithdrawal | None = ...,
+        withdraw_material: _materials_pb2.NewMaterialWithdrawal | None = ...,
         replace_material: Global___ReplaceMaterial | None = ...,
-        set_grade_weights: _lms_pb2.NewGradeWeights | None = ...,
-        answer_quiz: _lms_pb2.NewQuizAnswer | None = ...,
+        set_grade_weights: _gradebook_pb2.NewGradeWeights | None = ...,
+        answer_quiz: _quizzes_pb2.NewQuizAnswer | None = ...,
         close_quiz: Global___CloseQuiz | None = ...,
         give_quiz_zeros: Global___GiveQuizZeros | None = ...,
-        hand_in_quiz: _lms_pb2.NewQuizHandIn | None = ...,
-        grade_team: _lms_pb2.NewTeamGrade | None = ...,
-        change_team_membership: _lms_pb2.NewTeamMembership | None = ...,
-        set_teams: _lms_pb2.NewTeams | None = ...,
-        allow_attempt: _lms_pb2.NewExtraAttempt | None = ...,
-        start_term: _lms_pb2.NewTerm | None = ...,
-        edit_announcement: _lms_pb2.NewAnnouncementEdit | None = ...,
-        edit_answer: _lms_pb2.NewAnswerEdit | None = ...,
-        reword_question: _lms_pb2.NewWording | None = ...,
-        rename_user: _lms_pb2.NewName | None = ...,
+        hand_in_quiz: _quizzes_pb2.NewQuizHandIn | None = ...,
+        grade_team: _teams_pb2.NewTeamGrade | None = ...,
+        change_team_membership: _teams_pb2.NewTeamMembership | None = ...,
+        set_teams: _teams_pb2.NewTeams | None = ...,
+        allow_attempt: _assignments_pb2.NewExtraAttempt | None = ...,
+        start_term: _course_pb2.NewTerm | None = ...,
+        edit_announcement: _course_pb2.NewAnnouncementEdit | None = ...,
+        edit_answer: _questions_pb2.NewAnswerEdit | None = ...,
+        reword_question: _questions_pb2.NewWording | None = ...,
+        rename_user: _people_pb2.NewName | None = ...,
         replace_password: Global___ResetPassword | None = ...,
-        link_group: _lms_pb2.NewGroup | None = ...,
+        link_group: _people_pb2.NewGroup | None = ...,
         reextract_material: Global___ReextractMaterial | None = ...,
-        accept_sent_time: _lms_pb2.NewSentTimeAcceptance | None = ...,
-        count_attempt: _lms_pb2.NewCountedAttempt | None = ...,
-        submit_for_student: _lms_pb2.NewStaffSubmission | None = ...,
+        accept_sent_time: _submissions_pb2.NewSentTimeAcceptance | None = ...,
+        count_attempt: _submissions_pb2.NewCountedAttempt | None = ...,
+        submit_for_student: _submissions_pb2.NewStaffSubmission | None = ...,
         review_totals: Global___ReviewTotals | None = ...,
-        set_sections: _lms_pb2.NewSections | None = ...,
-        change_staff: _lms_pb2.NewStaffChange | None = ...,
-        set_section_due: _lms_pb2.NewSectionDue | None = ...,
-        erase: _lms_pb2.NewErasure | None = ...,
-        set_course_rules: _lms_pb2.NewCourseRules | None = ...,
-        grant_late_days: _lms_pb2.NewExtraLateDays | None = ...,
-        set_final_grade: _lms_pb2.NewFinalGrade | None = ...,
+        set_sections: _people_pb2.NewSections | None = ...,
+        change_staff: _people_pb2.NewStaffChange | None = ...,
+        set_section_due: _people_pb2.NewSectionDue | None = ...,
+        erase: _privacy_pb2.NewErasure | None = ...,
+        set_course_rules: _gradebook_pb2.NewCourseRules | None = ...,
+        grant_late_days: _gradebook_pb2.NewExtraLateDays | None = ...,
+        set_final_grade: _gradebook_pb2.NewFinalGrade | None = ...,
         schedule_material: Global___ScheduleMaterial | None = ...,
-        schedule_announcement: _lms_pb2.NewScheduledAnnouncement | None = ...,
-        change_schedule: _lms_pb2.NewScheduleChange | None = ...,
+        schedule_announcement: _publishing_pb2.NewScheduledAnnouncement | None = ...,
+        change_schedule: _publishing_pb2.NewScheduleChange | None = ...,
         publish_scheduled: Global___PublishScheduled | None = ...,
-        set_invitation: _lms_pb2.NewInvitation | None = ...,
-        decide_join_requests: _lms_pb2.NewJoinDecisions | None = ...,
+        set_invitation: _invitations_pb2.NewInvitation | None = ...,
+        decide_join_requests: _invitations_pb2.NewJoinDecisions | None = ...,
         ask_to_join: Global___AskToJoin | None = ...,
         withdraw_join_request: Global___WithdrawJoinRequest | None = ...,
         expire_join_requests: Global___ExpireJoinRequests | None = ...,
-        claim: _lms_pb2.NewClaim | None = ...,
-        grade_piece: _lms_pb2.NewPieceGrade | None = ...,
-        change_comment: _lms_pb2.NewCommentChange | None = ...,
-        divide_grading: _lms_pb2.NewDivision | None = ...,
-        set_region: _lms_pb2.NewRegion | None = ...,
+        claim: _grading_queue_pb2.NewClaim | None = ...,
+        grade_piece: _grading_queue_pb2.NewPieceGrade | None = ...,
+        change_comment: _grading_queue_pb2.NewCommentChange | None = ...,
+        divide_grading: _grading_queue_pb2.NewDivision | None = ...,
+        set_region: _grading_queue_pb2.NewRegion | None = ...,
         record_short_answers: Global___RecordShortAnswers | None = ...,
         record_model_server: Global___RecordModelServer | None = ...,
-        record_model_check: _lms_pb2.RecordModelCheckRequest | None = ...,
-        set_explanations: _lms_pb2.NewModelConsent | None = ...,
-        request_explanation: _lms_pb2.NewExplanation | None = ...,
+        record_model_check: _tutoring_pb2.RecordModelCheckRequest | None = ...,
+        set_explanations: _tutoring_pb2.NewModelConsent | None = ...,
+        request_explanation: _questions_pb2.NewExplanation | None = ...,
         record_explanation: Global___RecordExplanation | None = ...,
-        send_personal_message: _lms_pb2.NewPersonalMessage | None = ...,
-        decide_time_request: _lms_pb2.NewTimeDecision | None = ...,
-        set_support_contact: _lms_pb2.NewSupportContact | None = ...,
-        set_course_details: _lms_pb2.NewCourseDetails | None = ...,
+        send_personal_message: _questions_pb2.NewPersonalMessage | None = ...,
+        decide_time_request: _questions_pb2.NewTimeDecision | None = ...,
+        set_support_contact: _course_pb2.NewSupportContact | None = ...,
+        set_course_details: _course_pb2.NewCourseDetails | None = ...,
         follow_configuration: Global___FollowConfiguration | None = ...,
-        correct_grades: _lms_pb2.NewGradeCorrection | None = ...,
-        record_sync: _lms_pb2.NewSyncRecords | None = ...,
-        change_week: _lms_pb2.NewWeekChange | None = ...,
-        order_weeks: _lms_pb2.NewWeekOrder | None = ...,
-        publish_week: _lms_pb2.NewWeekPublication | None = ...,
-        set_publication: _lms_pb2.NewPublication | None = ...,
-        publish_scheduled_week: _lms_pb2.NewWeekPublication | None = ...,
+        correct_grades: _grading_pb2.NewGradeCorrection | None = ...,
+        record_sync: _materials_pb2.NewSyncRecords | None = ...,
+        change_week: _publishing_pb2.NewWeekChange | None = ...,
+        order_weeks: _publishing_pb2.NewWeekOrder | None = ...,
+        publish_week: _publishing_pb2.NewWeekPublication | None = ...,
+        set_publication: _publishing_pb2.NewPublication | None = ...,
+        publish_scheduled_week: _publishing_pb2.NewWeekPublication | None = ...,
         save_chats: Global___SaveChats | None = ...,
         hold_lease: Global___HoldLease | None = ...,
         set_autograder: Global___SetAutograder | None = ...,
-        rerun_tests: _lms_pb2.NewRerun | None = ...,
+        rerun_tests: _autograders_pb2.NewRerun | None = ...,
         start_trial: Global___StartTrial | None = ...,
         record_test_result: Global___RecordTestResult | None = ...,
         report_missing_runner: Global___ReportMissingRunner | None = ...,
-        change_runner: _lms_pb2.ChangeRunnerRequest | None = ...,
+        change_runner: _autograders_pb2.ChangeRunnerRequest | None = ...,
         record_environments: Global___RecordEnvironments | None = ...,
         switch_mail: Global___SwitchMail | None = ...,
         queue_notification_mails: Global___QueueNotificationMails | None = ...,
-        mail_invitations: _lms_pb2.NewMailInvitations | None = ...,
+        mail_invitations: _invitations_pb2.NewMailInvitations | None = ...,
         request_mail_link: Global___RequestMailLink | None = ...,
         issue_mail_link: Global___IssueMailLink | None = ...,
         record_mail: Global___RecordMail | None = ...,
         unsubscribe: Global___Unsubscribe | None = ...,
-        set_mail: _lms_pb2.NewMailSetting | None = ...,
-        set_calendar_feed: _lms_pb2.NewCalendarFeed | None = ...,
-        save_drafts: _lms_pb2.SavedDrafts | None = ...,
-        change_draft: _lms_pb2.DraftChange | None = ...,
+        set_mail: _notifications_pb2.NewMailSetting | None = ...,
+        set_calendar_feed: _notifications_pb2.NewCalendarFeed | None = ...,
+        save_drafts: _drafts_pb2.SavedDrafts | None = ...,
+        change_draft: _drafts_pb2.DraftChange | None = ...,
         revoke_secrets: Global___RevokeSecrets | None = ...,
         move_files: Global___MoveFiles | None = ...,
-        claim_review: _lms_pb2.NewReviewClaim | None = ...,
-        write_review: _lms_pb2.NewPeerReview | None = ...,
-        hide_review: _lms_pb2.NewReviewHiding | None = ...,
-        grade_reviews: _lms_pb2.NewReviewGrades | None = ...,
-        add_reviewer: _lms_pb2.NewReviewer | None = ...,
+        claim_review: _peer_review_pb2.NewReviewClaim | None = ...,
+        write_review: _peer_review_pb2.NewPeerReview | None = ...,
+        hide_review: _peer_review_pb2.NewReviewHiding | None = ...,
+        grade_reviews: _peer_review_pb2.NewReviewGrades | None = ...,
+        add_reviewer: _peer_review_pb2.NewReviewer | None = ...,
         update_calculated_grades: Global___UpdateCalculatedGrades | None = ...,
-        add_papers: _lms_pb2.NewPapers | None = ...,
-        change_papers: _lms_pb2.NewPaperChange | None = ...,
-        match_paper: _lms_pb2.NewPaperMatch | None = ...,
-        start_quiz: _lms_pb2.NewQuizStart | None = ...,
-        open_poll: _lms_pb2.NewPoll | None = ...,
-        change_poll: _lms_pb2.NewPollChange | None = ...,
-        vote: _lms_pb2.NewVote | None = ...,
-        correct_attendance: _lms_pb2.NewAttendance | None = ...,
-        grade_attendance: _lms_pb2.NewAttendanceGrades | None = ...,
-        rate_team: _lms_pb2.NewTeamRating | None = ...,
-        grade_ratings: _lms_pb2.NewRatingGrades | None = ...,
+        add_papers: _papers_pb2.NewPapers | None = ...,
+        change_papers: _papers_pb2.NewPaperChange | None = ...,
+        match_paper: _papers_pb2.NewPaperMatch | None = ...,
+        start_quiz: _quizzes_pb2.NewQuizStart | None = ...,
+        open_poll: _polls_pb2.NewPoll | None = ...,
+        change_poll: _polls_pb2.NewPollChange | None = ...,
+        vote: _polls_pb2.NewVote | None = ...,
+        correct_attendance: _attendance_pb2.NewAttendance | None = ...,
+        grade_attendance: _attendance_pb2.NewAttendanceGrades | None = ...,
+        rate_team: _teams_pb2.NewTeamRating | None = ...,
+        grade_ratings: _teams_pb2.NewRatingGrades | None = ...,
         request_ratings: Global___RequestRatings | None = ...,
-        prepare_poll: _lms_pb2.NewPreparedPoll | None = ...,
-        set_register: _lms_pb2.NewRegister | None = ...,
-        take_attendance: _lms_pb2.NewAttendanceList | None = ...,
-        add_time: _lms_pb2.NewAddedTime | None = ...,
-        set_extra_time: _lms_pb2.NewExtraTime | None = ...,
+        prepare_poll: _polls_pb2.NewPreparedPoll | None = ...,
+        set_register: _attendance_pb2.NewRegister | None = ...,
+        take_attendance: _attendance_pb2.NewAttendanceList | None = ...,
+        add_time: _quizzes_pb2.NewAddedTime | None = ...,
+        set_extra_time: _quizzes_pb2.NewExtraTime | None = ...,
         mark_uptime: Global___MarkUptime | None = ...,
-        report_outage: _lms_pb2.NewOutage | None = ...,
-        set_push_subscription: _lms_pb2.NewPushSubscription | None = ...,
+        report_outage: _quizzes_pb2.NewOutage | None = ...,
+        set_push_subscription: _notifications_pb2.NewPushSubscription | None = ...,
         record_pushes: Global___RecordPushes | None = ...,
-        undo: _lms_pb2.NewUndo | None = ...,
+        undo: _effects_pb2.NewUndo | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "accept_sent_time", b"accept_sent_time", "add_first_administrator", b"add_first_administrator", "add_papers", b"add_papers", "add_reviewer", b"add_reviewer", "add_time", b"add_time", "add_user", b"add_user", "allow_attempt", b"allow_attempt", "allow_reconnection", b"allow_reconnection", "announce", b"announce", "announce_opening", b"announce_opening", "answer", b"answer", "answer_quiz", b"answer_quiz", "ask", b"ask", "ask_to_join", b"ask_to_join", "change_assignment", b"change_assignment", "change_comment", b"change_comment", "change_draft", b"change_draft", "change_papers", b"change_papers", "change_poll", b"change_poll", "change_runner", b"change_runner", "change_schedule", b"change_schedule", "change_staff", b"change_staff", "change_team_membership", b"change_team_membership", "change_week", b"change_week", "claim", b"claim", "claim_review", b"claim_review", "close_quiz", b"close_quiz", "connect_provider", b"connect_provider", "correct", b"correct", "correct_attendance", b"correct_attendance", "correct_grades", b"correct_grades", "count_attempt", b"count_attempt", "create_assignment", b"create_assignment", "create_link_codes", b"create_link_codes", "create_own_link", b"create_own_link", "create_session", b"create_session", "data", b"data", "decide_join_requests", b"decide_join_requests", "decide_time_request", b"decide_time_request", "delete_posts", b"delete_posts", "delete_uploads", b"delete_uploads", "divide_grading", b"divide_grading", "edit_announcement", b"edit_announcement", "edit_answer", b"edit_answer", "edit_post", b"edit_post", "effects_digest", b"effects_digest", "end_session", b"end_session", "endorse", b"endorse", "enter_scores", b"enter_scores", "erase", b"erase", "expire_join_requests", b"expire_join_requests", "follow_configuration", b"follow_configuration", "follow_up", b"follow_up", "give_quiz_zeros", b"give_quiz_zeros", "grade", b"grade", "grade_attendance", b"grade_attendance", "grade_piece", b"grade_piece", "grade_ratings", b"grade_ratings", "grade_reviews", b"grade_reviews", "grade_team", b"grade_team", "grant_extension", b"grant_extension", "grant_extensions", b"grant_extensions", "grant_late_days", b"grant_late_days", "hand_in_quiz", b"hand_in_quiz", "hide_grades", b"hide_grades", "hide_review", b"hide_review", "hold_lease", b"hold_lease", "import_grades", b"import_grades", "import_roster", b"import_roster", "index_sheet", b"index_sheet", "issue_mail_link", b"issue_mail_link", "link_group", b"link_group", "mail_invitations", b"mail_invitations", "mark_thread", b"mark_thread", "mark_uptime", b"mark_uptime", "match_paper", b"match_paper", "message_students", b"message_students", "moderate_thread", b"moderate_thread", "move_files", b"move_files", "open_poll", b"open_poll", "order_weeks", b"order_weeks", "prepare_poll", b"prepare_poll", "publish_material", b"publish_material", "publish_scheduled", b"publish_scheduled", "publish_scheduled_week", b"publish_scheduled_week", "publish_week", b"publish_week", "put_chunk", b"put_chunk", "put_file", b"put_file", "queue_notification_mails", b"queue_notification_mails", "rate", b"rate", "rate_team", b"rate_team", "read_material", b"read_material", "record_backup", b"record_backup", "record_environments", b"record_environments", "record_explanation", b"record_explanation", "record_mail", b"record_mail", "record_model_check", b"record_model_check", "record_model_server", b"record_model_server", "record_pushes", b"record_pushes", "record_short_answers", b"record_short_answers", "record_sync", b"record_sync", "record_test_result", b"record_test_result", "record_transfer", b"record_transfer", "record_tutor_answer", b"record_tutor_answer", "reextract_material", b"reextract_material", "release", b"release", "remind_of_due", b"remind_of_due", "rename_user", b"rename_user", "replace_material", b"replace_material", "replace_password", b"replace_password", "reply_in_thread", b"reply_in_thread", "reply_regrade", b"reply_regrade", "report_missing_runner", b"report_missing_runner", "report_outage", b"report_outage", "report_post", b"report_post", "report_tutor_delay", b"report_tutor_delay", "request_explanation", b"request_explanation", "request_mail_link", b"request_mail_link", "request_ratings", b"request_ratings", "request_regrade", b"request_regrade", "rerun_tests", b"rerun_tests", "reset_administrator", b"reset_administrator", "reset_password", b"reset_password", "reset_time", b"reset_time", "resolve", b"resolve", "reveal", b"reveal", "review_totals", b"review_totals", "revoke_secrets", b"revoke_secrets", "reword_question", b"reword_question", "save_chats", b"save_chats", "save_drafts", b"save_drafts", "schedule_announcement", b"schedule_announcement", "schedule_material", b"schedule_material", "send_personal_message", b"send_personal_message", "set_autograder", b"set_autograder", "set_calendar_feed", b"set_calendar_feed", "set_course_details", b"set_course_details", "set_course_rules", b"set_course_rules", "set_disabled", b"set_disabled", "set_explanations", b"set_explanations", "set_extra_time", b"set_extra_time", "set_final_grade", b"set_final_grade", "set_forum_mode", b"set_forum_mode", "set_grade_weights", b"set_grade_weights", "set_invitation", b"set_invitation", "set_mail", b"set_mail", "set_password", b"set_password", "set_publication", b"set_publication", "set_push_subscription", b"set_push_subscription", "set_region", b"set_region", "set_register", b"set_register", "set_section_due", b"set_section_due", "set_sections", b"set_sections", "set_support_contact", b"set_support_contact", "set_teams", b"set_teams", "set_tutoring", b"set_tutoring", "sign_in_by_provider", b"sign_in_by_provider", "start_quiz", b"start_quiz", "start_teaching", b"start_teaching", "start_term", b"start_term", "start_thread", b"start_thread", "start_trial", b"start_trial", "submit", b"submit", "submit_for_student", b"submit_for_student", "switch_mail", b"switch_mail", "take_attendance", b"take_attendance", "undo", b"undo", "unsubscribe", b"unsubscribe", "update_calculated_grades", b"update_calculated_grades", "vote", b"vote", "withdraw", b"withdraw", "withdraw_assignment", b"withdraw_assignment", "withdraw_join_request", b"withdraw_join_request", "withdraw_material", b"withdraw_material", "withdraw_regrade", b"withdraw_regrade", "write_review", b"write_review"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
@@ -882,7 +908,7 @@ class SavedChat(_message.Message):
     telegram_sha256: _builtins.bytes
     """Replaces the record's ids of Telegram."""
     @_builtins.property
-    def record(self) -> _lms_pb2.ChatRecord:
+    def record(self) -> _chats_pb2.ChatRecord:
         """Without its token and its key."""
 
     def __init__(
@@ -890,7 +916,7 @@ class SavedChat(_message.Message):
         *,
         token_sha256: _builtins.bytes = ...,
         key_sha256: _builtins.bytes = ...,
-        record: _lms_pb2.ChatRecord | None = ...,
+        record: _chats_pb2.ChatRecord | None = ...,
         telegram_sha256: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["record", b"record"]  # noqa: Y015
@@ -1291,14 +1317,14 @@ class AddUser(_message.Message):
     PASSWORD_HASH_FIELD_NUMBER: _builtins.int
     username: _builtins.str
     display_name: _builtins.str
-    role: _lms_pb2.Role.ValueType
+    role: _people_pb2.Role.ValueType
     password_hash: _builtins.str
     def __init__(
         self,
         *,
         username: _builtins.str = ...,
         display_name: _builtins.str = ...,
-        role: _lms_pb2.Role.ValueType = ...,
+        role: _people_pb2.Role.ValueType = ...,
         password_hash: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
@@ -1633,13 +1659,13 @@ class PublishMaterial(_message.Message):
     MATERIAL_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
     @_builtins.property
-    def material(self) -> _lms_pb2.NewMaterial: ...
+    def material(self) -> _materials_pb2.NewMaterial: ...
     @_builtins.property
     def sections(self) -> _containers.RepeatedCompositeFieldContainer[Global___Section]: ...
     def __init__(
         self,
         *,
-        material: _lms_pb2.NewMaterial | None = ...,
+        material: _materials_pb2.NewMaterial | None = ...,
         sections: _abc.Iterable[Global___Section] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["material", b"material"]  # noqa: Y015
@@ -1833,7 +1859,7 @@ class RecordTutorAnswer(_message.Message):
     explained: _builtins.bool
     """A model wrote the answer about the asker's words or code, so the question becomes private."""
     @_builtins.property
-    def answer(self) -> _lms_pb2.Answer: ...
+    def answer(self) -> _questions_pb2.Answer: ...
     @_builtins.property
     def slots(self) -> _containers.RepeatedCompositeFieldContainer[_tutor_pb2.ShortAnswerSlot]:
         """The short answers that RecordShortAnswers adds later."""
@@ -1844,7 +1870,7 @@ class RecordTutorAnswer(_message.Message):
         self,
         *,
         query_id: _builtins.str = ...,
-        answer: _lms_pb2.Answer | None = ...,
+        answer: _questions_pb2.Answer | None = ...,
         continues: _builtins.bool = ...,
         slots: _abc.Iterable[_tutor_pb2.ShortAnswerSlot] | None = ...,
         about_opened: _builtins.bool = ...,
@@ -2229,9 +2255,9 @@ class TestArchive(_message.Message):
     hand_in: _builtins.str
     """The choices that it was made with. They are the stored ones if the client knows no exercises."""
     folder: _builtins.str
-    kind: _lms_pb2.TestKind.ValueType
+    kind: _autograders_pb2.TestKind.ValueType
     @_builtins.property
-    def exercise(self) -> _lms_pb2.Exercise:
+    def exercise(self) -> _autograders_pb2.Exercise:
         """Present if the tests become an exercise. Its empty fields could not be found out."""
 
     def __init__(
@@ -2241,10 +2267,10 @@ class TestArchive(_message.Message):
         has_run_autograder: _builtins.bool = ...,
         has_setup_script: _builtins.bool = ...,
         has_pytest_files: _builtins.bool = ...,
-        exercise: _lms_pb2.Exercise | None = ...,
+        exercise: _autograders_pb2.Exercise | None = ...,
         hand_in: _builtins.str = ...,
         folder: _builtins.str = ...,
-        kind: _lms_pb2.TestKind.ValueType = ...,
+        kind: _autograders_pb2.TestKind.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["exercise", b"exercise"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
@@ -2261,13 +2287,13 @@ class SetAutograder(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     ARCHIVE_FIELD_NUMBER: _builtins.int
     @_builtins.property
-    def request(self) -> _lms_pb2.NewAutograder: ...
+    def request(self) -> _autograders_pb2.NewAutograder: ...
     @_builtins.property
     def archive(self) -> Global___TestArchive: ...
     def __init__(
         self,
         *,
-        request: _lms_pb2.NewAutograder | None = ...,
+        request: _autograders_pb2.NewAutograder | None = ...,
         archive: Global___TestArchive | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
@@ -2285,13 +2311,13 @@ class StartTrial(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     ARCHIVE_FIELD_NUMBER: _builtins.int
     @_builtins.property
-    def request(self) -> _lms_pb2.NewTrial: ...
+    def request(self) -> _autograders_pb2.NewTrial: ...
     @_builtins.property
     def archive(self) -> Global___TestArchive: ...
     def __init__(
         self,
         *,
-        request: _lms_pb2.NewTrial | None = ...,
+        request: _autograders_pb2.NewTrial | None = ...,
         archive: Global___TestArchive | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["archive", b"archive", "request", b"request"]  # noqa: Y015
@@ -2318,13 +2344,13 @@ class RecordTestResult(_message.Message):
     was_interrupted: _builtins.bool
     """Several claims have lapsed, and the leader has written the report."""
     @_builtins.property
-    def report(self) -> _lms_pb2.TestReport: ...
+    def report(self) -> _autograders_pb2.TestReport: ...
     def __init__(
         self,
         *,
         run_id: _builtins.str = ...,
         ticket: _builtins.int = ...,
-        report: _lms_pb2.TestReport | None = ...,
+        report: _autograders_pb2.TestReport | None = ...,
         was_interrupted: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["report", b"report"]  # noqa: Y015
@@ -2518,13 +2544,13 @@ class FollowConfiguration(_message.Message):
 
     CONFIGURED_FIELD_NUMBER: _builtins.int
     @_builtins.property
-    def configured(self) -> _lms_pb2.CourseDetails:
+    def configured(self) -> _course_pb2.CourseDetails:
         """The keys in the leader's cluster.toml."""
 
     def __init__(
         self,
         *,
-        configured: _lms_pb2.CourseDetails | None = ...,
+        configured: _course_pb2.CourseDetails | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["configured", b"configured"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
@@ -2859,12 +2885,12 @@ class SheetEntry(_message.Message):
     """Only for a scaled adjustment: exactly, it is adjustment + remainder / divisor."""
     divisor: _builtins.int
     @_builtins.property
-    def mark(self) -> _lms_pb2.Mark: ...
+    def mark(self) -> _grading_pb2.Mark: ...
     def __init__(
         self,
         *,
         part: _builtins.str = ...,
-        mark: _lms_pb2.Mark | None = ...,
+        mark: _grading_pb2.Mark | None = ...,
         adjustment: _builtins.int = ...,
         feedback: _builtins.str = ...,
         remainder: _builtins.int = ...,

@@ -24,6 +24,142 @@ _sym_db = _symbol_database.Default()
 
 from google.protobuf import timestamp_pb2 as google_dot_protobuf_dot_timestamp__pb2
 from protos import lms_pb2 as protos_dot_lms__pb2
+try:
+  protos_dot_lms_dot_assignments__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_assignments__pb2
+except AttributeError:
+  protos_dot_lms_dot_assignments__pb2 = protos_dot_lms__pb2.protos.lms.assignments_pb2
+try:
+  protos_dot_lms_dot_attendance__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_attendance__pb2
+except AttributeError:
+  protos_dot_lms_dot_attendance__pb2 = protos_dot_lms__pb2.protos.lms.attendance_pb2
+try:
+  protos_dot_lms_dot_autograders__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_autograders__pb2
+except AttributeError:
+  protos_dot_lms_dot_autograders__pb2 = protos_dot_lms__pb2.protos.lms.autograders_pb2
+try:
+  protos_dot_lms_dot_backups__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_backups__pb2
+except AttributeError:
+  protos_dot_lms_dot_backups__pb2 = protos_dot_lms__pb2.protos.lms.backups_pb2
+try:
+  protos_dot_lms_dot_chats__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_chats__pb2
+except AttributeError:
+  protos_dot_lms_dot_chats__pb2 = protos_dot_lms__pb2.protos.lms.chats_pb2
+try:
+  protos_dot_lms_dot_class__lists__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_class__lists__pb2
+except AttributeError:
+  protos_dot_lms_dot_class__lists__pb2 = protos_dot_lms__pb2.protos.lms.class_lists_pb2
+try:
+  protos_dot_lms_dot_cluster__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_cluster__pb2
+except AttributeError:
+  protos_dot_lms_dot_cluster__pb2 = protos_dot_lms__pb2.protos.lms.cluster_pb2
+try:
+  protos_dot_lms_dot_course__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_course__pb2
+except AttributeError:
+  protos_dot_lms_dot_course__pb2 = protos_dot_lms__pb2.protos.lms.course_pb2
+try:
+  protos_dot_lms_dot_drafts__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_drafts__pb2
+except AttributeError:
+  protos_dot_lms_dot_drafts__pb2 = protos_dot_lms__pb2.protos.lms.drafts_pb2
+try:
+  protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_effects__pb2
+except AttributeError:
+  protos_dot_lms_dot_effects__pb2 = protos_dot_lms__pb2.protos.lms.effects_pb2
+try:
+  protos_dot_lms_dot_events__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_events__pb2
+except AttributeError:
+  protos_dot_lms_dot_events__pb2 = protos_dot_lms__pb2.protos.lms.events_pb2
+try:
+  protos_dot_lms_dot_files__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_files__pb2
+except AttributeError:
+  protos_dot_lms_dot_files__pb2 = protos_dot_lms__pb2.protos.lms.files_pb2
+try:
+  protos_dot_lms_dot_gradebook__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_gradebook__pb2
+except AttributeError:
+  protos_dot_lms_dot_gradebook__pb2 = protos_dot_lms__pb2.protos.lms.gradebook_pb2
+try:
+  protos_dot_lms_dot_grading__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_grading__pb2
+except AttributeError:
+  protos_dot_lms_dot_grading__pb2 = protos_dot_lms__pb2.protos.lms.grading_pb2
+try:
+  protos_dot_lms_dot_grading__queue__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_grading__queue__pb2
+except AttributeError:
+  protos_dot_lms_dot_grading__queue__pb2 = protos_dot_lms__pb2.protos.lms.grading_queue_pb2
+try:
+  protos_dot_lms_dot_invitations__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_invitations__pb2
+except AttributeError:
+  protos_dot_lms_dot_invitations__pb2 = protos_dot_lms__pb2.protos.lms.invitations_pb2
+try:
+  protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_materials__pb2
+except AttributeError:
+  protos_dot_lms_dot_materials__pb2 = protos_dot_lms__pb2.protos.lms.materials_pb2
+try:
+  protos_dot_lms_dot_notifications__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_notifications__pb2
+except AttributeError:
+  protos_dot_lms_dot_notifications__pb2 = protos_dot_lms__pb2.protos.lms.notifications_pb2
+try:
+  protos_dot_lms_dot_options__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_options__pb2
+except AttributeError:
+  protos_dot_lms_dot_options__pb2 = protos_dot_lms__pb2.protos.lms.options_pb2
+try:
+  protos_dot_lms_dot_papers__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_papers__pb2
+except AttributeError:
+  protos_dot_lms_dot_papers__pb2 = protos_dot_lms__pb2.protos.lms.papers_pb2
+try:
+  protos_dot_lms_dot_peer__review__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_peer__review__pb2
+except AttributeError:
+  protos_dot_lms_dot_peer__review__pb2 = protos_dot_lms__pb2.protos.lms.peer_review_pb2
+try:
+  protos_dot_lms_dot_people__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_people__pb2
+except AttributeError:
+  protos_dot_lms_dot_people__pb2 = protos_dot_lms__pb2.protos.lms.people_pb2
+try:
+  protos_dot_lms_dot_polls__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_polls__pb2
+except AttributeError:
+  protos_dot_lms_dot_polls__pb2 = protos_dot_lms__pb2.protos.lms.polls_pb2
+try:
+  protos_dot_lms_dot_privacy__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_privacy__pb2
+except AttributeError:
+  protos_dot_lms_dot_privacy__pb2 = protos_dot_lms__pb2.protos.lms.privacy_pb2
+try:
+  protos_dot_lms_dot_publishing__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_publishing__pb2
+except AttributeError:
+  protos_dot_lms_dot_publishing__pb2 = protos_dot_lms__pb2.protos.lms.publishing_pb2
+try:
+  protos_dot_lms_dot_questions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_questions__pb2
+except AttributeError:
+  protos_dot_lms_dot_questions__pb2 = protos_dot_lms__pb2.protos.lms.questions_pb2
+try:
+  protos_dot_lms_dot_quizzes__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_quizzes__pb2
+except AttributeError:
+  protos_dot_lms_dot_quizzes__pb2 = protos_dot_lms__pb2.protos.lms.quizzes_pb2
+try:
+  protos_dot_lms_dot_search__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_search__pb2
+except AttributeError:
+  protos_dot_lms_dot_search__pb2 = protos_dot_lms__pb2.protos.lms.search_pb2
+try:
+  protos_dot_lms_dot_sessions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_sessions__pb2
+except AttributeError:
+  protos_dot_lms_dot_sessions__pb2 = protos_dot_lms__pb2.protos.lms.sessions_pb2
+try:
+  protos_dot_lms_dot_submissions__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_submissions__pb2
+except AttributeError:
+  protos_dot_lms_dot_submissions__pb2 = protos_dot_lms__pb2.protos.lms.submissions_pb2
+try:
+  protos_dot_lms_dot_teams__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_teams__pb2
+except AttributeError:
+  protos_dot_lms_dot_teams__pb2 = protos_dot_lms__pb2.protos.lms.teams_pb2
+try:
+  protos_dot_lms_dot_texts__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_texts__pb2
+except AttributeError:
+  protos_dot_lms_dot_texts__pb2 = protos_dot_lms__pb2.protos.lms.texts_pb2
+try:
+  protos_dot_lms_dot_threads__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_threads__pb2
+except AttributeError:
+  protos_dot_lms_dot_threads__pb2 = protos_dot_lms__pb2.protos.lms.threads_pb2
+try:
+  protos_dot_lms_dot_tutoring__pb2 = protos_dot_lms__pb2.protos_dot_lms_dot_tutoring__pb2
+except AttributeError:
+  protos_dot_lms_dot_tutoring__pb2 = protos_dot_lms__pb2.protos.lms.tutoring_pb2
 
 
 DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x13protos/runner.proto\x12\rlms.runner.v1\x1a\x1fgoogle/protobuf/timestamp.proto\x1a\x10protos/lms.proto\"s\n\x0f\x43laimRunRequest\x12\x46\n\x0c\x65nvironments\x18\x01 \x03(\x0b\x32\x1a.lms.runner.v1.EnvironmentB\x14\x9a\xb5\x18\x10\x45NVIRONMENTS_MAX\x12\x18\n\x0fknows_exercises\x18\x94\n \x01(\x08\"c\n\x0b\x45nvironment\x12%\n\x04name\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12-\n\x0b\x64\x65scription\x18\x02 \x01(\tB\x18\x92\xb5\x18\x14TITLE_CHARACTERS_MAX\"3\n\x10\x43laimRunResponse\x12\x1f\n\x03run\x18\x01 \x01(\x0b\x32\x12.lms.runner.v1.Run\"\xf0\x02\n\x03Run\x12\r\n\x05\x63laim\x18\x01 \x01(\t\x12\x15\n\rlease_seconds\x18\x02 \x01(\r\x12,\n\x08settings\x18\x03 \x01(\x0b\x32\x1a.lms.v1.AutograderSettings\x12\x1b\n\x05\x66iles\x18\x04 \x03(\x0b\x32\x0c.lms.v1.File\x12\x0c\n\x04text\x18\x05 \x01(\t\x12\x18\n\x10\x61ssignment_title\x18\x06 \x01(\t\x12\x0e\n\x06points\x18\x07 \x01(\r\x12\x0f\n\x07\x61ttempt\x18\x08 \x01(\r\x12\x30\n\x0csubmitted_at\x18\t \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12\'\n\x03\x64ue\x18\n \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12*\n\x06\x63utoff\x18\x0b \x01(\x0b\x32\x1a.google.protobuf.Timestamp\x12(\n\x0bsetup_check\x18\x94\n \x01(\x0e\x32\x12.lms.v1.SetupCheck\"P\n\x16\x44ownloadRunFileRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x0e\n\x06sha256\x18\x02 \x01(\t\";\n\x11RenewClaimRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x14\n\x12RenewClaimResponse\"^\n\x10ReportRunRequest\x12&\n\x05\x63laim\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\"\n\x06report\x18\x02 \x01(\x0b\x32\x12.lms.v1.TestReport\"\x13\n\x11ReportRunResponse2\xd5\x02\n\rRunnerService\x12K\n\x08\x43laimRun\x12\x1e.lms.runner.v1.ClaimRunRequest\x1a\x1f.lms.runner.v1.ClaimRunResponse\x12T\n\x0f\x44ownloadRunFile\x12%.lms.runner.v1.DownloadRunFileRequest\x1a\x18.lms.v1.DownloadResponse0\x01\x12Q\n\nRenewClaim\x12 .lms.runner.v1.RenewClaimRequest\x1a!.lms.runner.v1.RenewClaimResponse\x12N\n\tReportRun\x12\x1f.lms.runner.v1.ReportRunRequest\x1a .lms.runner.v1.ReportRunResponseb\x06proto3')

@@ -12,7 +12,8 @@ from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from google.protobuf import timestamp_pb2 as _timestamp_pb2
 from google.protobuf.internal import containers as _containers
-from protos import lms_pb2 as _lms_pb2
+from protos.lms import autograders_pb2 as _autograders_pb2
+from protos.lms import files_pb2 as _files_pb2
 import builtins as _builtins
 import sys
 import typing as _typing
@@ -124,14 +125,14 @@ class Run(_message.Message):
     points: _builtins.int
     """The points that the tests can give."""
     attempt: _builtins.int
-    setup_check: _lms_pb2.SetupCheck.ValueType
+    setup_check: _autograders_pb2.SetupCheck.ValueType
     """The work is in the archive of the tests, and there are no `files`."""
     @_builtins.property
-    def settings(self) -> _lms_pb2.AutograderSettings:
+    def settings(self) -> _autograders_pb2.AutograderSettings:
         """The layout, the environment and all limits are set."""
 
     @_builtins.property
-    def files(self) -> _containers.RepeatedCompositeFieldContainer[_lms_pb2.File]:
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]:
         """The files as they were handed in. Their names have no folders and may repeat. A zip archive is not unpacked yet."""
 
     @_builtins.property
@@ -147,8 +148,8 @@ class Run(_message.Message):
         *,
         claim: _builtins.str = ...,
         lease_seconds: _builtins.int = ...,
-        settings: _lms_pb2.AutograderSettings | None = ...,
-        files: _abc.Iterable[_lms_pb2.File] | None = ...,
+        settings: _autograders_pb2.AutograderSettings | None = ...,
+        files: _abc.Iterable[_files_pb2.File] | None = ...,
         text: _builtins.str = ...,
         assignment_title: _builtins.str = ...,
         points: _builtins.int = ...,
@@ -156,7 +157,7 @@ class Run(_message.Message):
         submitted_at: _timestamp_pb2.Timestamp | None = ...,
         due: _timestamp_pb2.Timestamp | None = ...,
         cutoff: _timestamp_pb2.Timestamp | None = ...,
-        setup_check: _lms_pb2.SetupCheck.ValueType = ...,
+        setup_check: _autograders_pb2.SetupCheck.ValueType = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["cutoff", b"cutoff", "due", b"due", "settings", b"settings", "submitted_at", b"submitted_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
@@ -231,7 +232,7 @@ class ReportRunRequest(_message.Message):
     REPORT_FIELD_NUMBER: _builtins.int
     claim: _builtins.str
     @_builtins.property
-    def report(self) -> _lms_pb2.TestReport:
+    def report(self) -> _autograders_pb2.TestReport:
         """With all tests, whatever their visibility: the nodes decide what a student sees. protos/limits.py has the limits of its size, and a
         report beyond them gets INVALID_ARGUMENT.
         """
@@ -240,7 +241,7 @@ class ReportRunRequest(_message.Message):
         self,
         *,
         claim: _builtins.str = ...,
-        report: _lms_pb2.TestReport | None = ...,
+        report: _autograders_pb2.TestReport | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["report", b"report"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...

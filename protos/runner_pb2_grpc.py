@@ -3,7 +3,7 @@
 import grpc
 import warnings
 
-from protos import lms_pb2 as protos_dot_lms__pb2
+from protos.lms import files_pb2 as protos_dot_lms_dot_files__pb2
 from protos import runner_pb2 as protos_dot_runner__pb2
 
 GRPC_GENERATED_VERSION = '1.86.1'
@@ -45,7 +45,7 @@ class RunnerServiceStub:
         self.DownloadRunFile = channel.unary_stream(
                 '/lms.runner.v1.RunnerService/DownloadRunFile',
                 request_serializer=protos_dot_runner__pb2.DownloadRunFileRequest.SerializeToString,
-                response_deserializer=protos_dot_lms__pb2.DownloadResponse.FromString,
+                response_deserializer=protos_dot_lms_dot_files__pb2.DownloadResponse.FromString,
                 _registered_method=True)
         self.RenewClaim = channel.unary_unary(
                 '/lms.runner.v1.RunnerService/RenewClaim',
@@ -105,7 +105,7 @@ def add_RunnerServiceServicer_to_server(servicer, server):
             'DownloadRunFile': grpc.unary_stream_rpc_method_handler(
                     servicer.DownloadRunFile,
                     request_deserializer=protos_dot_runner__pb2.DownloadRunFileRequest.FromString,
-                    response_serializer=protos_dot_lms__pb2.DownloadResponse.SerializeToString,
+                    response_serializer=protos_dot_lms_dot_files__pb2.DownloadResponse.SerializeToString,
             ),
             'RenewClaim': grpc.unary_unary_rpc_method_handler(
                     servicer.RenewClaim,
@@ -173,7 +173,7 @@ class RunnerService:
             target,
             '/lms.runner.v1.RunnerService/DownloadRunFile',
             protos_dot_runner__pb2.DownloadRunFileRequest.SerializeToString,
-            protos_dot_lms__pb2.DownloadResponse.FromString,
+            protos_dot_lms_dot_files__pb2.DownloadResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -9,8 +9,8 @@ Only the leader answers. Other nodes return FAILED_PRECONDITION with the reason 
 
 from collections import abc as _abc
 from grpc import aio as _aio
-from protos import lms_pb2 as _lms_pb2
 from protos import runner_pb2 as _runner_pb2
+from protos.lms import files_pb2 as _files_pb2
 import abc as _abc_1
 import grpc as _grpc
 import sys
@@ -44,7 +44,7 @@ class RunnerServiceStub:
     """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
     turns, and each has one run at a time.
     """
-    DownloadRunFile: _grpc.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _lms_pb2.DownloadResponse]
+    DownloadRunFile: _grpc.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _files_pb2.DownloadResponse]
     """Only the files of a run that the caller has claimed. The first response describes the file."""
     RenewClaim: _grpc.UnaryUnaryMultiCallable[_runner_pb2.RenewClaimRequest, _runner_pb2.RenewClaimResponse]
     """Call it every third of `lease_seconds`. No claim lasts longer than the run's time limit and two minutes, or twice that with a `command`,
@@ -64,7 +64,7 @@ class RunnerServiceAsyncStub(RunnerServiceStub):
     """Waits for a run, for at most 20 seconds, and returns before the call's deadline. Make one call for each free slot. Students take
     turns, and each has one run at a time.
     """
-    DownloadRunFile: _aio.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _lms_pb2.DownloadResponse]  # type: ignore[assignment]
+    DownloadRunFile: _aio.UnaryStreamMultiCallable[_runner_pb2.DownloadRunFileRequest, _files_pb2.DownloadResponse]  # type: ignore[assignment]
     """Only the files of a run that the caller has claimed. The first response describes the file."""
     RenewClaim: _aio.UnaryUnaryMultiCallable[_runner_pb2.RenewClaimRequest, _runner_pb2.RenewClaimResponse]  # type: ignore[assignment]
     """Call it every third of `lease_seconds`. No claim lasts longer than the run's time limit and two minutes, or twice that with a `command`,
@@ -93,7 +93,7 @@ class RunnerServiceServicer(metaclass=_abc_1.ABCMeta):
         self,
         request: _runner_pb2.DownloadRunFileRequest,
         context: _ServicerContext,
-    ) -> _typing.Union[_abc.Iterator[_lms_pb2.DownloadResponse], _abc.AsyncIterator[_lms_pb2.DownloadResponse]]:
+    ) -> _typing.Union[_abc.Iterator[_files_pb2.DownloadResponse], _abc.AsyncIterator[_files_pb2.DownloadResponse]]:
         """Only the files of a run that the caller has claimed. The first response describes the file."""
 
     @_abc_1.abstractmethod

@@ -21,3 +21,11 @@ def test_the_table_of_a_service_names_every_call(service: ServiceDescriptor) -> 
     section = README.read_text("utf-8").split(f"## {service.name}\n")[1].split("\n## ")[0]
     first_cells = " ".join(line.split("|")[1] for line in section.splitlines() if line.startswith("|"))
     assert set(re.findall(r"`(\w+)`", first_cells)) == set(service.methods_by_name)
+
+
+def test_the_table_of_domains_names_every_file_and_lms_proto_exports_it() -> None:
+    files = {path.stem for path in README.parent.glob("lms/*.proto")}
+    table = README.read_text("utf-8").split("| files in `lms/` |\n")[1].split("\n\n")[0]
+    last_cells = " ".join(line.split("|")[2] for line in table.splitlines())
+    assert set(re.findall(r"`(\w+)`", last_cells)) == files
+    assert {Path(each.name).stem for each in lms_pb2.DESCRIPTOR.public_dependencies} == files

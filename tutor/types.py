@@ -26,7 +26,7 @@ class Policy(Enum):
 
 
 class Study(Enum):
-    """The kind of a message or a reply that is no plain question or answer. See `Study` in lms.proto."""
+    """The kind of a message or a reply that is no plain question or answer. See the enum `lms.v1.Study`."""
 
     OUTLINE = "outline"
     TASK = "task"

@@ -5,18 +5,19 @@ from typing import Any
 
 from protos import lms_pb2
 
-_MESSAGES: Any = lms_pb2.DESCRIPTOR.message_types_by_name
+_POST_REQUEST: Any = lms_pb2.PostRequest.DESCRIPTOR
+_ITEM: Any = lms_pb2.Item.DESCRIPTOR
 
 POST_FIELDS: Mapping[str, Any] = {
     each.message_type.name: each
-    for each in _MESSAGES["PostRequest"].fields
+    for each in _POST_REQUEST.fields
     if each.GetOptions().HasExtension(lms_pb2.result)
 }
 """The descriptors of the fields of PostRequest, by the name of their request."""
 
 KINDS: Mapping[str, lms_pb2.Kind.ValueType] = {
     each.message_type.name: lms_pb2.Kind.Value(f"KIND_{each.name.upper()}")
-    for each in _MESSAGES["Item"].fields
+    for each in _ITEM.fields
     if f"KIND_{each.name.upper()}" in vars(lms_pb2)
 }
 """By the name of the value. A Kind is named like the field of Item that has its values."""

@@ -359,7 +359,7 @@ class ThreadPost(ThreadPostFields):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TutorConversation:
-    """What only a question to the tutor has. protos/lms.proto describes the fields in the message Query."""
+    """What only a question to the tutor has. See the message Query in protos/lms/questions.proto."""
 
     rating: Rating | None = None
     ahead: int = 0

@@ -160,10 +160,10 @@ class Router:
         self, item: type[Item], *kinds: EventKind.ValueType
     ) -> Callable[[Notify[Item]], Notify[Item]]:
         """Makes the function write the notification for these kinds of events, which are about an `item`.
-        Each kind needs its `topic` in lms.proto."""
+        Each kind needs its `topic` in protos/lms/events.proto."""
         for kind in kinds:
             if kind not in TOPIC_OF_EVENT:
-                raise ValueError(f'Add [(topic) = "…"] to {EventKind.Name(kind)} in protos/lms.proto.')
+                raise ValueError(f'Add [(topic) = "…"] to {EventKind.Name(kind)} in protos/lms/events.proto.')
 
         def declare(write: Notify[Item]) -> Notify[Item]:
             self.notifications |= dict.fromkeys(kinds, Notification(item, write))

@@ -11,7 +11,7 @@ CUTTING = "documents.scans.cutting"
 
 
 class Finding(Enum):
-    """The names are those of PageFinding in lms.proto."""
+    """The names are those of PageFinding in protos/lms/papers.proto."""
 
     EXTRA = auto()
     BLANK = auto()

@@ -1,6 +1,6 @@
 """Declares the kinds of events. A feature calls `declare_event` in the module that sends the event.
 
-The event's topic is in protos/lms.proto, because clients need it too.
+The event's topic is in protos/lms/events.proto, because clients need it too.
 """
 
 from dataclasses import dataclass

@@ -41,7 +41,7 @@ class IncidentLog:
         self._thread.start()
 
     def add(self, kind: str, term: int = 0, peer: str = "", detail: str = "") -> None:
-        """Records an Incident of lms.proto. `detail` may contain a path, which may not be UTF-8."""
+        """Records an lms.v1.Incident. `detail` may contain a path, which may not be UTF-8."""
         incident = Incident(
             time_ms=time.time_ns() // 1_000_000,
             kind=kind,

@@ -1,4 +1,4 @@
-"""The topics of notifications, which users can mute. Each EventKind in lms.proto names its `topic`."""
+"""The topics of notifications, which users can mute. Each EventKind in events.proto names its `topic`."""
 
 from collections.abc import Mapping
 from typing import Final

@@ -86,7 +86,8 @@ def _keep_only(known_fields, message):
 
 
 def main(folder: Path) -> None:
-    recording, messages = Recording(folder), lms.DESCRIPTOR.message_types_by_name.values()
+    recording, files = Recording(folder), (lms.DESCRIPTOR, *lms.DESCRIPTOR.public_dependencies)
+    messages = [message for file in files for message in file.message_types_by_name.values()]
     fields = {field.full_name for message in messages for field in message.fields}
     with (
         tempfile.TemporaryDirectory() as scratch,

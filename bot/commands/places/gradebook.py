@@ -1,4 +1,4 @@
-"""The gradebook's grid. protos/lms.proto describes the values and the states of its cells."""
+"""The gradebook's grid. protos/lms/class_lists.proto describes the values and the states of its cells."""
 
 import asyncio
 from collections.abc import Sequence

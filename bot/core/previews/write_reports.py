@@ -12,7 +12,7 @@ from bot.core.i18n import LazyText
 
 @dataclass(frozen=True, slots=True)
 class WriteReport:
-    """protos/lms.proto describes the fields."""
+    """protos/lms/effects.proto describes the fields."""
 
     undo_id: str = ""
     can_undo: bool = False

@@ -12,7 +12,6 @@ from bot.client.values.questions import Query, QueryState
 from bot.tools import generate_values
 from protos import lms_pb2
 
-MESSAGES = lms_pb2.DESCRIPTOR.message_types_by_name
 SENT = [
     *(
         "Comment",
@@ -73,7 +72,9 @@ def test_the_rules_of_an_assignment_are_read_as_they_were_sent() -> None:
     assert from_message(AssignmentRules, to_message(lms_pb2.Assignment, rules)) == rules
 
 
-@pytest.mark.parametrize("name", [each.message_type.name for each in MESSAGES["Item"].oneofs[0].fields])
+@pytest.mark.parametrize(
+    "name", [each.message_type.name for each in lms_pb2.Item.DESCRIPTOR.oneofs[0].fields]
+)
 def test_every_item_can_be_read_when_it_is_empty(name: str) -> None:
     assert is_dataclass(from_message(VALUES[name], getattr(lms_pb2, name)(), id="", request=""))
 

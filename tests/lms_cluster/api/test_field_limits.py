@@ -60,7 +60,7 @@ def test_every_field_of_a_request_has_a_limit(
 
 
 def test_only_fields_that_nodes_check_declare_a_limit() -> None:
-    files = lms.DESCRIPTOR, runner_pb2.DESCRIPTOR
+    files = lms.DESCRIPTOR, *lms.DESCRIPTOR.public_dependencies, runner_pb2.DESCRIPTOR
     messages = [message for file in files for message in file.message_types_by_name.values()]
     fields = {field for message in messages for field in message.fields}
     for option, paths in ((lms.max_length, TEXTS), (lms.max_count, LISTS)):

@@ -74,7 +74,7 @@ def test_every_kind_of_event_is_declared_and_only_notifications_are_mailed() -> 
     for kind, declared in EVENTS.items():
         assert declared.collection in COLLECTIONS
         if declared.mail is not None:
-            assert kind in TOPIC_OF_EVENT, f"Give {lms.EventKind.Name(kind)} a topic in lms.proto."
+            assert kind in TOPIC_OF_EVENT, f"Give {lms.EventKind.Name(kind)} a topic in events.proto."
 
 
 def test_a_change_of_username_knows_every_event_about_an_account() -> None:

@@ -136,7 +136,7 @@ export interface Box {
   height: number;
 }
 
-/** MarkPlace of lms.proto. */
+/** MarkPlace of protos/lms/files.proto. */
 export interface Place extends WorkFile, Box {
   page: number;
   first_line: number;
