@@ -20,12 +20,12 @@ from peewee import SQL, fn
 
 from storage.errors import StateCorrupted
 from storage.state.blobs import inline_chunks, read_chunk
+from storage.state.columns import STORED_AS
 from storage.state.connection import BaseModel, CompiledSelect, bound_database
 from storage.state.history import Progress, load_progress
 from storage.state.models import MODELS
 from storage.state.models.files import Chunk, FileChunk
 from storage.state.models.materials import MaterialText, Passage
-from storage.state.schema import STORED_AS
 
 OPENING_SECONDS: Final = 0.5
 """How long opening the file may look for corruption. The check of a table is not interrupted."""

@@ -25,9 +25,9 @@ from peewee import SqliteDatabase
 from raft import Snapshot, SnapshotDamaged, StorageFailed
 from storage.files import exists, remove, replace_durably, side_files, sync
 from storage.integrity import load_verified_progress, verify_in_steps
+from storage.migrations.classroom_db import SCHEMA
 from storage.sqlite import connection, schema_version, vacuum
 from storage.state.connection import bound_to, open_database
-from storage.state.schema import SCHEMA
 
 STEP_PAGES: Final = 256
 """Pages between two pauses: 1 MiB."""

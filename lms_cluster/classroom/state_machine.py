@@ -27,7 +27,6 @@ from lms_cluster.classroom.old_logs.scores_before_rules_10 import run_by_earlier
 from lms_cluster.classroom.operations import COMMANDS, AuditPolicy, CommandType
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.notifications import keep_preparation_silent
-from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
 from lms_cluster.classroom.retractions import record_retractions
 from lms_cluster.classroom.rules_versions import (
     CALCULATIONS_VERSION,
@@ -41,7 +40,6 @@ from lms_cluster.classroom.rules_versions import (
     WHOLE_MINUTES_VERSION,
 )
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
-from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
 from lms_cluster.classroom.standing.recalculation import ScoreChange, recalculate_grades
 from lms_cluster.classroom.submissions.counted_time import quiz_disclosures, require_no_new_disclosure
 from lms_cluster.classroom.submissions.second_look import note_press, refused_press
@@ -239,12 +237,7 @@ def _run_by_current_rules(
     command: Command, declared: CommandType, data: Message, context: ApplyContext
 ) -> tuple[PostResponse, list[ScoreChange]]:
     """Runs the handler with the rules that hold for every command. Raises LmsError."""
-    reviewed = reviewed_rules()
-    if reviewed != context.version:
-        review_grades(context)
-        convert_state(reviewed or 0, context)
-    if reviewed is None:
-        remove_copies_of_earlier_rules(context)
+    convert_state(context)
     if gets_report(declared, context):
         return run_with_report(partial(_run_handler, declared, data, context), command, context)
     return _run_handler(declared, data, context)

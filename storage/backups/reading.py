@@ -13,9 +13,9 @@ from storage.backups.chunk_rows import external_chunks, files_with
 from storage.backups.packs import DAMAGE_MARK, PackReader, read_index
 from storage.files import STATE_FILE
 from storage.inspection import opened_unchanged
+from storage.migrations.classroom_db import SCHEMA
 from storage.snapshots import has_valid_checksum, read_snapshot
 from storage.sqlite import schema_version
-from storage.state.schema import SCHEMA
 
 
 class ContentsMissing(SnapshotDamaged):

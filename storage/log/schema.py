@@ -1,4 +1,4 @@
-"""The tables of raft.db, the checksums of their rows, and the statements that read and write them.
+"""The checksums of the rows of raft.db, and the statements that read and write its tables.
 
 The checksum (CRC-32C) of an entry continues that of the previous entry. So a corrupted, missing, misplaced or
 outdated entry breaks the chain at its index.
@@ -15,21 +15,17 @@ from dataclasses import astuple
 from typing import Final
 
 from google_crc32c import extend
-from peewee import Database
 
 from raft import (
-    UNKNOWN_CLUSTER,
     Acknowledgement,
     ClusterId,
     Evidence,
     HardState,
     Index,
-    Membership,
     NodeId,
     Term,
     TermSpan,
 )
-from storage.sqlite import Schema
 
 CHAIN_START: Final = 0
 """The checksum that the first entry continues."""
@@ -80,44 +76,6 @@ def decode_evidence(data: bytes, crc: int) -> Evidence | None:
         diverged_at,
     )
 
-
-def _create_tables(database: Database) -> None:
-    """Create the tables with the head of a new node: no term, no vote, no entries, not synced."""
-    database.execute_sql(
-        "CREATE TABLE entries (log_index INTEGER PRIMARY KEY, term INTEGER NOT NULL, kind INTEGER NOT NULL,"
-        " data BLOB NOT NULL, crc INTEGER NOT NULL)"
-    )
-    database.execute_sql(
-        "CREATE TABLE head (id INTEGER PRIMARY KEY CHECK (id = 1), term INTEGER NOT NULL, vote TEXT,"
-        " last_index INTEGER NOT NULL, last_crc INTEGER NOT NULL, crc INTEGER NOT NULL,"
-        " synced INTEGER NOT NULL DEFAULT 0, base_index INTEGER NOT NULL DEFAULT 0,"
-        " base_term INTEGER NOT NULL DEFAULT 0, base_chain_crc INTEGER NOT NULL DEFAULT 0,"
-        " base_membership BLOB NOT NULL DEFAULT x'')"
-    )
-    members = Membership().encode()
-    base = base_crc(0, 0, CHAIN_START, members)
-    crc = head_crc(base, HardState(synced=False), 0, CHAIN_START, "", UNKNOWN_CLUSTER)
-    database.execute_sql(
-        "INSERT INTO head (id, term, last_index, last_crc, crc, base_chain_crc, base_membership)"
-        " VALUES (1, 0, 0, ?, ?, ?, ?)",
-        (CHAIN_START, crc, CHAIN_START, members),
-    )
-
-
-def _add_ids(database: Database) -> None:
-    """The node records them when it starts."""
-    database.execute_sql("ALTER TABLE head ADD COLUMN node_id TEXT NOT NULL DEFAULT ''")
-    database.execute_sql("ALTER TABLE head ADD COLUMN cluster_id TEXT NOT NULL DEFAULT ''")
-
-
-def _add_evidence(database: Database) -> None:
-    database.execute_sql(
-        "CREATE TABLE evidence (id INTEGER PRIMARY KEY CHECK (id = 1), data BLOB NOT NULL,"
-        " crc INTEGER NOT NULL)"
-    )
-
-
-SCHEMA: Final = Schema(first_version=2, create=_create_tables, migrations=(_add_ids, _add_evidence))
 
 INSERT_ENTRY: Final = "INSERT INTO entries (log_index, term, kind, data, crc) VALUES (?, ?, ?, ?, ?)"
 DELETE_FROM: Final = "DELETE FROM entries WHERE log_index >= ?"

@@ -39,7 +39,6 @@ from storage.log.schema import (
     DELETE_UP_TO,
     INSERT_ENTRY,
     REPLACE_EVIDENCE,
-    SCHEMA,
     SELECT_SIZES,
     UPDATE_BASE,
     UPDATE_HEAD,
@@ -47,6 +46,7 @@ from storage.log.schema import (
     entry_crc,
 )
 from storage.log.wal_check import find_lost_frame
+from storage.migrations.raft_db import SCHEMA
 from storage.sqlite import connection, empty_wal, vacuum
 
 TRIM_ENTRIES_MAX: Final = 512

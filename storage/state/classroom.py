@@ -16,6 +16,7 @@ from storage.chunk_folder import SHARDS, ChunkFolder
 from storage.errors import StateCorrupted, is_corruption, is_local_failure, storage_errors
 from storage.files import FILES_FOLDER, create_private
 from storage.integrity import load_verified_progress, verify_in_steps, verify_quickly
+from storage.migrations.classroom_db import SCHEMA
 from storage.snapshots import (
     finish_replacement,
     read_snapshot,
@@ -37,7 +38,6 @@ from storage.state.connection import (
 from storage.state.history import Progress, keep_history_hash, next_history_hash, save_progress, state_hash
 from storage.state.idempotency import delete_expired_outcomes
 from storage.state.row_changes import compare_rows
-from storage.state.schema import SCHEMA
 from storage.state.touched import watch_tables
 
 ApplyCommand = Callable[[Command, int, int], Outcome]

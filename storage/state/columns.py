@@ -1,8 +1,18 @@
 """What a model can declare about a column, so that other code finds the column without a list."""
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from peewee import BigIntegerField, Field, Model, TextField
+
+STORED_AS: Final = {
+    "AUTO": "integer",
+    "INT": "integer",
+    "BIGINT": "integer",
+    "BOOL": "integer",
+    "TEXT": "text",
+    "BLOB": "blob",
+}
+"""SQLite's storage class for each type of Peewee field."""
 
 
 class UsernameField(TextField):

@@ -15,6 +15,7 @@ from typing import Any
 from peewee import Case, Field, ModelSelect, Node
 
 from raft import Index, Membership, Snapshot, Term
+from storage.migrations.classroom_db.audit_commands import RELEASED_DEEDS
 from storage.state.columns import version_of
 from storage.state.connection import (
     FIRST_SCHEMA_VERSION,
@@ -28,7 +29,6 @@ from storage.state.models import REPLICATED
 from storage.state.models.course import Audit
 from storage.state.models.files import Chunk
 from storage.state.models.log import Applied, ChainCheckpoint
-from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.released_questions.rows import (
     THREADS_RULES_VERSION,
     Column,

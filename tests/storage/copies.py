@@ -9,11 +9,11 @@ from unittest.mock import patch
 
 from storage.chunk_folder import ChunkFolder
 from storage.files import FILES_FOLDER, STATE_FILE, create_private
+from storage.migrations.classroom_db import SCHEMA
 from storage.sqlite import Schema
 from storage.state import classroom
 from storage.state.classroom import ApplyCommand, Classroom
 from storage.state.connection import open_database
-from storage.state.schema import SCHEMA
 
 
 def with_tables(path: Path) -> Path:

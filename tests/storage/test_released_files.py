@@ -19,6 +19,7 @@ from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import RECIPIENT_INSTRUCTOR, ROLE_ADMINISTRATOR
 from raft import Entry, EntryKind, HardState, Membership, Snapshot
 from storage.log.store import SqliteLogStore
+from storage.migrations.classroom_db.audit_commands import RELEASED_DEEDS
 from storage.sqlite import schema_version
 from storage.state.classroom import Classroom
 from storage.state.columns import version_of
@@ -34,7 +35,6 @@ from storage.state.models.quizzes import QuizAnswer
 from storage.state.models.support import SupportContact
 from storage.state.models.threads import Thread
 from storage.state.models.tutor import DismissedGap
-from storage.state.released_deeds import RELEASED_DEEDS
 from storage.state.search import search_passages
 from tests.storage.copies import with_tables
 

@@ -14,9 +14,9 @@ from peewee import SqliteDatabase
 import storage.state.classroom
 from raft import Snapshot, SnapshotDamaged, StorageFailed
 from storage import snapshots
+from storage.migrations.classroom_db import SCHEMA
 from storage.snapshots import copy_pages, has_valid_checksum, write_checksum
 from storage.state.classroom import Classroom
-from storage.state.schema import SCHEMA
 from tests.storage.classrooms import MEMBERS, filled, joins, names, opened
 
 pytestmark = pytest.mark.slow

@@ -25,12 +25,12 @@ from lms_cluster.tutor_client.client import TutorClient
 from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import tutor_pb2
 from protos.command_pb2 import Section
+from storage.migrations.classroom_db import SCHEMA
 from storage.state.connection import bound_to, open_database
 from storage.state.models.files import StoredFile
 from storage.state.models.materials import Material, MaterialText
 from storage.state.models.materials import Passage as StoredPassage
 from storage.state.models.people import User
-from storage.state.schema import SCHEMA
 from storage.state.search import add_passages, split_passages
 from tutor.errors import SetupError
 from tutor.pipeline import Pipeline

@@ -1,4 +1,8 @@
-"""Converts what earlier rules have stored, before the first command of newer ones."""
+"""Converts what earlier rules have stored, in the transaction of the first command of newer ones.
+
+These steps are not in `storage/migrations/`, because they change replicated rows: all nodes must take them at
+the same log entry, or their state hashes would differ during an upgrade. A released step never changes.
+"""
 
 from peewee import fn
 
@@ -7,6 +11,7 @@ from lms_cluster.classroom.assignments.total_groups import keep_graded_work_unco
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.old_logs.copied_grades import link_copied_grades
 from lms_cluster.classroom.old_logs.held_answers import held_work
+from lms_cluster.classroom.questions.faq_copies import remove_copies_of_earlier_rules
 from lms_cluster.classroom.quiz_content.quiz_questions import answer_message, quiz_of
 from lms_cluster.classroom.quizzes.attempt_rows import attempt_for_late_answer
 from lms_cluster.classroom.quizzes.open_questions import mark_unnoted_quizzes
@@ -17,14 +22,19 @@ from lms_cluster.classroom.rules_versions import (
     QUIZ_DRAFTS_VERSION,
     RELEASED_ZEROS_VERSION,
 )
+from lms_cluster.classroom.standing.kept_grades import review_grades, reviewed_rules
 from protos import lms_pb2 as lms
 from storage.state.models.attempts import LateAnswer
 from storage.state.models.quizzes import Quiz, QuizAnswer
 from storage.state.models.submissions import Submission
 
 
-def convert_state(reviewed: int, context: ApplyContext) -> None:
-    """`reviewed`: the version of the rules until now."""
+def convert_state(context: ApplyContext) -> None:
+    """Does nothing unless the version of the rules has changed since the last command."""
+    reviewed = reviewed_rules() or 0
+    if reviewed == context.version:
+        return
+    review_grades(context)
     if reviewed < QUIZ_DRAFTS_VERSION <= context.version:
         mark_unnoted_quizzes(context.now_ms)
     if reviewed < ATTEMPTS_VERSION <= context.version:
@@ -36,6 +46,8 @@ def convert_state(reviewed: int, context: ApplyContext) -> None:
         keep_graded_work_uncounted()
     if reviewed < CALCULATIONS_VERSION <= context.version:
         link_copied_grades()
+    if not reviewed:
+        remove_copies_of_earlier_rules(context)
 
 
 def _convert_held_answers(context: ApplyContext) -> None:

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 from peewee import IntegrityError, SqliteDatabase
 
+from storage.migrations.classroom_db import SCHEMA
 from storage.sqlite import schema_version
 from storage.state.connection import bound_to, open_database
 from storage.state.models.personal_messages import UnmatchedAnswer
 from storage.state.released_questions.rows import covered_models, released_tables
-from storage.state.schema import SCHEMA
 from storage.state.sets import tuples
 
 pytestmark = pytest.mark.slow

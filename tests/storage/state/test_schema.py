@@ -3,12 +3,13 @@
 import pytest
 from peewee import AutoField, BlobField, ForeignKeyField, IntegrityError, SqliteDatabase, TextField
 
+from storage.migrations.classroom_db import SCHEMA
+from storage.migrations.classroom_db.declared import additions
 from storage.sqlite import tables_digest
 from storage.state.columns import since
 from storage.state.connection import BaseModel, bound_to
 from storage.state.models import MODELS
 from storage.state.models.people import User
-from storage.state.schema import SCHEMA, additions
 
 
 @pytest.mark.parametrize("model", MODELS, ids=lambda model: model.__name__)
@@ -35,7 +36,7 @@ def test_every_table_is_replicated_or_derived_from_what_is(database: SqliteDatab
 
 def test_the_schema_has_the_digest_of_the_tables_that_its_migrations_make(database: SqliteDatabase) -> None:
     digest = tables_digest(database)
-    assert SCHEMA.digest == digest, f'Write digest="{digest}" in storage/state/schema.py.'
+    assert SCHEMA.digest == digest, f'Write digest="{digest}" in storage/migrations/classroom_db/__init__.py.'
 
 
 def test_an_assignment_that_waited_for_its_week_stays_unpublished_after_the_upgrade() -> None:

@@ -1,4 +1,4 @@
-"""Moves the questions of schema 12 into the tables of threads. `rows` is the inverse."""
+"""Moves the questions of schema 12 into the tables of threads."""
 
 from typing import Final
 

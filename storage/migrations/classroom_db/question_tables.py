@@ -106,8 +106,9 @@ _WATCHED: Final = (
 """The event, the table, the thread's number, and the condition."""
 
 
-def question_additions(version: int) -> list[str]:
-    return _ADDED.get(version, "").split(";")[:-1]
+def extend_questions(version: int, database: Database) -> None:
+    for statement in _ADDED[version].split(";")[:-1]:
+        database.execute_sql(statement)
 
 
 def index_questions(database: Database) -> None:
