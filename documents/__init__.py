@@ -1,1 +1,1 @@
-"""Reads the files that people send."""
+"""Reads the files that people send, and the words that they type."""

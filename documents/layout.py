@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from unicodedata import east_asian_width
 
-from protos.shared.scripts import UNSPACED, gap_between, word_count
+from documents.language.scripts import UNSPACED, gap_between, word_count
 
 PARAGRAPH_WORDS = 120
 UNDIVIDED_WORDS_MAX = 140

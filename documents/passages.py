@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 
 from documents.formulas.latex import formula_as_text
 from documents.formulas.markup import index_text
+from documents.language.scripts import word_count
 from documents.layout import (
     CELL_BORDER,
     HEADER,
@@ -16,7 +17,6 @@ from documents.layout import (
 )
 from documents.model import BLOCKS, Block, Element, Node, Section, numbered_sections, text_of, within
 from documents.text import code
-from protos.shared.scripts import word_count
 
 BOLD_LEVEL = 7
 """The level of a short paragraph in bold, which many authors use instead of a heading."""

@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from documents import fences
 from documents.model import BLOCKS, Block, Element, Section
 from documents.text import clean
-from protos.shared import fences
 
 LINE_CHARACTERS_MAX = 300
 LEVEL_MAX = 6

@@ -58,8 +58,8 @@ import tomli_w
 from lms_cluster.backup_repository import Repository, parse_repository
 from lms_cluster.push.services import KNOWN_SERVICES, is_service
 from protos.limits import STORED_FILE_BYTES_MAX
+from protos.rules.mail_addresses import is_mailable
 from protos.shared.host_ports import host_of, is_address, port_of
-from protos.shared.mail_addresses import is_mailable
 from protos.shared.model_server import ModelServerConfig, model_server_in
 from protos.shared.plaintext import is_encryption_off, require_tls_setting
 from protos.shared.tls import CLIENT, Certificate

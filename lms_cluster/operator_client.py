@@ -23,8 +23,8 @@ from protos.lms_pb2_grpc import AdminServiceStub
 from protos.problems import Survey, in_english, no_answer, survey
 from protos.problems import Views as Views  # noqa: PLC0414
 from protos.problems import leader_of as leader_of  # noqa: PLC0414
+from protos.rules.replaced_clusters import proof_metadata
 from protos.shared.keepalive import KEEPALIVE_OPTIONS, TRANSPORT_FAILURES
-from protos.shared.replaced_clusters import proof_metadata
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
 from raft.runtime.secret import ClusterSecret
 

@@ -14,11 +14,11 @@ RECORD = "tests/areas.json"
 """The digest of each area when all its tests last passed."""
 DEPENDENCIES = "constraints.txt"
 WORD_RULES = (
-    "protos/shared/*words.*",
-    "protos/shared/code_in_prose.py",
-    "protos/shared/languages.*",
-    "protos/shared/scripts.py",
-    "protos/shared/typed_text.py",
+    "documents/language/*words.*",
+    "documents/language/code_in_prose.py",
+    "documents/language/languages.*",
+    "documents/language/scripts.py",
+    "documents/language/typed_text.py",
 )
 """Both the reader of sentences and the tutor divide and compare words with these."""
 
@@ -57,9 +57,9 @@ AREAS = (
             "bot/core/date_reader/**/*",
             "bot/core/dispatch/**/*",
             "bot/core/parsing/**/*",
-            "protos/shared/name*.py",
-            "protos/shared/numbers.py",
-            "protos/shared/person_names/**/*",
+            "documents/language/name*.py",
+            "bot/core/numbers.py",
+            "documents/language/person_names/**/*",
             *WORD_RULES,
         ),
         tests=("tests/understanding/",),

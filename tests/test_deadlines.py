@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.core.dates import Calendar
-from protos.shared.deadlines import has_passed_ms
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 
 ROOT = Path(__file__).parents[1]
 _DEADLINE = re.compile(r"(?<![a-z])(due|cutoff|closes)(_ms)?\b")
@@ -53,7 +53,7 @@ def _own_comparisons(source: str) -> list[str]:
 
 @pytest.mark.slow
 def test_no_code_compares_a_time_with_a_deadline_by_itself():
-    """If this fails, use protos/shared/deadlines.py in a node, and the state of the Assignment in the bot."""
+    """If this fails, use deadline_minutes.py in a node, and the state of the Assignment in the bot."""
     assert (
         len(_own_comparisons("now > a.due; row.cutoff_ms < search.now_ms; a.due < b.due; now - a.due")) == 3
     )

@@ -123,8 +123,8 @@ def test_a_changed_area_runs_all_its_tests(recorded: Path, name: str):
     ("name", "changed"),
     [
         ("bot/core/date_reader/day_ranges.py", ["sentences", "page"]),
-        ("protos/shared/person_names/guesses.py", ["sentences"]),
-        ("protos/shared/words.py", ["sentences", "tutor"]),
+        ("documents/language/person_names/guesses.py", ["sentences"]),
+        ("documents/language/words.py", ["sentences", "tutor"]),
     ],
 )
 def test_an_area_includes_the_readers_that_it_shares(recorded: Path, name: str, changed: list[str]):

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 
-from protos.shared.words import stem
+from documents.language.words import stem
 from tutor.features import Candidate
 from tutor.keywords import terms
 from tutor.long_answers import is_likely

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 from tutor.non_answers import non_answer_starts
 from tutor.selection import Selection, Span, joined
 from tutor.types import Passage

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby, islice
 
-from protos.shared.languages import is_english
+from documents.language.languages import is_english
 from tutor.conversation import Conversation, stands_for
 from tutor.keywords import terms
 from tutor.moves import EXAMPLE, Move, content_terms, named_move

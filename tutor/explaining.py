@@ -9,8 +9,8 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from documents import fences
 from documents.model import DOUBTFUL
-from protos.shared import fences
 from protos.shared.logs import Logger
 from tutor.answer import cut_quote
 from tutor.backends.base import ChatModel

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from pathlib import Path
 
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 from tutor.conversation import Conversation, stands_for
 from tutor.features import Candidate, are_about_rules
 from tutor.index import Index

@@ -17,7 +17,7 @@ import numpy as np
 from cachetools import LRUCache
 from numpy.typing import NDArray
 
-from protos.shared.languages import CHARACTERS_MAX, is_english
+from documents.language.languages import CHARACTERS_MAX, is_english
 from protos.shared.text_caches import text_cache
 from protos.tutor_index import INDEXED_CHARS_MAX, QUESTIONS_MAX, passage_key
 from tutor.types import Passage

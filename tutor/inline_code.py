@@ -4,8 +4,8 @@ nearly every passage on programming has an `x` or a `print`."""
 import re
 from collections.abc import Sequence, Set
 
-from protos.shared.code_in_prose import constructs, read_code_in_prose
-from protos.shared.typed_text import has_code
+from documents.language.code_in_prose import constructs, read_code_in_prose
+from documents.language.typed_text import has_code
 from tutor.keywords import terms
 from tutor.ranking import Ranked, Ranking
 from tutor.selection import Selection

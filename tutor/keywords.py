@@ -5,9 +5,9 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 
-from protos.shared.scripts import UNSPACED, letter_pairs
+from documents.language.scripts import UNSPACED, letter_pairs
+from documents.language.words import stem
 from protos.shared.text_caches import text_cache
-from protos.shared.words import stem
 
 WORDS_CACHED = 20_000
 TEXTS_CACHED, CACHED_CHARS_MAX = 4_096, 2_000

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from protos.shared.languages import CHARACTERS_MAX, language_of
+from documents.language.languages import CHARACTERS_MAX, language_of
 from tutor.types import Passage
 
 SECOND_LANGUAGE_SHARE = 0.2

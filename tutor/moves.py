@@ -11,8 +11,8 @@ from functools import cache
 from itertools import groupby
 from pathlib import Path
 
-from protos.shared.languages import is_english
-from protos.shared.scripts import word_count
+from documents.language.languages import is_english
+from documents.language.scripts import word_count
 from tutor.index import Index
 from tutor.keywords import terms
 from tutor.requests import WANTED, is_frame, is_request

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 from tutor.examples import shows
 from tutor.moves import Move, content_terms, own_terms
 from tutor.selection import Selection, Span, joined, spans_of

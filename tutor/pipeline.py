@@ -5,8 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from documents.language.languages import is_english
 from documents.model import DOUBTFUL
-from protos.shared.languages import is_english
 from tutor.answer import combine, render, with_short_answers
 from tutor.backends.base import LEXICAL_MODEL_NAME, Reranker, usable_threads
 from tutor.cancellation import Stop

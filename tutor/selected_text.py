@@ -6,7 +6,7 @@ import unicodedata
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from protos.shared.typed_text import split_selection
+from documents.language.typed_text import split_selection
 from tutor.types import Passage, Question
 from tutor.units import Unit, units
 

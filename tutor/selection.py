@@ -5,8 +5,8 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby, islice
 
-from protos.shared.languages import is_english
-from protos.shared.scripts import word_count
+from documents.language.languages import is_english
+from documents.language.scripts import word_count
 from tutor.features import Candidate, ReadParagraph, is_abbreviation
 from tutor.keywords import terms
 from tutor.question_type import term_asked

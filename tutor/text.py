@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from protos.shared import fences
+from documents import fences
 
 CODE_LINE_CHARS_MAX = 200
 """A longer line is prose."""

@@ -12,9 +12,9 @@ from enum import Enum
 from functools import cached_property
 from itertools import groupby
 
+from documents import fences
 from documents.hidden.code import ANSWER_STUB, CODE_STUB
-from protos.shared import fences
-from protos.shared.scripts import UNSPACED, word_count
+from documents.language.scripts import UNSPACED, word_count
 from protos.shared.text_caches import text_cache
 from tutor.text import is_anaphoric, is_code, sentence_bounds, visible
 from tutor.types import Passage

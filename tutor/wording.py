@@ -4,9 +4,9 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from protos.shared.code_in_prose import constructs, read_code_in_prose
-from protos.shared.languages import is_english
-from protos.shared.typed_text import SHORTHAND, has_code
+from documents.language.code_in_prose import constructs, read_code_in_prose
+from documents.language.languages import is_english
+from documents.language.typed_text import SHORTHAND, has_code
 from tutor.keywords import terms
 from tutor.question_type import is_choice, parse_question
 from tutor.text import sentences

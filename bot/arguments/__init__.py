@@ -19,8 +19,8 @@ from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
+from bot.core.numbers import parse_hundredths, parse_percent
 from protos.limits import PASSWORD_CHARACTERS_MIN, POINTS_MAX
-from protos.shared.numbers import parse_hundredths, parse_percent
 
 EXCUSED = N_("excused")
 EXCUSED_WORDS = words_in_all_languages(EXCUSED)

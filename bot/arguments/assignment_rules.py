@@ -22,7 +22,7 @@ from protos.limits import (
     POINTS_MAX,
     RUBRIC_LINES_MAX,
 )
-from protos.shared.dates import moved_cutoff
+from protos.rules.dates import moved_cutoff
 
 _RUBRIC_NOT_UNDERSTOOD = N_("Enter the rubric as clarity:8,proof:12, each criterion once with its points.")
 _RUBRIC_NEEDS_WHOLE_POINTS = N_(

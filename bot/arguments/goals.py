@@ -9,7 +9,7 @@ from bot.client import LetterScale
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
-from protos.shared.numbers import parse_percent
+from bot.core.numbers import parse_percent
 
 PASS = "pass"  # noqa: S105
 _PASSING = frozenset({PASS, "passed", "bestehen", "bestanden"})

@@ -12,9 +12,9 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, words_in_all_languages
+from bot.core.numbers import parse_percent
 from bot.core.parsing.parser import quote
 from protos.limits import DROPPED_MAX, GROUP_NAME_MAX, GROUPS_MAX
-from protos.shared.numbers import parse_percent
 
 EXAMPLE = '/weights Homework 40 drop 1: "Clocks" "Logs" "Votes"; Exam 60: "Final exam"'
 _DROP = "|".join(sorted(words_in_all_languages(N_("drop"))))

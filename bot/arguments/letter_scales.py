@@ -18,10 +18,10 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Table
 from bot.core.declarations.inputs import Cells, Column, Kind, Rows
 from bot.core.i18n import N_, _, percentage
+from bot.core.numbers import parse_percent
 from bot.core.parsing.parser import quote
 from bot.core.richtext import Content
 from protos.limits import LETTER_CHARACTERS_MAX, LETTERS_MAX
-from protos.shared.numbers import parse_percent
 
 EXAMPLE = "A 90, B 80, C 70, D 60, F"
 STANDARD = "A 93, A- 90, B+ 87, B 83, B- 80, C+ 77, C 73, C- 70, D+ 67, D 63, D- 60, F"

@@ -24,9 +24,9 @@ from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
 from bot.core.turn.dialog_steps import name_question
+from documents.language.name_search import Fit, fit
+from documents.language.person_names import Match, people_called, person_fits
 from protos.limits import CHOSEN_STUDENTS_MAX, DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.name_search import Fit, fit
-from protos.shared.person_names import Match, people_called, person_fits
 
 NAME_WORDS_MAX = 10
 AND = re.compile(r" (?:and|und|&) ")

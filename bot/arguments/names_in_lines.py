@@ -22,11 +22,11 @@ from bot.core.declarations.naming import People, UnclearName
 from bot.core.messages import Reply
 from bot.core.parsing import parser
 from bot.core.parsing.parser import Arguments, BadLine
+from documents.language.name_search import Fit, fit, is_letter, plain_words
+from documents.language.names import Item, Spelling, name_assignments
+from documents.language.person_names import Match, person_fit
+from documents.language.words import split, words_of
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.shared.name_search import Fit, fit, is_letter, plain_words
-from protos.shared.names import Item, Spelling, name_assignments
-from protos.shared.person_names import Match, person_fit
-from protos.shared.words import split, words_of
 
 _AS_TYPED = Spelling(is_common=lambda word: False, resembles=lambda typed, word: False)
 _BESIDE_NAMES = words_of("the my for der die das mein meine fuer")

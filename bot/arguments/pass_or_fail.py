@@ -5,7 +5,7 @@ from bot.client import Assignment
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
 from bot.core.phrases import format_points
-from protos.shared.pass_marks import DEFAULT_PASS_PERCENT, passes
+from protos.rules.pass_marks import DEFAULT_PASS_PERCENT, passes
 
 PASS, FAIL = "pass", "fail"
 _PASS_WORDS = words_in_all_languages(N_("pass passed"))

@@ -14,8 +14,8 @@ from bot.core.declarations.naming import People
 from bot.core.errors import ignoring
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Role
+from documents.language.person_names import closest_person
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.person_names import closest_person
 
 
 def person_name(words: str) -> str:

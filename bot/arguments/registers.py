@@ -9,8 +9,8 @@ from bot.core.declarations.arg_kinds import SkippableChoice
 from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _
+from documents.language.name_search import Fit, called
 from protos.limits import REGISTER_CHARACTERS_MAX
-from protos.shared.name_search import Fit, called
 
 FIRST_ID = "K1"
 _FIRST_NAME = N_("Lectures")

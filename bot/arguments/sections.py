@@ -19,9 +19,9 @@ from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.i18n import N_, _, unless_zero
 from bot.core.messages import BUTTON_BYTES_MAX, Button, Reply, Role
 from bot.core.richtext import lines, rewritten
+from documents.language.name_search import Fit, called, plain_words
 from protos.limits import SECTION_CHARACTERS_MAX, SECTIONS_MAX
 from protos.shared.context_values import ContextValue
-from protos.shared.name_search import Fit, called, plain_words
 
 
 class InSection(TypedDict):

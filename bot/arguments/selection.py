@@ -30,8 +30,8 @@ from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
 from bot.core.errors import BadArgument, ignoring
 from bot.core.i18n import N_, LazyText, _, ngettext, words_in_all_languages
+from documents.language.name_order import name_list
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.name_order import name_list
 
 DAYS_MAX = 365
 COUNT_MAX = 999

@@ -27,9 +27,9 @@ from bot.core.declarations.args import Arg
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.messages import Reply, Role
+from documents.language.name_search import Fit, called
 from protos.limits import TITLE_CHARACTERS_MAX
 from protos.shared.logs import Logger
-from protos.shared.name_search import Fit, called
 
 log = Logger(__name__)
 

@@ -8,8 +8,8 @@ from bot.client import Assignment, GradeWeights, RuleKind
 from bot.core import phrases
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
-from protos.shared.names_nouns import KINDS
-from protos.shared.words import split
+from documents.language.names_nouns import KINDS
+from documents.language.words import split
 
 DOES_NOT_COUNT = N_("Does not count")
 _SECOND_TRIES = frozenset(

@@ -14,7 +14,7 @@ from bot.core.date_reader import END_OF_DAY, read_date
 from bot.core.i18n import _
 from bot.core.phrases import shorten
 from protos.limits import WEEKS_MAX
-from protos.shared.dates import moved
+from protos.rules.dates import moved
 
 MORNING = time(8)
 WEEK = timedelta(weeks=1)

@@ -9,8 +9,8 @@ from bot.client.connection import Calls, Unreachable, exhausted, lms_error
 from bot.client.derived import User
 from bot.client.types import from_message
 from protos import lms_pb2
-from protos.shared.chat_settings import Settings
-from protos.shared.settings_messages import known_zone, settings_of
+from protos.rules.chat_settings import Settings
+from protos.rules.settings_messages import known_zone, settings_of
 
 CHATS_SECONDS = 3.0
 LEASE_SECONDS = 2.0

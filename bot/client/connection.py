@@ -65,8 +65,8 @@ from protos.effects import digest_of
 from protos.errors import ERRORS, FIELD_ERRORS
 from protos.limits import FILTER_PEOPLE_MAX, PAGE_SIZE_MAX, UPLOADS_MAX
 from protos.lms_pb2_grpc import AdminServiceStub, LmsServiceStub
+from protos.rules.replaced_clusters import proof_metadata
 from protos.shared.keepalive import KEEPALIVE_OPTIONS, TRANSPORT_FAILURES
-from protos.shared.replaced_clusters import proof_metadata
 from protos.shared.tls import Certificate, open_channel
 
 if TYPE_CHECKING:

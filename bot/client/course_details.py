@@ -7,7 +7,7 @@ can change them.
 from zoneinfo import ZoneInfo
 
 from protos import lms_pb2
-from protos.shared.settings_messages import known_zone
+from protos.rules.settings_messages import known_zone
 
 
 class KnownDetails:

@@ -22,8 +22,8 @@ from bot.core.previews.score_changes import ScoreChanges
 from bot.core.previews.write_reports import WriteReport
 from bot.core.references import reference
 from bot.core.richtext import changes_direction
+from documents.language.words import words_of
 from protos import lms_pb2
-from protos.shared.words import words_of
 from protos.texts import TEXTS, WORDS
 
 VALUES: Mapping[str, Any] = vars(values) | vars(derived) | {"ScoreChanges": ScoreChanges}

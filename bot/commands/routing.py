@@ -29,7 +29,7 @@ from bot.core.messages import (
 from bot.core.richtext import Text
 from bot.replies import button
 from protos.lms_pb2 import EventKind
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 
 AnyArg = Arg | Callable[[Calendar], Arg]
 """An argument with a date is a function of the course's calendar."""

@@ -10,7 +10,7 @@ from typing import Any, Protocol
 from bot.core.files.converted_files import ConvertedFiles
 from bot.core.i18n import _, set_language, set_time_zone, using_language, using_time_zone
 from bot.core.messages import PERMISSIONS, FileRef, Reply, Role
-from protos.shared.chat_settings import Settings as Settings  # noqa: PLC0414 -- part of the state
+from protos.rules.chat_settings import Settings as Settings  # noqa: PLC0414 -- part of the state
 
 NEXT_MESSAGE = "next"
 """Instead of a message's id: ChatStore.on_reply returns the latest Reply.next_message."""

@@ -20,7 +20,7 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po
 
 from bot.core.context import using
-from protos.shared.name_order import as_spoken
+from documents.language.name_order import as_spoken
 
 DOMAIN = "homeroom"
 LOCALE = Path(__file__).parents[1] / "locale"

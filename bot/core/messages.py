@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Protocol
 
 from bot.core.i18n import _, megabytes
 from bot.core.richtext import Text, lines, rewritten
-from protos.shared.typed_text import ends_with_question_mark, has_traceback
+from documents.language.typed_text import ends_with_question_mark, has_traceback
 
 if TYPE_CHECKING:  # the wheel's build imports this module, and has no gRPC
     from documents.large_files import Content

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from bot.core.i18n import N_, AnyText, StoredName, _, decimal, ngettext
 from bot.core.references import LABEL_CHARACTERS_MAX, has_references, reference
 from documents.formulas import FORMULA
-from protos.shared.name_order import as_spoken
+from documents.language.name_order import as_spoken
 
 BEGINNING_CHARACTERS_MAX = 44
 _WITHOUT_TITLES = frozenset("QNJ")

@@ -18,7 +18,7 @@ from bot.core.i18n import ngettext
 from bot.core.messages import AMBIGUOUS, NOTIFICATION_MARK, Button, Delivery, LineBelow, Reply, Role, Weight
 from bot.core.richtext import Span, Text, bold, join, lines, plain
 from protos import lms_pb2
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 
 DIGEST_BUTTONS_MAX = 10
 DIGEST_INTERVAL = timedelta(days=1)

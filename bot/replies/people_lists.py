@@ -7,8 +7,8 @@ from bot.core import phrases
 from bot.core.blocks import Listing, Row
 from bot.core.i18n import _
 from bot.core.richtext import Content
-from protos.shared.name_order import by_family_name
-from protos.shared.person_names import people_fitting
+from documents.language.name_order import by_family_name
+from documents.language.person_names import people_fitting
 
 
 def in_name_order[T](

@@ -7,7 +7,7 @@ from bot.client import AssignmentContent
 from bot.core.dates import Calendar
 from bot.core.i18n import _
 from protos.limits import REVIEW_DAYS
-from protos.shared.dates import moved_cutoff
+from protos.rules.dates import moved_cutoff
 
 
 def with_time_for_reviews(

@@ -13,7 +13,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.core.richtext import Block, Content, Text, plain
 from bot.replies import button
-from protos.shared.name_order import by_family_name, name_list
+from documents.language.name_order import by_family_name, name_list
 
 NAMES_IN_A_PARAGRAPH = 30
 

@@ -6,7 +6,7 @@ from itertools import groupby
 
 from bot.core.richtext import Text, code, quote
 from bot.replies.python_check.pasted import is_statement
-from protos.shared.typed_text import has_code, has_traceback
+from documents.language.typed_text import has_code, has_traceback
 
 _INDENTED = re.compile(r"^[^\S\n]++\S", re.MULTILINE)
 _ERROR_LINE = re.compile(r"Traceback \(|[\w.]*(?:Error|Exception)(?::|$)")

@@ -22,7 +22,7 @@ from protos.limits import (
     TEXT_CHARACTERS_MAX,
     TITLE_CHARACTERS_MAX,
 )
-from protos.shared.team_ratings import CRITERIA_CHARACTERS_MAX
+from protos.rules.team_ratings import CRITERIA_CHARACTERS_MAX
 
 _AVAILABILITY = N_("Availability")
 _LATE_WORK = N_("Late work")

@@ -23,8 +23,8 @@ from bot.understanding.unused import addition_in
 from bot.understanding.values.readers import SAME, TARGETS, meaning_of
 from bot.understanding.values.row_lists import listed_weights
 from bot.understanding.wording import frequent_words
-from protos.shared.scripts import word_count
-from protos.shared.words import LINKING_WORDS, split
+from documents.language.scripts import word_count
+from documents.language.words import LINKING_WORDS, split
 
 LIKELY = 0.5
 SENTENCE_WORDS_MIN = 3

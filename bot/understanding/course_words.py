@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from enum import IntEnum
 from itertools import pairwise
 
-from protos.shared.words import Word, is_typo, split
+from documents.language.words import Word, is_typo, split
 
 BEGINNING_LETTERS_MIN = 3
 

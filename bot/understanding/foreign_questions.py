@@ -2,7 +2,7 @@
 
 import re
 
-from protos.shared.words import words_of
+from documents.language.words import words_of
 
 _FIRST_WORDS = words_of(
     """

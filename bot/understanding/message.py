@@ -37,7 +37,7 @@ from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.waiting_requests import for_waiting_request
 from bot.understanding.wording import frequent_words, is_known
-from protos.shared.words import split
+from documents.language.words import split
 
 OFFERED_MIN = 0.05
 """A less likely command is not offered."""

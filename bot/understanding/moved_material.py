@@ -12,7 +12,7 @@ from bot.understanding.guess import Guess
 from bot.understanding.intents import CORRECTION, intents
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.tags import EXCEPT, Span
-from protos.shared.words import LINKING_WORDS, NEGATIONS, split
+from documents.language.words import LINKING_WORDS, NEGATIONS, split
 
 CHANGE_WEEK, PUBLISH_WEEK, UPLOAD, MATERIALS = "change_week", "publish_week", "upload", "materials"
 WORDS_MAX = 16

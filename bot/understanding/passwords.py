@@ -17,11 +17,11 @@ from bot.understanding.guess import PERSONAL_MIN, SECRET, Guess
 from bot.understanding.intents import CORRECTION
 from bot.understanding.message import OFFERED_MIN, Message
 from bot.understanding.wording import everyday_words, frequent_words, is_known, resembles_wording
+from documents.language.languages import ENGLISH, GERMAN, OTHER, language_of
+from documents.language.names_nouns import KINDS
+from documents.language.scripts import word_count
+from documents.language.typed_text import ends_with_question_mark
 from protos.limits import PASSWORD_CHARACTERS_MIN
-from protos.shared.languages import ENGLISH, GERMAN, OTHER, language_of
-from protos.shared.names_nouns import KINDS
-from protos.shared.scripts import word_count
-from protos.shared.typed_text import ends_with_question_mark
 
 PASSPHRASE_WORDS = range(3, 7)
 FOREIGN_PASSPHRASE_WORDS_MAX = 8

@@ -7,7 +7,7 @@ from dataclasses import replace
 from bot.core.command import Command
 from bot.core.declarations.understanding import Recent
 from bot.understanding.tags import GENERAL_TAGS, Request, Span
-from protos.shared.words import Word, number, split, words_of
+from documents.language.words import Word, number, split, words_of
 
 _COUNTS = {
     **dict.fromkeys(words_of("he him his she her er ihn ihm ihr sein seine seinen"), 1),

@@ -48,8 +48,8 @@ from bot.understanding.values.implied import assignments_named_in
 from bot.understanding.values.items import titled
 from bot.understanding.values.quotations import is_quoted
 from bot.understanding.wording import everyday_words, example_words, frequent_words, wording_of
-from protos.shared.typed_text import has_code
-from protos.shared.words import LINKING_WORDS, NEGATIONS, split
+from documents.language.typed_text import has_code
+from documents.language.words import LINKING_WORDS, NEGATIONS, split
 
 MATERIALS, ASSIGNMENTS, UNDO = "materials", "assignments", "undo"
 PERSONAL, ANONYMOUS = "ask_instructor.personal", "ask_instructor.private"

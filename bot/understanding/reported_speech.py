@@ -11,7 +11,7 @@ from bot.chat import Chat
 from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.understanding import Reading
 from bot.core.messages import Role
-from protos.shared.words import split, words_of
+from documents.language.words import split, words_of
 
 _TO_ONE_STUDENT = words_of("message answer feedback")
 _TO_PEOPLE = _TO_ONE_STUDENT | words_of("announce post ask personal")

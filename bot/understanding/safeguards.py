@@ -15,7 +15,7 @@ from bot.understanding.unused import WORDS_MAX, WordCheck
 from bot.understanding.values import Filled, Source
 from bot.understanding.values.probes import NAMES, Probe
 from bot.understanding.wording import is_known, is_order_of, resembles_example
-from protos.shared.words import folded, split
+from documents.language.words import folded, split
 
 _EXCEPTION = re.compile(r"\b(?:(?:exception for|ausnahme für) \w+|von \w+ nicht\b)", re.IGNORECASE)
 

@@ -7,7 +7,7 @@ from itertools import pairwise
 
 from bot.understanding.intents import intents
 from bot.understanding.wording import WORD, trained_wording, wording_of
-from protos.shared.words import NEGATIONS, folded
+from documents.language.words import NEGATIONS, folded
 
 _LINKED = re.compile(r"\W*(?:and|und) ([\w'’]+)", re.IGNORECASE)
 

@@ -23,8 +23,8 @@ from bot.understanding.wording import (
     wording_of,
     words_before,
 )
-from protos.shared.languages import is_english
-from protos.shared.words import NEGATIONS, Word, number, split, words_of
+from documents.language.languages import is_english
+from documents.language.words import NEGATIONS, Word, number, split, words_of
 
 IMPLIED_SHARE = 0.06
 """An intent implies what this share of its examples says: "not" in "who has not handed in"."""

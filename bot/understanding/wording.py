@@ -13,8 +13,8 @@ from pathlib import Path
 from string import ascii_lowercase
 
 from bot.understanding.intents import family, intents
-from protos.shared.languages import english_words
-from protos.shared.words import folded, one_edit_away
+from documents.language.languages import english_words
+from documents.language.words import folded, one_edit_away
 
 FILE = Path(__file__).with_name("tagger") / "model.wording.xz"
 FREQUENT_WORDS = 200

@@ -7,9 +7,9 @@ from documents.exercises import roles
 from documents.exercises.cases import file_cases
 from documents.exercises.hidden_tests import by_visibility, files_of_tests, marks_in
 from documents.exercises.needed_files import NAMING
+from documents.exercises.pytest_files import PYTEST_SETTINGS
 from documents.exercises.trees import CODE, OF_A_TOOL, SOURCES, Files, name_of, stem_of, suffix_of
 from protos import lms_pb2 as lms
-from protos.shared.pytest_files import PYTEST_SETTINGS
 
 _COMPILED: Final = (b"\x7fELF", b"\xca\xfe\xba\xbe", b"\xcf\xfa\xed\xfe")
 _WITH_WHOLE_TREE: Final = (lms.TEST_KIND_NBGRADER, lms.TEST_KIND_OTTER, lms.TEST_KIND_GRADESCOPE)

@@ -9,6 +9,7 @@ from typing import Final
 from documents.exercises.cases import file_cases
 from documents.exercises.java_marks import JavaMarks
 from documents.exercises.needed_files import NAMING, named_files, needed_files
+from documents.exercises.pytest_files import PYTEST_SETTINGS
 from documents.exercises.python_marks import Marks, without_tests
 from documents.exercises.roles import (
     copies_of,
@@ -20,7 +21,6 @@ from documents.exercises.roles import (
 )
 from documents.exercises.trees import Files, folder_of, name_of, stem_of, text_of
 from protos import lms_pb2 as lms
-from protos.shared.pytest_files import PYTEST_SETTINGS
 
 type Visibility = lms.TestVisibility.ValueType
 """A higher value is shown later."""

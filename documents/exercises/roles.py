@@ -5,6 +5,7 @@ from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 from typing import Final
 
+from documents.exercises.pytest_files import PYTEST_FILE
 from documents.exercises.trees import (
     CODE,
     HEADERS,
@@ -16,7 +17,6 @@ from documents.exercises.trees import (
     suffix_of,
     text_of,
 )
-from protos.shared.pytest_files import PYTEST_FILE
 
 _TEST: Final = re.compile(
     r"(?:^|/)(?i:(?:\w{1,20}[_-])?(?:unit)?test(?:s|ing|cases|[_-]\w{1,20})?)/"

@@ -6,9 +6,9 @@ from itertools import pairwise
 
 from documents.formats import Format, Reader
 from documents.hidden.code import filter_source_file
+from documents.language.typed_text import dedent
 from documents.model import Section
 from documents.text import as_written, code, decode
-from protos.shared.typed_text import dedent
 
 SECTION_LINES_MAX = 80
 LINE_CHARACTERS_MAX = 300

@@ -2,8 +2,8 @@
 
 import re
 
+from documents import fences
 from documents.formulas import FORMULA
-from protos.shared import fences
 
 _CODE = rf"{fences.TYPED_BLOCK}|`[^`\n]*`|^(?: {{4}}|\t).*"
 _NO_FORMULA = r"\\\$|(?<=\w)\$(?![$_^\\])"

@@ -4,11 +4,11 @@ MyST."""
 import re
 from collections.abc import Iterable, Mapping
 
+from documents import fences
 from documents.hidden.conditions import hidden_branch, is_for_staff, value_for_students
 from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import marker_in_code, marker_in_template
 from documents.hidden.scanner import Scanner
-from protos.shared import fences
 
 CODE_STUB = "YOUR CODE HERE"
 ANSWER_STUB = "YOUR ANSWER HERE"

@@ -8,8 +8,8 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock
 from markdown_it.token import Token
 
+from documents import fences
 from documents.hidden.findings import Findings, RemovedPart
-from protos.shared import fences
 
 CHARACTERS_MAX = 2 * 1024 * 1024
 NESTING_MAX = 20

@@ -7,6 +7,7 @@ so nothing is removed here: the bot asks before it publishes such a file.
 import re
 from collections.abc import Iterator
 
+from documents import fences
 from documents.hidden.conditions import (
     CORRECTION,
     SOLUTION,
@@ -15,7 +16,6 @@ from documents.hidden.conditions import (
     value_for_students,
     words_of,
 )
-from protos.shared import fences
 
 SHORT_COMMENT_LINES = 3
 LINE_CHARACTERS_MAX = 300

@@ -6,6 +6,7 @@ from dataclasses import replace
 from functools import cached_property
 from html import escape, unescape
 
+from documents import fences
 from documents.hidden.code import (
     ANSWER_STUB,
     REGION_START,
@@ -22,7 +23,6 @@ from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.kramdown import filter_kramdown
 from documents.hidden.markers import marker_in_markup
 from documents.hidden.scanner import Scanner
-from protos.shared import fences
 
 NESTING_MAX = 20
 

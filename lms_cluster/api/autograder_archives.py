@@ -4,11 +4,11 @@ from pathlib import PurePosixPath
 
 from documents.archives import Archive, ArchiveError
 from documents.exercises.proposal import propose
+from documents.exercises.pytest_files import PYTEST_FILE
 from documents.exercises.trees import unpacked
 from lms_cluster.classroom import ids
 from protos import lms_pb2 as lms
 from protos.command_pb2 import TestArchive
-from protos.shared.pytest_files import PYTEST_FILE
 from storage.state.models.autograding import Autograder, Trial
 
 UNPACKED_BYTES_MAX = 200 * 1024 * 1024

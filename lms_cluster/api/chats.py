@@ -24,8 +24,8 @@ from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, HoldLease, SaveChats, SavedChat
 from protos.limits import CHAT_KEY_BYTES
-from protos.shared.mini_app import bot_label, telegram_digest
-from protos.shared.settings_messages import known_zone, language_tag, settings_message, settings_of
+from protos.rules.mini_app import bot_label, telegram_digest
+from protos.rules.settings_messages import known_zone, language_tag, settings_message, settings_of
 from raft.runtime.secret import ClusterSecret
 from storage.state.history import applied_index
 

@@ -4,7 +4,7 @@
     repeated Grade grades = 2 [(max_count) = "GRADES_MAX"];
 
 A limit that other code needs too is the name of a constant: "GRADES_MAX" in protos/limits.py, or
-"team_ratings.SCORES_MAX" in a module of protos/shared/. The rules of the classroom can be stricter, and then
+"team_ratings.SCORES_MAX" in a module of protos/rules/. The rules of the classroom can be stricter, and then
 explain their limit themselves.
 """
 
@@ -40,5 +40,5 @@ def _value_of(declared: str) -> int:
     if declared.isdecimal():
         return int(declared)
     module, _, constant = declared.rpartition(".")
-    value: int = getattr(import_module(f"protos.shared.{module}") if module else limits, constant)
+    value: int = getattr(import_module(f"protos.rules.{module}") if module else limits, constant)
     return value

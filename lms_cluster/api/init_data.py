@@ -13,7 +13,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 from lms_cluster.errors import lms_error
 from protos.command_pb2 import VerifiedLaunch
 from protos.lms_pb2 import MiniAppLaunch
-from protos.shared.mini_app import bot_id_in, telegram_digest
+from protos.rules.mini_app import bot_id_in, telegram_digest
 
 TELEGRAM_KEY = bytes.fromhex("e7bf03a2fa4602af4580703d88dda5bb59f32ed8b02a56c187fe7d34caed242d")
 FIELDS_MAX = 50

@@ -17,7 +17,11 @@ from threading import Lock
 
 from peewee import fn
 
+from documents import fences
 from documents.extraction import EXTRACTION_VERSION
+from documents.language.languages import english_words, is_english
+from documents.language.typed_text import SHORTHAND
+from documents.language.words import one_edit_away
 from documents.student_copy import student_text
 from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom import ids
@@ -29,10 +33,6 @@ from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared import fences
-from protos.shared.languages import english_words, is_english
-from protos.shared.typed_text import SHORTHAND
-from protos.shared.words import one_edit_away
 from storage.state.history import applied_index
 from storage.state.models.assignments import Assignment
 from storage.state.models.course import Announcement, CourseTerm, TextVersion

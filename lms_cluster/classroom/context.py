@@ -19,7 +19,7 @@ from lms_cluster.classroom.rules_versions import (
 from lms_cluster.classroom.section_members import members
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
-from protos.shared.topics import REPLACING_EVENTS
+from protos.rules.topics import REPLACING_EVENTS
 from storage.state.connection import CompiledSelect
 from storage.state.events import Audience, Cursor, add_event, add_events_at, add_personal_events
 from storage.state.models.assignments import Assignment

@@ -10,6 +10,7 @@ from typing import Any
 
 from google.protobuf.message import Message
 
+from documents.language.name_order import name_list
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import COMMANDS, POSTS, register
@@ -17,7 +18,6 @@ from lms_cluster.errors import LmsError, shortened, translatable
 from protos import lms_pb2 as lms
 from protos.effects import LISTED, TEXTS_FOR_CLASS, digest_of
 from protos.limits import EFFECTS_DESCRIBED_MAX
-from protos.shared.name_order import name_list
 
 TEXT_BYTES_MAX = 300
 

@@ -5,11 +5,11 @@ from contextvars import ContextVar
 
 from peewee import fn
 
+from documents.language.person_names import people_named_in
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.rules_versions import DISTINCT_NAMES_VERSION
 from protos import lms_pb2 as lms
 from protos.shared.context_values import ContextValue
-from protos.shared.person_names import people_named_in
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.people import User
 from storage.state.sets import tuples

@@ -11,6 +11,7 @@ from lms_cluster.classroom.audit import record_action
 from lms_cluster.classroom.autograding.points import follow_persons_grades
 from lms_cluster.classroom.autograding.queue import queue_new_work
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import FOREVER_MS, exact_until
 from lms_cluster.classroom.effect import Effect, find_effects, preview_message
 from lms_cluster.classroom.file_approvals import approve
 from lms_cluster.classroom.gradebook.calculations import (
@@ -52,7 +53,6 @@ from protos.command_pb2 import Command, Outcome
 from protos.effects import digest_of
 from protos.lms_pb2 import PostResponse
 from protos.shared import fixed_unicode
-from protos.shared.deadlines import FOREVER_MS, exact_until
 from storage.state.connection import undo_entry_changes
 from storage.state.history import applied_index
 from storage.state.idempotency import find_outcome, last_expired_ms, store_outcome

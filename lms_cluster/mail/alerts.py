@@ -26,8 +26,8 @@ from lms_cluster.mail.smtp import Connection, MailRefused
 from lms_cluster.node.replication import Reader
 from protos.lms_pb2 import ROLE_ADMINISTRATOR, Problem
 from protos.problems import DAY_SECONDS, MAIL, in_english, kind_of
+from protos.rules.mail_addresses import is_mailable
 from protos.shared.logs import Logger
-from protos.shared.mail_addresses import is_mailable
 from storage.state.models.people import User
 
 POLL_SECONDS: Final = 30.0

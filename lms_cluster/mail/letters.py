@@ -8,10 +8,10 @@ from functools import cache
 from pathlib import Path
 from typing import Final
 
+from documents.language.name_order import as_spoken
 from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.mail.notifications import Happening
 from lms_cluster.mail.message import Letter, one_line
-from protos.shared.name_order import as_spoken
 
 ENGLISH: Final = "en"
 LINES_MAX: Final = 20

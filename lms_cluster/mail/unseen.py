@@ -11,8 +11,8 @@ from lms_cluster.classroom.mail.outbox import mailed_since
 from lms_cluster.classroom.permissions import current_rights
 from protos.command_pb2 import QueueNotificationMails
 from protos.lms_pb2 import EVENT_KIND_DUE_SOON
-from protos.shared.chat_settings import Settings
-from protos.shared.mail_addresses import is_mailable
+from protos.rules.chat_settings import Settings
+from protos.rules.mail_addresses import is_mailable
 from storage.state.history import applied_index
 from storage.state.models.log import Event
 from storage.state.models.mail import Mailbox

@@ -16,7 +16,7 @@ from lms_cluster.config import NodeConfig
 from lms_cluster.node.data_dir import RECOVERED_FILE, DataDirError
 from lms_cluster.operator_client import OperatorClient
 from protos import lms_pb2 as lms
-from protos.shared.replaced_clusters import PROOF_HEADER
+from protos.rules.replaced_clusters import PROOF_HEADER
 from raft import ClusterId
 from raft.runtime.grpc_transport import PeerTransport
 from raft.runtime.secret import ClusterSecret

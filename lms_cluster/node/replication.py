@@ -19,6 +19,7 @@ from google.protobuf.message import Message
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.course.details import clock_changes
+from lms_cluster.classroom.deadline_minutes import exact_until
 from lms_cluster.classroom.operations import COMMANDS, CommandType
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.rules_versions import (
@@ -38,7 +39,6 @@ from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import DISK_ALMOST_FULL, DiskMonitor, disk_almost_full
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome, UtcOffsetChange
-from protos.shared.deadlines import exact_until
 from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable, Role, Status
 from raft.runtime.raft_node import RaftNode
 from storage.state.classroom import Classroom

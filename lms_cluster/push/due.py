@@ -15,7 +15,7 @@ from lms_cluster.errors import LmsError
 from lms_cluster.push.message import message_of
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PushPosition
-from protos.shared.chat_settings import Settings
+from protos.rules.chat_settings import Settings
 from storage.state.history import applied_index
 from storage.state.models.log import Event
 from storage.state.models.people import Session, User

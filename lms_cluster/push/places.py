@@ -3,7 +3,7 @@
 from typing import Final
 
 from protos import lms_pb2 as lms
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 
 CHAT: Final = "chat"
 """It has every notification in full."""

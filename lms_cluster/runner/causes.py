@@ -11,7 +11,7 @@ from documents.exercises.trees import SOURCES, Files
 from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.reports import BrokenTests, failed_step, finding
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _NO_MODULE: Final = re.compile(r"No module named '(\w{1,100})'")
 _COMPILER_ERROR: Final = re.compile(

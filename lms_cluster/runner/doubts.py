@@ -24,7 +24,7 @@ from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _NOT_STARTED: Final = re.compile(
     r"make(?:\[\d+\])?: ([\w+-]{1,100}): (?:No such file|Command not found)"

@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from typing import Final, NamedTuple
 
 from documents.archives import MEMBERS_MAX, ArchiveError, Fault
+from documents.exercises.pytest_files import PYTEST_FILE
 from documents.exercises.trees import (
     OF_A_TOOL,
     UNPACKED_BYTES_MAX,
@@ -18,7 +19,6 @@ from documents.exercises.trees import (
     unpacked,
     usable,
 )
-from protos.shared.pytest_files import PYTEST_FILE
 
 _COMPILED: Final = {".c": ".o", ".cc": ".o", ".cpp": ".o", ".cxx": ".o", ".java": ".class"}
 _IMPORT: Final = re.compile(rb"^[ \t]*(?:from +\.*(\w+)|import +([\w., ]+))", re.MULTILINE)

@@ -6,12 +6,12 @@ from pathlib import PurePosixPath
 from typing import Final
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
+from documents.exercises.pytest_files import PYTEST_SETTINGS
 from documents.exercises.trees import SOURCES, Files, usable
 from lms_cluster.runner.inputs import Suite
 from lms_cluster.runner.reports import BrokenTests, case, plain, require_few_enough
 from lms_cluster.runner.sandbox import Task
 from protos import lms_pb2 as lms
-from protos.shared.pytest_files import PYTEST_SETTINGS
 
 WORK: Final = "/autograder/work"
 RESULTS: Final = "/autograder/results"

@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Final, Self
 
 from documents.exercises.hidden_tests import VISIBILITIES
+from documents.exercises.pytest_files import PYTEST_SETTINGS
 from documents.exercises.trees import Files
 from lms_cluster.runner.causes import early_end
 from lms_cluster.runner.inputs import Suite
@@ -17,7 +18,6 @@ from lms_cluster.runner.reports import BrokenTests, case, finding, plain, requir
 from lms_cluster.runner.sandbox import Outcome, Task
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_MAX, SCORE_UNIT
-from protos.shared.pytest_files import PYTEST_SETTINGS
 
 EVENTS: Final = f"{RESULTS}/events"
 

@@ -12,7 +12,7 @@ from protos.limits import (
     TEST_NAME_CHARACTERS_MAX,
     TEST_OUTPUT_CHARACTERS_MAX,
 )
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _MESSAGE_LINES_MAX: Final = 8
 _LAST_LINES: Final = 3

@@ -22,8 +22,8 @@ from lms_cluster.runner.limits import Limits
 from lms_cluster.runner.reports import BrokenTests, broken, failed_step, failure, finding, plain, shorten
 from lms_cluster.runner.sandbox import Outcome, Sandbox, SandboxError, Task
 from protos import lms_pb2 as lms
+from protos.rules.failure_reasons import FailureReason
 from protos.runner_pb2 import Run
-from protos.shared.failure_reasons import FailureReason
 
 _ARCHIVE_FAULTS: Final = {
     Fault.ENCRYPTED: "has a password",

@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING
 
 import grpc
 
+from documents.language.typed_text import question_key
 from lms_cluster.tutor_client.servers import TutorServer, in_order
 from protos.shared.tls import Certificate
-from protos.shared.typed_text import question_key
 from protos.tutor_index import abridged
 from protos.tutor_pb2 import (
     ExplainRequest,

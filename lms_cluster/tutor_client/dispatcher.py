@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from functools import partial
 from itertools import islice
 
+from documents.language.typed_text import question_key
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.meaning import WORDS_ALONE
 from lms_cluster.classroom.questions.conversations import may_continue
@@ -31,7 +32,6 @@ from lms_cluster.tutor_client.servers import TutorServer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, RecordTutorAnswer, ReportTutorDelay
 from protos.shared.logs import Logger
-from protos.shared.typed_text import question_key
 from protos.tutor_pb2 import ANSWER_MODE_QUOTED
 
 QUESTIONS_AT_ONCE = 8

@@ -13,6 +13,7 @@ from typing import NamedTuple, Protocol
 
 from cachetools import LRUCache
 
+from documents.language.typed_text import question_key
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning
@@ -24,7 +25,6 @@ from lms_cluster.tutor_client.client import TutorClient, TutorFailed, TutorUnava
 from lms_cluster.tutor_client.servers import TutorServer
 from protos.shared.logs import Logger
 from protos.shared.text_caches import clear_text_caches
-from protos.shared.typed_text import question_key
 from protos.tutor_index import MATCHES_MAX
 from protos.tutor_pb2 import Passage
 from raft import Role

@@ -995,7 +995,7 @@ class TestRun(_message.Message):
     runs_left: _builtins.int
     """Only in the response to a submission, if there is a limit: how many more are tested at once."""
     failure_reason: _builtins.str
-    """Why the run has failed, if its student may know that: a word of protos/shared/failure_reasons.py, such as "damaged_notebook"."""
+    """Why the run has failed, if its student may know that: a word of protos/rules/failure_reasons.py, such as "damaged_notebook"."""
     @_builtins.property
     def starts_at(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property

@@ -22,7 +22,7 @@ False for a message: it is always there, or an absent one means the same as an e
 """
 max_length: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]
 """Limits of a field in a request: the characters of a string, or the bytes of a bytes field, and the entries of a list or map.
-Each is a number, or the name of a constant in protos/limits.py ("GRADES_MAX") or protos/shared/ ("team_ratings.SCORES_MAX").
+Each is a number, or the name of a constant in protos/limits.py ("GRADES_MAX") or protos/rules/ ("team_ratings.SCORES_MAX").
 A field whose name ends with id, ids, sha256, student, username or usernames has NAME_CHARACTERS_MAX by default.
 """
 max_count: _extension_dict._ExtensionFieldDescriptor[_descriptor_pb2.FieldOptions, _builtins.str]

@@ -95,7 +95,7 @@ class MiniAppLaunch(_message.Message):
     INIT_DATA_FIELD_NUMBER: _builtins.int
     ONLY_CHECKS_FIELD_NUMBER: _builtins.int
     bot_label: _builtins.str
-    """From the address of the button. See protos/shared/mini_app.py."""
+    """From the address of the button. See protos/rules/mini_app.py."""
     init_data: _builtins.str
     """Telegram's initData, unchanged."""
     only_checks: _builtins.bool

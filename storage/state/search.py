@@ -10,11 +10,11 @@ from typing import Any
 from peewee import SQL, ModelSelect
 from playhouse.sqlite_ext import FTS5Model
 
+from documents.language.scripts import UNSPACED, UNSPACED_WORD, letter_pairs
+from documents.language.stop_words import STOP_WORDS
+from documents.language.words import stem
 from protos.command_pb2 import Section
 from protos.shared import fixed_unicode
-from protos.shared.scripts import UNSPACED, UNSPACED_WORD, letter_pairs
-from protos.shared.stop_words import STOP_WORDS
-from protos.shared.words import stem
 from storage.state import unspaced_index
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, bound_database
 from storage.state.models.faq import KnownAnswer, KnownAnswerIndex

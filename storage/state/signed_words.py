@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
-from protos.shared.stop_words import STOP_WORDS
+from documents.language.stop_words import STOP_WORDS
 
 _SIGN: Final = r"\+\+|[#♯](?![^\W_])"
 """The # of "issue#12" is none."""

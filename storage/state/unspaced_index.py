@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator
 
 from peewee import Database
 
-from protos.shared.scripts import UNSPACED
+from documents.language.scripts import UNSPACED
 
 TOKENIZER = "tokenize=\"porter unicode61 remove_diacritics 2 categories 'L* N* Co M*'\""
 """The vowels of Thai are marks, so those count as letters."""

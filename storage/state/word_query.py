@@ -12,9 +12,9 @@ from typing import Any, Final
 from peewee import ModelSelect
 from playhouse.sqlite_ext import FTS5Model
 
-from protos.shared.name_search import is_letter
-from protos.shared.scripts import UNSPACED
-from protos.shared.stop_words import STOP_WORDS
+from documents.language.name_search import is_letter
+from documents.language.scripts import UNSPACED
+from documents.language.stop_words import STOP_WORDS
 from storage.state.connection import bound_database
 from storage.state.models.materials import Passage, PassageIndex, UnspacedIndex
 from storage.state.search import SEARCH_TERMS_MAX, question_terms, with_bold_letters

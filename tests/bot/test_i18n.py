@@ -255,6 +255,8 @@ NOT_SHOWN = {
     "(correct|right|richtig|korrekt|lösung|solution|key$|answer key|answers?$|antwort$)",
 }
 """Compared with what libraries, servers and people say."""
+OF_EXCEPTIONS = {"ambiguous number", "more than two decimals"}
+"""Their callers word the problem for people."""
 OF_CANVAS = {"SIS User ID", "SIS Login ID", "Points Possible", "Current Score", "Current Grade"}
 IN_GAPS = {"does not change", "equally fast"}
 """Choices for a gap in an English sentence of the materials."""
@@ -283,9 +285,10 @@ def test_every_text_in_the_commands_is_marked_for_translation() -> None:
     assert all((BOT / each).is_dir() for each in packages)
     sources = {path for each in packages for path in (BOT / each).rglob("*.py")}
     sources |= {*(BOT / "replies").glob("*.py"), BOT / "notifications/event_messages.py", BOT / "chat.py"}
+    exempt = NOT_SHOWN | OF_EXCEPTIONS | OF_CANVAS | IN_GAPS | IN_FILES
     for path in sources:
         for line, words in _unmarked(ast.parse(path.read_text("utf-8"))):
-            if words not in NOT_SHOWN | OF_CANVAS | IN_GAPS | IN_FILES and not words.startswith("/"):
+            if words not in exempt and not words.startswith("/"):
                 assert not re.search(r"[a-z]{2,},? [a-z]{2,}", words, re.IGNORECASE), (
                     f"{path.name}:{line} does not mark “{words}” for translation"
                 )

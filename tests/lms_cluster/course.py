@@ -8,6 +8,7 @@ from typing import Any
 
 from google.protobuf.timestamp_pb2 import Timestamp
 
+from lms_cluster.classroom.deadline_minutes import exact_until
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import events_after, get
 from lms_cluster.classroom.rules_versions import RULES_VERSION
@@ -43,7 +44,6 @@ from protos.lms_pb2 import (
     PostResponse,
     WatchResponse,
 )
-from protos.shared.deadlines import exact_until
 from raft import Entry, EntryKind
 from storage.state.classroom import Classroom
 from tests.storage.copies import opened_copy, with_tables

@@ -17,8 +17,8 @@ from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Arg
 from bot.core.messages import Role
 from bot.replies import card
-from protos.shared.name_search import Fit
-from protos.shared.person_names import person_fit
+from documents.language.name_search import Fit
+from documents.language.person_names import person_fit
 from tests.names.roster import NAMES, TITLES, USERNAMES, completions
 from tests.seeds import seeds
 from tests.understanding.course import Course, Person

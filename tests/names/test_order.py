@@ -2,7 +2,7 @@
 
 import pytest
 
-from protos.shared.name_order import by_family_name
+from documents.language.name_order import by_family_name
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,8 @@ import pytest
 from bot.client import Grade, NewTeamMembership, User
 from bot.content.tables.student_rows import StudentRows
 from bot.core.messages import Moment, View
-from protos.shared.name_search import Fit, fit
-from protos.shared.person_names.typed_names import candidates, person_fit
+from documents.language.name_search import Fit, fit
+from documents.language.person_names.typed_names import candidates, person_fit
 from tests.names.roster import NAMES, USERNAMES, completions
 from tests.understanding.course import Course, Person
 

@@ -16,7 +16,7 @@ CPU_SECONDS = 10.0
 """For one input. It ends a parser that hangs; most inputs take a millisecond."""
 
 _ROOT = Path(__file__).parents[2]
-_PACKAGES = tuple(f"{_ROOT / name}/" for name in ("bot", "lms_cluster", "protos"))
+_PACKAGES = tuple(f"{_ROOT / name}/" for name in ("bot", "documents", "lms_cluster", "protos"))
 
 
 class OutOfTime(BaseException):

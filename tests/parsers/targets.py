@@ -39,6 +39,7 @@ from bot.core.messages import OutgoingFile
 from bot.core.parsing.formulas import is_formula
 from bot.core.parsing.parser import LINE_CHARACTERS_MAX, BadLine, parse_arguments
 from bot.replies.python_check.pasted import find_python, last_line_of_traceback
+from documents import fences
 from documents.archives import ArchiveError
 from documents.errors import CannotCheck, ExtractionError
 from documents.exercises.github import CLASSROOM_FILE
@@ -50,6 +51,9 @@ from documents.exercises.trees import unpacked
 from documents.formats import Format
 from documents.formulas.latex import formula_as_text
 from documents.jpeg import bare_jpeg
+from documents.language import names, words
+from documents.language.code_in_prose import read_code_in_prose
+from documents.language.person_names import people_called
 from documents.student_copy import student_file
 from documents.without_metadata import without_metadata
 from lms_cluster.api.autograder_archives import archive_of
@@ -62,9 +66,6 @@ from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 from protos.lms_pb2 import AutograderSettings
-from protos.shared import fences, names, words
-from protos.shared.code_in_prose import read_code_in_prose
-from protos.shared.person_names import people_called
 from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
 from tests.bot.course_folder import exports
 from tests.bot.files.photos import from_camera

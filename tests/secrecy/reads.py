@@ -21,7 +21,7 @@ from lms_cluster.errors import LmsError
 from lms_cluster.push.message import message_of
 from protos import lms_pb2 as lms
 from protos.limits import PAGE_SIZE_MAX
-from protos.shared.chat_settings import Settings
+from protos.rules.chat_settings import Settings
 from storage.state.connection import bound_database
 from tests.lms_cluster.course import START_MS, at, token
 from tests.secrecy.model import Person, is_staff

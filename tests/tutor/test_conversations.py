@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from documents.language.typed_text import has_code
 from documents.model import DOUBTFUL
-from protos.shared.typed_text import has_code
 from tests.solo.real_tutor import PAGE, pipeline_of_words
 from tests.tutor.conftest import WordEmbedder
 from tutor.__main__ import WEIGHTS

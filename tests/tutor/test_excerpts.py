@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 from tests.tutor.conftest import LEXICAL, weighted
 from tutor.answer import render
 from tutor.cancellation import Stop

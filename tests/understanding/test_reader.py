@@ -11,7 +11,7 @@ import pytest
 from bot.understanding.intents import NONE
 from bot.understanding.tagger.model import Tagger
 from bot.understanding.tags import Request, Span
-from protos.shared.words import split
+from documents.language.words import split
 from tests.understanding.course import Course, Person
 
 pytestmark = pytest.mark.slow

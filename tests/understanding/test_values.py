@@ -25,8 +25,8 @@ from bot.understanding.tags import GENERAL_TAGS, REFERENCES, Span
 from bot.understanding.values import Source, fill
 from bot.understanding.values.names import items_like, series_like
 from bot.understanding.values.readers import READERS, meaning_of
-from protos.shared.names import Item
-from protos.shared.person_names import people_nicknamed
+from documents.language.names import Item
+from documents.language.person_names import people_nicknamed
 from tests.understanding.course import Course
 
 pytestmark = pytest.mark.asyncio

@@ -7,13 +7,13 @@ from google.protobuf.message import Message
 
 from lms_cluster.classroom.course.details import course_title, course_zone
 from lms_cluster.classroom.course.support_contact import support_contact
+from lms_cluster.classroom.deadline_minutes import exact_until
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import Principal, current_rights
 from lms_cluster.classroom.queries import get
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import exact_until
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from tests.lms_cluster.course import Course

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from protos.shared.scripts import UNSPACED, word_count
+from documents.language.scripts import UNSPACED, word_count
 from tutor.evaluation.dataset import LabelledQuestion, as_extracted, matches_any, single_spaced
 from tutor.evaluation.scoring import Figures
 from tutor.evaluation.statistics import percentile, share

@@ -7,8 +7,8 @@ from dataclasses import asdict, fields
 
 from google.protobuf.message import Message
 
+from documents.language.typed_text import question_key
 from protos import tutor_pb2
-from protos.shared.typed_text import question_key
 from protos.tutor_index import (
     CONVERSATION_PASSAGES_MAX,
     INDEXED_AT_ONCE_MAX,

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
-from protos.shared.languages import is_english
+from documents.language.languages import is_english
 from tutor.answer import render
 from tutor.cancellation import Stop
 from tutor.features import are_about_rules

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Sequence
 from itertools import groupby
 
+from documents.language.scripts import word_count
 from documents.model import DOUBTFUL
-from protos.shared.scripts import word_count
 from tutor.examples import EXAMPLE_HEADING
 from tutor.exercises import is_exercise_heading
 from tutor.forms import introduces

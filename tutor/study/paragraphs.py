@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 from tutor.index import Index
 from tutor.keywords import Bm25, terms
 from tutor.non_answers import non_answer_starts

@@ -7,7 +7,7 @@ from functools import partial
 from itertools import islice
 from typing import TYPE_CHECKING
 
-from protos.shared.typed_text import split_selection
+from documents.language.typed_text import split_selection
 from protos.tutor_index import NEXT_STEPS_MAX
 from tutor.answer import cut_quote, render
 from tutor.cancellation import Stop

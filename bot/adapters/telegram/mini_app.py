@@ -9,7 +9,7 @@ from urllib.parse import urlencode, urlsplit
 from bot.adapters.local import is_notification
 from bot.core.i18n import _
 from bot.core.messages import MINI_APP_PATH, Button, Opens, Reply, Role
-from protos.shared.mini_app import bot_label
+from protos.rules.mini_app import bot_label
 from protos.shared.web_addresses import is_loopback
 
 _PASSAGE = re.compile(r"(materials|assignments|questions):([MAQ][0-9]+):at=(\w+)")

@@ -14,7 +14,7 @@ from telegram import Message, MessageEntity
 
 from bot.adapters.telegram.pieces import MESSAGE_UNITS_MAX
 from bot.core.richtext import units
-from protos.shared import fences
+from documents import fences
 
 _MARKERS: dict[str, str] = {
     MessageEntity.SPOILER: "||",

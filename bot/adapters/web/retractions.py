@@ -20,8 +20,8 @@ from bot.state.history import Json, Message
 from bot.state.kept_receipts import receipt_in
 from bot.state.store import BotStore
 from protos import lms_pb2
+from protos.rules.topics import REPLACING_EVENTS
 from protos.shared.logs import Logger
-from protos.shared.topics import REPLACING_EVENTS
 
 log = Logger(__name__)
 

@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from bot.adapters.web.adapter import WebAdapter
 from bot.state.group_commit import without_sync
-from protos.shared.settings_messages import known_zone
+from protos.rules.settings_messages import known_zone
 
 TURN_SECONDS = 2.0
 

@@ -37,9 +37,9 @@ from bot.replies import PAGE, WORD_SEARCH, button, card, paginate, read_page, sa
 from bot.replies.publication import hidden_until, publication_buttons, state_badge
 from bot.replies.text_edits import describe_edits
 from bot.settings.materials import MATERIAL_SETTINGS
+from documents.language.name_order import name_list
 from protos.errors import ERRORS
 from protos.limits import TEXT_CHARACTERS_MAX
-from protos.shared.name_order import name_list
 
 NAMES_SHOWN = 30
 EXCERPT_CHARACTERS = 300

@@ -49,10 +49,10 @@ from bot.replies.review_lines import hand_in_notes, review_buttons
 from bot.replies.scheduled import waits_for_week
 from bot.replies.spots import AT, Spot, with_spot
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
+from documents.language.name_order import by_family_name
+from documents.language.name_search import fit
 from documents.student_copy import student_text
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.shared.name_order import by_family_name
-from protos.shared.name_search import fit
 
 CHANGES_SHOWN = 5
 

@@ -11,7 +11,7 @@ from bot.client import Assignment, AssignmentRules, NewSectionDue, SectionDue
 from bot.core.dates import Calendar
 from bot.core.declarations.roles import MAY_EXTEND
 from bot.core.i18n import _
-from protos.shared.dates import moved, moved_cutoff
+from protos.rules.dates import moved, moved_cutoff
 
 
 def moved_rules(calendar: Calendar, original: Assignment, due: datetime) -> AssignmentRules:

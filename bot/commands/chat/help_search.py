@@ -6,7 +6,7 @@ from typing import NamedTuple
 from bot.core.command import Command
 from bot.core.declarations.args import Arg
 from bot.core.i18n import AnyText, LazyText
-from protos.shared.words import split, stem
+from documents.language.words import split, stem
 
 FOUND_MAX = 8
 _PREFIX_MIN = 4

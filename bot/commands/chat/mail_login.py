@@ -12,7 +12,7 @@ from bot.core.i18n import N_, _, current_language
 from bot.core.messages import Button, Reply
 from bot.replies import card
 from protos.limits import EMAIL_CHARACTERS_MAX, MAILED_LINK_MINUTES, MAILED_LINKS_MAX
-from protos.shared.mail_addresses import is_mailable
+from protos.rules.mail_addresses import is_mailable
 
 
 def mail_buttons(chat: Chat) -> list[Button]:

@@ -51,9 +51,9 @@ from bot.core.richtext import Block, Text, lines
 from bot.replies import button, card, in_rows, saved_card
 from bot.replies.drafts import offer_to_delete
 from bot.replies.links import also_in_browser
+from documents.language.name_order import as_spoken
 from protos.errors import ERRORS
-from protos.shared.mail_addresses import is_mailable
-from protos.shared.name_order import as_spoken
+from protos.rules.mail_addresses import is_mailable
 
 _NO_PASSWORD_YET = N_(
     "You have no password yet, and a sign-in link works only once. To sign in again later, use /password."

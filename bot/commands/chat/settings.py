@@ -33,7 +33,7 @@ from bot.core.messages import Button, Reply
 from bot.core.phrases import shorten
 from bot.replies import button, card
 from protos.errors import ERRORS
-from protos.shared.mail_addresses import is_mailable
+from protos.rules.mail_addresses import is_mailable
 
 _TOPICS = {
     "materials": N_("new materials"),

@@ -33,8 +33,8 @@ from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero, words_in_all_l
 from bot.core.messages import Reply, Role
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card
+from documents.language.name_search import called
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.shared.name_search import called
 
 ASSIGNMENTS_SHOWN = 15
 CURRENT = "current"

@@ -16,7 +16,7 @@ from bot.content.tables.gradebook import Gradebook
 from bot.core.declarations.args import Arg
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.messages import Reply
-from protos.shared.name_search import plain_words
+from documents.language.name_search import plain_words
 
 
 @scripts.instead_of(export_for_students)

@@ -15,8 +15,8 @@ from bot.core.i18n import _, ngettext
 from bot.core.phrases import and_more
 from bot.core.richtext import lines
 from bot.replies import button
+from documents.language.name_order import by_family_name
 from protos import lms_pb2 as lms
-from protos.shared.name_order import by_family_name
 
 
 @router.notification(GradeWeights, lms.EVENT_KIND_GRADE_WEIGHTS_CHANGED)

@@ -30,7 +30,7 @@ from bot.core.previews.effects import (
 from bot.core.richtext import plain
 from bot.replies import button, card, saved_card
 from bot.replies.people_lists import users_in_order
-from protos.shared.name_order import name_list
+from documents.language.name_order import name_list
 
 NAMES_SHOWN = 5
 BUTTONS_MAX = 3

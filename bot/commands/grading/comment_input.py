@@ -19,8 +19,8 @@ from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import N_, LazyText, _
 from bot.replies.mark_lines import amounts, comment_label
+from documents.language.name_search import Fit, called
 from protos.limits import COMMENT_CHARACTERS_MAX
-from protos.shared.name_search import Fit, called
 
 CHANGES: Final = ("text", "points", "merge", "delete")
 """These arguments change the comment."""

@@ -24,7 +24,7 @@ from bot.core.declarations.args import Arg, Choice, Choices, CountedChoices, Par
 from bot.core.declarations.listeners import Subject
 from bot.core.declarations.naming import People
 from bot.core.i18n import N_, _
-from protos.shared.person_names import people_called
+from documents.language.person_names import people_called
 
 _ASSIGNMENT = re.compile(r"A[1-9]\d{0,8}", re.ASCII | re.IGNORECASE)
 

@@ -67,8 +67,8 @@ from bot.replies.late_day_lines import late_days_spent
 from bot.replies.mark_lines import about_mark
 from bot.replies.people_lists import in_name_order, nobody_matches
 from bot.replies.review_lines import review_buttons
+from documents.language.name_order import name_list
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX
-from protos.shared.name_order import name_list
 
 LATEST_SHOWN = 3
 

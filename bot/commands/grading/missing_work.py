@@ -32,7 +32,7 @@ from bot.core.messages import Reply
 from bot.replies import NAME_SEARCH, PAGE, button, card, paginate, saved_card, searched
 from bot.replies.people_lists import first_rows, nobody_matches, users_in_order
 from bot.replies.student_exports import list_buttons
-from protos.shared.name_order import by_family_name, name_list
+from documents.language.name_order import by_family_name, name_list
 
 STUDENTS_SHOWN = 50
 STUDENTS_ON_PAGE = 20

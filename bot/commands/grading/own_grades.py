@@ -26,7 +26,7 @@ from bot.replies.minimum_lines import (
     what_it_takes,
 )
 from bot.replies.rule_lines import set_by_hand, work_label
-from protos.shared.name_search import fit
+from documents.language.name_search import fit
 
 FEEDBACK_SHOWN = 300
 """How many characters of feedback a list shows."""

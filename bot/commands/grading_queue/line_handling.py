@@ -35,7 +35,7 @@ from bot.core.previews.effects import CONSENT, EffectsChanged
 from bot.core.richtext import plain
 from bot.replies import card
 from bot.replies.mark_lines import amounts
-from protos.shared.words import folded, split
+from documents.language.words import folded, split
 
 _SKIP_WORDS = words_in_all_languages(N_("skip"))
 _STOP_WORDS = words_in_all_languages(N_("stop quit")) | words_in_all_languages(

@@ -33,7 +33,7 @@ from bot.replies import button, card, file_buttons
 from bot.replies.commented_work import DRAFT
 from bot.replies.grade_lines import out_of, rubric_table
 from bot.replies.mark_lines import amounts, comment_line, signed
-from protos.shared.pass_marks import passes
+from protos.rules.pass_marks import passes
 
 COMMENTS_SHOWN = 8
 NEWEST_SHOWN = 2

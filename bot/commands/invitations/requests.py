@@ -18,7 +18,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.replies import button, card, paginate
 from bot.replies.links import personal_links_advice
-from protos.shared.name_order import by_family_name, name_list
+from documents.language.name_order import by_family_name, name_list
 
 LIST = "list"
 CLEAR = frozenset({JoinMatch.EXACT, JoinMatch.NEW})

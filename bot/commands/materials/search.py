@@ -23,7 +23,7 @@ from bot.replies import ListPage, button, card, read_page
 from bot.replies.passage_places import page_of, place_words, second_of
 from bot.replies.publication import state_badge
 from bot.replies.spots import AT, Spot
-from protos.shared.fences import BACKTICKS
+from documents.fences import BACKTICKS
 
 _SPACE_OR_MARKUP = re.compile(rf"(?:\s|{BACKTICKS}+\w*)+")
 _HEADING_CHARACTERS_MAX = 60

@@ -37,7 +37,7 @@ from bot.core.messages import Button, Role
 from bot.replies import button
 from bot.replies.publication import state_badge
 from bot.replies.scheduled import scheduled_label
-from protos.shared.name_order import name_list
+from documents.language.name_order import name_list
 
 FRESH = timedelta(seconds=30)
 """No event tells of what colleagues save through another process, so a visible page asks this often."""

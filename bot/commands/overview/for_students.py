@@ -47,7 +47,7 @@ from bot.replies import button
 from bot.replies.drafts import assignment_of
 from bot.replies.review_lines import reviews_to_write
 from protos import lms_pb2 as lms
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 
 DUE_SHOWN = 5
 NEWS_SHOWN = 3

@@ -8,7 +8,7 @@ from bot.commands.overview.for_staff import StaffOverview
 from bot.commands.overview.for_students import ABOUT_THREADS, StudentOverview
 from bot.core.declarations.overview import TOPICS, Overview
 from bot.core.messages import Role
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 
 ITEM_ARGS = {
     "announcements": "announcement",

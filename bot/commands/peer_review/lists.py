@@ -28,7 +28,7 @@ from bot.replies.review_lines import (
     reviews_left,
     with_add_reviewer,
 )
-from protos.shared.name_order import by_family_name, name_list
+from documents.language.name_order import by_family_name, name_list
 
 HeadedRow = tuple[str, Row]
 

@@ -31,8 +31,8 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content
 from bot.replies import button, card, saved_card, total_group
 from bot.replies.review_lines import add_reviewer_button, reviews_button, with_add_reviewer
+from documents.language.name_order import name_list
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
-from protos.shared.name_order import name_list
 
 MEDIAN, REVIEWING = "median", "reviewing"
 NAMES_SHOWN = 10

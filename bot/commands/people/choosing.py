@@ -10,7 +10,7 @@ from bot.client import User
 from bot.commands.people import router
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.messages import Role
-from protos.shared.name_order import by_family_name
+from documents.language.name_order import by_family_name
 
 
 @dataclass(frozen=True, slots=True)

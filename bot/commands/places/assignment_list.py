@@ -19,7 +19,7 @@ from bot.core.messages import Button, Role
 from bot.core.richtext import plain
 from bot.replies import PAGE_ITEMS, button
 from bot.replies.publication import publication_buttons, state_badge
-from protos.shared.name_search import fit
+from documents.language.name_search import fit
 
 
 async def assignment_list(chat: Chat, request: PlaceRequest) -> PlaceView:

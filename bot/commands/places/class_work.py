@@ -30,7 +30,7 @@ from bot.core.messages import Button
 from bot.core.richtext import plain
 from bot.replies import button
 from bot.replies.grade_lines import grade_score
-from protos.shared.name_search import fit
+from documents.language.name_search import fit
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,7 +29,7 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button, Role
 from bot.replies import button
 from bot.replies.student_actions import message_buttons
-from protos.shared.name_order import as_spoken
+from documents.language.name_order import as_spoken
 
 
 @router.query("progress", STUDENTS | STAFF, adapt=name_term)

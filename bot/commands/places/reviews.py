@@ -10,7 +10,7 @@ from bot.core.i18n import _
 from bot.core.messages import Role
 from bot.core.richtext import lines
 from bot.replies import PAGE_ITEMS
-from protos.shared.name_search import fit
+from documents.language.name_search import fit
 
 
 @router.query("reviews", STUDENTS | STAFF, adapt=name_term)

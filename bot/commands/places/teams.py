@@ -32,7 +32,7 @@ from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Role
 from bot.replies import PAGE_ITEMS, button
-from protos.shared.name_search import fit
+from documents.language.name_search import fit
 
 
 @router.query("teams", STUDENTS | STAFF, adapt=name_term)

@@ -13,7 +13,7 @@ from bot.core.blocks import Badge, Listing, Row
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
 from bot.replies import button, card, saved_card
-from protos.shared.name_order import name_list
+from documents.language.name_order import name_list
 
 BUTTONS_MAX = 3
 

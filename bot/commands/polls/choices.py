@@ -6,9 +6,9 @@ from string import ascii_lowercase
 
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
+from documents.fences import has_fence
 from documents.formulas import FORMULA
 from protos.limits import QUIZ_CHOICE_CHARACTERS_MAX, QUIZ_CHOICES_MAX, QUIZ_CHOICES_MIN
-from protos.shared.fences import has_fence
 
 _SEPARATORS = ("\n", " / ", " | ", "; ")
 _QUESTION_END = re.compile(r"\?\s")

@@ -46,8 +46,8 @@ from bot.core.richtext import Content, Marks, Text, bold, code, italic, join, li
 from bot.replies import button, card, doubtful_notes
 from bot.replies.passage_places import page_of, place_words
 from bot.replies.text_edits import describe_edits
+from documents import fences
 from documents.formats import Format, format_of
-from protos.shared import fences
 
 _WHICH_ANSWER = N_("Which question? Open it with /questions: its buttons show the sources.")
 _NOTHING_TO_SHOW = {

@@ -64,12 +64,12 @@ from bot.replies.python_check.causes import search_words
 from bot.replies.python_check.faults import FAULTS_MAX, NAME_ERROR
 from bot.replies.python_check.pasted import last_line_of_traceback
 from bot.replies.quiz_rules import why_off
+from documents import fences
+from documents.language.code_in_prose import read_code_in_prose
+from documents.language.typed_text import has_code, split_selection
 from documents.text_files import readable
 from protos.limits import POST_CHARACTERS_MAX
-from protos.shared import fences
-from protos.shared.code_in_prose import read_code_in_prose
 from protos.shared.logs import Logger
-from protos.shared.typed_text import has_code, split_selection
 
 log = Logger(__name__)
 

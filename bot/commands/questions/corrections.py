@@ -47,9 +47,9 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from bot.replies import button, card, saved_card
 from bot.replies.text_edits import corrected, marked_changes
+from documents.language.name_order import name_list
+from documents.language.person_names import people_named_in
 from protos.limits import ANSWERS_MAX, POST_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.name_order import name_list
-from protos.shared.person_names import people_named_in
 
 CHOICES_MAX = 8
 NAMES_MAX = 5

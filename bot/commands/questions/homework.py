@@ -18,8 +18,8 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Text, bold, quote
 from bot.core.turn import repeatable
 from bot.replies import button, card
+from documents.language.typed_text import HANDS_IN
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.typed_text import HANDS_IN
 
 SHEETS_MAX = 3
 RECENT, RECENT_QUESTIONS = timedelta(hours=2), 6

@@ -31,7 +31,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import quote
 from bot.core.turn import repeatable
 from bot.replies import card, saved_card
-from protos.shared.words import split
+from documents.language.words import split
 
 OFFERED_DAYS = (1, 3, 7)
 LATER_MAX = timedelta(days=366)

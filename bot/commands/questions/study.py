@@ -36,8 +36,8 @@ from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
 from bot.core.messages import Reply, Role
 from bot.replies import button, card
-from protos.shared.names_nouns import READINGS
-from protos.shared.typed_text import HANDS_IN
+from documents.language.names_nouns import READINGS
+from documents.language.typed_text import HANDS_IN
 
 OUTLINED_MAX = 3
 """With more materials, the student chooses one."""

@@ -38,7 +38,7 @@ from bot.core.richtext import Content, Text, code, italic, lines, quote
 from bot.replies import PAGE_ITEMS, button, card, in_rows, paginate
 from bot.replies.disabled_students import REPLY_NOT_READ
 from bot.replies.unfenced_code import prose_and_code
-from protos.shared import fences
+from documents import fences
 
 Buttons = tuple[tuple[Button, ...], ...]
 

@@ -16,8 +16,8 @@ from bot.core.dispatch.plain_messages import SURE
 from bot.core.i18n import AnyText, _, ngettext
 from bot.core.messages import Button, Reply
 from bot.core.richtext import lines
+from documents.language.typed_text import ends_with_question_mark
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_TEXT_CHARACTERS_MAX
-from protos.shared.typed_text import ends_with_question_mark
 
 SAVE, REMOVE, INSTEAD = "save", "remove", "instead"
 """What a button does with a draft. Its argument adds the tag of the text, so it never acts on another one."""

@@ -29,7 +29,7 @@ from bot.core.messages import Reply
 from bot.core.richtext import Content, bold
 from bot.replies import button, card, saved_card, total_group
 from protos.limits import POINTS_MAX, TITLE_CHARACTERS_MAX
-from protos.shared.team_ratings import CAP_PERCENT_MAX
+from protos.rules.team_ratings import CAP_PERCENT_MAX
 
 
 def _percent(least: int, most: int) -> Parser[int]:

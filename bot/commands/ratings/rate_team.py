@@ -27,9 +27,9 @@ from bot.core.messages import Frontend, Reply
 from bot.core.phrases import item_label
 from bot.core.richtext import Block, Content, Text, quote
 from bot.replies import as_saved, button, card
-from protos.shared.name_order import as_spoken
-from protos.shared.team_ratings import COMMENT_CHARACTERS_MAX, CRITERIA_MAX, OTHER_RATERS_MIN, SCORE_MAX
-from protos.shared.words import folded, number
+from documents.language.name_order import as_spoken
+from documents.language.words import folded, number
+from protos.rules.team_ratings import COMMENT_CHARACTERS_MAX, CRITERIA_MAX, OTHER_RATERS_MIN, SCORE_MAX
 
 _COMMENT, _REMOVE, _DONE = "comment", "remove", "done"
 

@@ -24,7 +24,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, bold, lines, quote
 from bot.replies import PAGE, button, card, paginate
 from bot.replies.student_actions import message_buttons
-from protos.shared.name_order import name_list
+from documents.language.name_order import name_list
 
 NAMES_SHOWN = 30
 """The button for a new column proposes so many points."""

@@ -18,9 +18,9 @@ from bot.core.declarations.actions import Nothing
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import _
 from documents.errors import ExtractionError
+from documents.language.name_order import by_family_name
 from documents.scans.drawing import pictures
 from protos.limits import PAPER_PAGES_MAX
-from protos.shared.name_order import by_family_name
 
 THUMBNAIL_PIXELS = 280
 PAGE_PIXELS = 1_600

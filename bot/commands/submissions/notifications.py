@@ -17,8 +17,8 @@ from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.core.richtext import Content, lines
 from bot.replies.grade_lines import open_work_button
+from documents.language.name_order import name_list
 from protos import lms_pb2 as lms
-from protos.shared.name_order import name_list
 
 ASSIGNMENTS_MAX = 10
 

@@ -63,8 +63,8 @@ from bot.replies.grade_lines import (
     release_one_button,
 )
 from bot.replies.late_day_lines import late_days_spent
+from documents.language.name_search import fit
 from protos.receipts import short_receipt
-from protos.shared.name_search import fit
 
 EXAMPLE = "/submissions S1"
 

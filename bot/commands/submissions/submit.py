@@ -48,12 +48,12 @@ from bot.replies.code_check import syntax_warnings
 from bot.replies.grade_lines import grade_points
 from bot.replies.late_day_lines import late_days_spent, left_line
 from bot.replies.review_lines import hand_in_notes, metadata_warnings
+from documents.language.name_order import as_spoken
+from documents.language.name_search import Fit, fit
+from documents.language.names import Item, Spelling, ids_meant, is_of_kind, name_assignments
+from documents.language.names_nouns import GENERAL, KINDS, NOUNS
+from documents.language.words import NEGATIONS, split
 from protos.limits import FILES_MAX, PHOTOS_MAX, TEXT_CHARACTERS_MAX, TITLE_CHARACTERS_MAX
-from protos.shared.name_order import as_spoken
-from protos.shared.name_search import Fit, fit
-from protos.shared.names import Item, Spelling, ids_meant, is_of_kind, name_assignments
-from protos.shared.names_nouns import GENERAL, KINDS, NOUNS
-from protos.shared.words import NEGATIONS, split
 
 _SOON = timedelta(days=1)
 _DOUBTS = (NEGATIONS - {"without", "ohne"}) | {"other", "andere", "anderen"}

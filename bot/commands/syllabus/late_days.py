@@ -25,8 +25,8 @@ from bot.replies.people_lists import in_name_order, nobody_matches
 from bot.replies.setting_buttons import change_buttons
 from bot.settings.course import LATE_WORK
 from bot.settings.setting import means_none
+from documents.language.name_order import as_spoken
 from protos.limits import LATE_DAYS_MAX
-from protos.shared.name_order import as_spoken
 
 EXAMPLE = "/latedays 5 max=2"
 STUDENTS_SHOWN = 15

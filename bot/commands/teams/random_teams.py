@@ -7,7 +7,7 @@ from random import Random
 from bot.client import User
 from bot.core.i18n import _, ngettext
 from protos.limits import TEAM_SIZE_MAX
-from protos.shared.team_ratings import OTHER_RATERS_MIN
+from protos.rules.team_ratings import OTHER_RATERS_MIN
 
 
 def draw_teams(students: Iterable[User], size: int, random: Random) -> list[list[str]]:

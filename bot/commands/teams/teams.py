@@ -64,15 +64,15 @@ from bot.core.previews.effects import with_digest
 from bot.core.richtext import Content
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched
 from bot.replies.publication import unless_unpublished
+from documents.language.name_order import by_family_name, name_list
+from documents.language.name_search import fit
 from protos.limits import (
     DISPLAY_NAME_CHARACTERS_MAX,
     QUESTION_CHARACTERS_MAX,
     TEAM_SIZE_MAX,
     TEXT_CHARACTERS_MAX,
 )
-from protos.shared.name_order import by_family_name, name_list
-from protos.shared.name_search import fit
-from protos.shared.team_ratings import OTHER_RATERS_MIN
+from protos.rules.team_ratings import OTHER_RATERS_MIN
 
 JOIN = "join"
 LEAVE = "leave"

@@ -3,7 +3,7 @@
 import re
 
 from bot.core.i18n import N_
-from protos.shared import differences
+from protos.rules import differences
 
 _SENTENCES = {
     differences.LINE: N_("Line {number} differs.", number=""),

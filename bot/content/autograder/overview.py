@@ -10,7 +10,7 @@ from bot.core.blocks import Badge, Row
 from bot.core.i18n import _, ngettext, unless_zero
 from bot.core.messages import Button
 from bot.replies import button
-from protos.shared.name_order import by_family_name
+from documents.language.name_order import by_family_name
 
 COMMAND = "tests"
 SET, TRY, ACCEPT, RERUN, CHANGES, REPORT, DOWNLOAD, REMOVE = ACTIONS = (

@@ -13,7 +13,7 @@ from bot.core.messages import Button, Document, OutgoingFile, Reply, Role
 from bot.core.richtext import Content, lines
 from bot.replies import button, card
 from bot.replies.grade_lines import out_of
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 TESTS = "tests"
 """The value of `about=` with which /submissions shows the report."""

@@ -18,7 +18,7 @@ from bot.core.i18n import _, unless_zero
 from bot.core.messages import Button, Document, Reply
 from bot.core.richtext import Content, bold
 from bot.replies import button
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 
 def trial_title(trial: Trial) -> str:

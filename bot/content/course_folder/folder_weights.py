@@ -12,10 +12,10 @@ from bot.content.course_folder.course_file import CourseFile, Table
 from bot.content.course_folder.folder_assignments import FolderAssignment
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
+from bot.core.numbers import parse_percent
 from bot.core.phrases import shorten
 from bot.settings.setting import NONE
 from protos.limits import DROPPED_MAX, WEIGHTS_ROUNDING_MAX
-from protos.shared.numbers import parse_percent
 
 WEIGHT_KEYS = ("group", "rules")
 

@@ -17,8 +17,8 @@ from bot.content.course_folder.places import is_named_as_graded
 from bot.content.course_folder.staff_files import has_quiz_answers
 from bot.content.course_folder.suggestions import generated_sites
 from bot.core.i18n import _
+from documents.exercises.pytest_files import PYTEST_FILE
 from documents.file_names import any_of, is_private, words_of
-from protos.shared.pytest_files import PYTEST_FILE
 
 _TASK_KINDS = (Kind.DOCUMENT, Kind.PDF, Kind.NOTEBOOK)
 """Of a task in several forms, the first is taken."""

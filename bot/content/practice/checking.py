@@ -6,7 +6,7 @@ from bot.content.quiz_formats.quiz_text import parse_choices
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_text, without_backticks
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
-from protos.shared.answer_keys import is_right_number, is_right_text
+from protos.rules.answer_keys import is_right_number, is_right_text
 
 
 def is_right(question: QuizQuestion, words: str) -> bool:

@@ -10,7 +10,7 @@ from bot.content.practice.statements import Statement
 from bot.content.practice.terms import singular
 from bot.content.quiz_formats.display import right_answer
 from bot.content.study.requests import subject_words
-from protos.shared.words import stem
+from documents.language.words import stem
 
 STEM_LETTERS = 7
 

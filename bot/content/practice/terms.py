@@ -8,10 +8,10 @@ from itertools import islice
 
 from bot.client import Material
 from bot.content.practice.statements import CHARACTERS_READ_MAX, NO_SUBJECT, statements_of
-from protos.shared.languages import GERMAN, language_of
-from protos.shared.stop_words import STOP_WORDS
+from documents.language.languages import GERMAN, language_of
+from documents.language.stop_words import STOP_WORDS
+from documents.language.words import words_of
 from protos.shared.text_caches import text_cache
-from protos.shared.words import words_of
 
 TERMS_MAX = 150
 LANGUAGE_CHARACTERS = 1_000

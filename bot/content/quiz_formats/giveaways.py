@@ -10,7 +10,7 @@ from bot.client import QuizQuestion
 from bot.content.quiz_formats.accounting import Aside, Imported
 from bot.content.quiz_formats.stray_keys import without_code
 from bot.core.i18n import _
-from protos.shared import fences
+from documents import fences
 
 _NAMES_OTHERS = re.compile(
     r"\b(?:above|both|neither|none|all|beide|keine|alle|oben|anteriores|ci-dessus"

@@ -19,8 +19,8 @@ from bot.content.tables.csv_files import Problem
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, words_in_all_languages
-from protos.shared import fences
-from protos.shared.typed_text import dedent
+from documents import fences
+from documents.language.typed_text import dedent
 
 _POINTS_WORDS = "|".join(sorted(words_in_all_languages(N_("point points pt pts mark marks"))))
 POINTS = rf"[(\[]\s?(?P<points>[\d.,/½¼¾]{{1,9}})\s?(?i:{_POINTS_WORDS})\.?[)\]]"

@@ -28,8 +28,8 @@ from bot.content.quiz_formats.typed_answers import text_key
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
-from protos.shared import fences
-from protos.shared.typed_text import dedent
+from documents import fences
+from documents.language.typed_text import dedent
 
 _CHOICE = re.compile(
     r"(?P<star>\*?) ?(?P<label>\(?(?P<letter>[a-zA-Z])[.)](?P<space>\s|$)?)\s*(?P<text>.*)", re.DOTALL

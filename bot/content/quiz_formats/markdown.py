@@ -15,9 +15,9 @@ from markdown_it import MarkdownIt
 from markdown_it.rules_block import StateBlock, fence
 
 from bot.core.richtext import Span, Style, Text, code, lines, with_formulas
-from protos.shared import fences
+from documents import fences
+from documents.language.typed_text import dedent
 from protos.shared.text_caches import text_cache
-from protos.shared.typed_text import dedent
 
 _RULE = re.compile(r"-{3,}|\*{3,}|([-*])(?: \1){2,}")
 _BARE_MARK = re.compile(r"[-*]|(?:[-*] )?\[[ xX]\]|\d{1,3}\.(?: \([^()]*\))?")

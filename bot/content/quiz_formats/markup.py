@@ -10,9 +10,9 @@ from bot.content.quiz_formats.accounting import Line
 from bot.content.quiz_formats.imported import GAP, PICTURE
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
+from documents import fences
 from documents.formats.html import html_blocks
 from documents.model import BLOCKS, Node, text_of
-from protos.shared import fences
 
 type Element = etree._Element
 

@@ -10,8 +10,8 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
 from bot.core.richtext import without_control_characters
+from documents import fences
 from protos.limits import QUIZ_CHOICE_CHARACTERS_MAX, QUIZ_CHOICES_MAX, QUIZ_CHOICES_MIN
-from protos.shared import fences
 
 _ARROW = re.compile(r"(?:^|\s)->(?:\s|$)")
 _NUMBERED = re.compile(r"(\d{1,2})[-–>→=:.)\s]*([a-z])")

@@ -9,7 +9,7 @@ from bot.content.quiz_formats.typed_answers import parse_key, parse_number, pars
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _, decimal, percentage
 from protos.limits import QUIZ_TEXTS_MAX
-from protos.shared.answer_keys import has_fitting_credit
+from protos.rules.answer_keys import has_fitting_credit
 
 
 def with_credit(key: QuizQuestion, credit: Iterable[PartialCredit]) -> QuizQuestion:

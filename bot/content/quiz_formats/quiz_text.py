@@ -60,14 +60,14 @@ from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _, decimal, ngettext, words_in_all_languages
 from bot.core.richtext import without_control_characters
+from documents import fences
+from documents.language.typed_text import dedent
 from protos.limits import (
     QUIZ_CHOICE_CHARACTERS_MAX,
     QUIZ_CHOICES_MAX,
     QUIZ_EXPLANATION_CHARACTERS_MAX,
     QUIZ_QUESTION_CHARACTERS_MAX,
 )
-from protos.shared import fences
-from protos.shared.typed_text import dedent
 
 LINES_MAX = 3_000
 LINE_CHARACTERS_MAX = 2_000

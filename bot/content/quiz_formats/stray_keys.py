@@ -8,7 +8,7 @@ from bot.content.quiz_formats.accounting import Imported
 from bot.content.quiz_formats.key_forms import has_key, is_bare_key, labelled_values, names_in
 from bot.core import phrases
 from bot.core.i18n import _
-from protos.shared import fences
+from documents import fences
 
 _EMPHASIS = re.compile(r"\*+|(?<!_)__?(?!_)|</?(?:b|i|u|em|strong|p|details|summary)>")
 _RIGHT = r"(?:correct|right|richtige?|korrekte?)"

@@ -27,8 +27,8 @@ from bot.content.quiz_formats.typed_answers import parse_key, text_key
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
-from protos.shared import fences
-from protos.shared.typed_text import dedent
+from documents import fences
+from documents.language.typed_text import dedent
 
 _MARK = re.compile(
     r"(?P<question>\d{1,4}\.(?=\s))"

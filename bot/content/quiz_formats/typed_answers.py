@@ -12,9 +12,9 @@ from bot.client import QuizQuestion
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _, decimal
+from bot.core.numbers import AmbiguousNumber, split_number
 from protos.limits import QUIZ_NUMBER, QUIZ_TEXT_CHARACTERS_MAX, QUIZ_TEXTS_MAX, QUIZ_UNIT_CHARACTERS_MAX
-from protos.shared.answer_keys import is_finite_decimal
-from protos.shared.numbers import AmbiguousNumber, split_number
+from protos.rules.answer_keys import is_finite_decimal
 
 _UNIT = re.compile(r"(?:[^\W\d_]|[%‰°€$£¥]|1?/[^\W\d])(?!.* \d)[^±=+`\"]*")
 _TOLERANCE = re.compile(r"±|\+/?-")

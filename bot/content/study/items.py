@@ -8,9 +8,9 @@ from bot.arguments.weeks import WEEK, week_of
 from bot.client import Assignment, Material, SearchHit
 from bot.content.study.requests import subject_words
 from bot.content.study.tasks import TASK_NUMBER
-from protos.shared.names import Form, Item, Spelling, find_numbered, name_assignments
-from protos.shared.names_nouns import KINDS, READINGS
-from protos.shared.words import number, split, stem, words_of
+from documents.language.names import Form, Item, Spelling, find_numbered, name_assignments
+from documents.language.names_nouns import KINDS, READINGS
+from documents.language.words import number, split, stem, words_of
 
 _WEEK = re.compile(r"\b(?:week|wk|woche) ?(\w+)", re.IGNORECASE)
 _RECENT = re.compile(

@@ -8,8 +8,8 @@ from bot.client import Study
 from bot.core.declarations.understanding import StudyKind, StudyReading
 from bot.core.messages import Button
 from bot.core.richtext import Text
-from protos.shared.stop_words import STOP_WORDS
-from protos.shared.words import words_of
+from documents.language.stop_words import STOP_WORDS
+from documents.language.words import words_of
 
 NOT_UNDERSTOOD = "I don't understand"
 """What the tutor reads if the message names no subject."""

@@ -3,8 +3,8 @@
 import re
 
 from bot.content.study.requests import subject_words
-from protos.shared.names_nouns import KINDS, TASK_NOUN
-from protos.shared.words import ordinal, stem, words_of
+from documents.language.names_nouns import KINDS, TASK_NOUN
+from documents.language.words import ordinal, stem, words_of
 
 _OF_ANY_TASK = words_of("""
     answer check correct get got help hint idea problem question right says start stuck supposed

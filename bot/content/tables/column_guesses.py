@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from itertools import dropwhile, takewhile
 
 from bot.client import Assignment
-from protos.shared.name_search import plain_words
+from documents.language.name_search import plain_words
 
 _ABBREVIATION_LETTERS_MAX = 3
 

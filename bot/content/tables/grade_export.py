@@ -11,7 +11,7 @@ from bot.content.tables.grade_columns import column_name
 from bot.content.tables.gradebook import Gradebook
 from bot.core.phrases import plain_points
 from bot.replies.grade_lines import is_from_tests
-from protos.shared.pass_marks import passes
+from protos.rules.pass_marks import passes
 
 CANVAS_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 POINTS_POSSIBLE = "Points Possible"

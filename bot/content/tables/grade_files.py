@@ -36,16 +36,16 @@ from bot.content.tables.summary_rows import summary_rows
 from bot.core import phrases
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.i18n import AnyText, _, decimal
-from documents.tables import Row
-from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
-from protos.shared.numbers import (
+from bot.core.numbers import (
     AmbiguousNumber,
     TooManyDecimals,
     parse_decimal,
     parse_hundredths,
     split_number,
 )
-from protos.shared.pass_marks import passes
+from documents.tables import Row
+from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
+from protos.rules.pass_marks import passes
 from protos.texts import search_words
 
 _NO_GRADE = frozenset({"", "n/a", "na", "-", "–", "—", "(read only)"})

@@ -39,7 +39,7 @@ from bot.core.i18n import N_, AnyText, LazyText, _, ngettext
 from documents.tables import Row
 from documents.tables.workbook import is_workbook
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, EMAIL_CHARACTERS_MAX, SOURCED_ID_CHARACTERS_MAX
-from protos.shared.student_numbers import secret_digits
+from protos.rules.student_numbers import secret_digits
 from protos.texts import search_words
 
 _COLUMNS: Mapping[str, Sequence[str]] = {

@@ -9,8 +9,8 @@ from bot.content.tables.csv_files import BadSheet, Problem
 from bot.content.tables.roster_files import Roster
 from bot.core import phrases
 from bot.core.i18n import _
+from documents.language.person_names import name_key
 from protos.limits import RENAMES_MAX
-from protos.shared.person_names import name_key
 from protos.texts import is_same_name, search_words
 
 

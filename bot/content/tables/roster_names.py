@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from bot.content.tables.columns import LOCAL_NAMES, NAME_OR_PART, plain, unknown_column
 from bot.content.tables.csv_files import ImportedTable
 from bot.core.bad_values import BadFiles
+from documents.language.name_order import by_family_name
+from documents.language.name_search import plain_words
 from documents.tables import Row
 from protos.shared.fixed_unicode import is_wide
-from protos.shared.name_order import by_family_name
-from protos.shared.name_search import plain_words
 
 CHOICES = {
     "name": ("name",),

@@ -9,8 +9,8 @@ from bot.content.tables.spoilt_cells import repaired_id, why_lost
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.i18n import N_, _
+from documents.language.person_names import FullNames
 from documents.tables import Row
-from protos.shared.person_names import FullNames
 
 LOST_ZEROS = N_(
     "Spreadsheets drop the leading zeros of student numbers. Format the column as text, and restore them."

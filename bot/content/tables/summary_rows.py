@@ -9,10 +9,10 @@ from bot.content.tables.columns import NAME_CHARACTERS_READ, PERSON_COLUMNS
 from bot.content.tables.gradebook import Gradebook
 from bot.content.tables.student_rows import StudentRows
 from bot.core.bad_values import BadValue
+from bot.core.numbers import parse_decimal
+from documents.language.name_search import plain_words
 from documents.tables import Row
 from protos.limits import POINTS_MAX
-from protos.shared.name_search import plain_words
-from protos.shared.numbers import parse_decimal
 
 _ROWS_MAX = 30
 """With more rows that belong to no student, the file is probably that of another class."""

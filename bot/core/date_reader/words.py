@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from babel.dates import get_day_names, get_month_names
 
 from bot.core.i18n import LANGUAGES
-from protos.shared.words import folded, is_typo
+from documents.language.words import folded, is_typo
 
 WEEKDAYS: dict[str, int] = {
     name.lower().rstrip("."): day

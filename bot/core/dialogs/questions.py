@@ -17,7 +17,7 @@ from bot.core.references import plain_titles
 from bot.core.richtext import label
 from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
-from protos.shared.name_search import Fit, called
+from documents.language.name_search import Fit, called
 
 CHOICES_MAX = 8
 

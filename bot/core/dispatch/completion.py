@@ -23,8 +23,8 @@ from bot.core.parsing.parser import BadLine, Call
 from bot.core.references import plain_titles
 from bot.core.registry import Registry
 from bot.core.turn.conversation import ChatConversation
+from documents.language.name_search import Fit, fit
 from protos.shared.logs import Logger
-from protos.shared.name_search import Fit, fit
 
 log = Logger(__name__)
 

@@ -40,7 +40,7 @@ from bot.core.turn import dialog_steps as steps
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.passwords import hide_passwords
 from bot.core.turn.recent import needs_whole_list, with_whole_list
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 
 EXPIRED = N_("Your last command expired after ten minutes. Please start again.")
 NO_UNDO = N_(

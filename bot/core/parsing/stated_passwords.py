@@ -4,7 +4,7 @@ Nothing between backticks is hidden."""
 import re
 
 from bot.core.memory.known_passwords import MASK
-from protos.shared import fences
+from documents import fences
 
 _CLEAR_NAME = r"(?:passwor[dt]|pw|kennwort)"
 _NAME = rf"(?:{_CLEAR_NAME}|pass|passwd|pwd)"

@@ -4,7 +4,7 @@ import re
 
 from bot.core.command import Command
 from bot.core.i18n import N_, words_in_all_languages
-from protos.shared.scripts import word_count
+from documents.language.scripts import word_count
 
 CONFIRM_WORDS = words_in_all_languages(N_("confirm yes y ok"))
 CANCEL_WORDS = words_in_all_languages(N_("cancel no n"))

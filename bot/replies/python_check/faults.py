@@ -13,7 +13,7 @@ from pyflakes.messages import UndefinedName
 
 from bot.replies.python_check.pasted import Pasted, find_python, is_statement, prints_unquoted_text
 from bot.replies.python_check.paths import Paths
-from protos.shared.typed_text import dedent
+from documents.language.typed_text import dedent
 
 FAULTS_MAX = 3
 SHOWN_CHARACTERS = 200

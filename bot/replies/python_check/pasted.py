@@ -4,7 +4,7 @@ import keyword
 import re
 from dataclasses import dataclass
 
-from protos.shared import fences
+from documents import fences
 
 _PYTHON_TAGS = frozenset({"py", "python", "python3"})
 _STRING_OR_COMMENT = re.compile(r'''(?s:""".*?"""|\'\'\'.*?\'\'\')|"[^"\n]*"?|(?<!\w)[fr]?'[^'\n]*'?|#.*''')

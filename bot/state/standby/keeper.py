@@ -16,8 +16,8 @@ from bot.core.waiting import wait_at_most
 from bot.state.store import BotStore, Notified
 from protos.limits import CHATS_AT_ONCE, CURSORS_AHEAD_MAX
 from protos.lms_pb2 import ChatRecord
+from protos.rules.settings_messages import settings_message
 from protos.shared.logs import Logger
-from protos.shared.settings_messages import settings_message
 
 log = Logger(__name__)
 

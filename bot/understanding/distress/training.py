@@ -18,7 +18,7 @@ from bot.understanding.distress.model import FILE, as_read, save
 from bot.understanding.encoder import LAYERS, TOKENS_MAX, Floats
 from bot.understanding.examples.plain_text import plain_messages
 from bot.understanding.intents import intents
-from protos.shared.words import folded
+from documents.language.words import folded
 
 ENCODER = "sentence-transformers/paraphrase-multilingual-MiniLM-L12-v2"
 WORD_LISTS = ("google-bert/bert-base-uncased", "google-bert/bert-base-german-cased")

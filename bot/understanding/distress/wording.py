@@ -9,7 +9,7 @@ from numpy.typing import NDArray
 
 from bot.understanding.distress.examples import Example
 from bot.understanding.encoder import Floats
-from protos.shared.words import split
+from documents.language.words import split
 
 ROWS = 2**17
 NEAR_WORDS = 4

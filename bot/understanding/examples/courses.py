@@ -7,7 +7,7 @@ from pathlib import Path
 from random import Random
 
 from bot.understanding.course_words import CourseWords, NameKind
-from protos.shared.words import folded
+from documents.language.words import folded
 
 FOLDER = Path(__file__).with_name("courses")
 CLASS_SIZES = (8, 20, 20, 60, 200)

@@ -16,7 +16,7 @@ from bot.understanding.intents import CORRECTION, NONE, QUESTION, Intent, family
 from bot.understanding.tagger.inputs import Situation
 from bot.understanding.tags import OLD, Span
 from bot.understanding.values.readers import meaning_of
-from protos.shared.languages import GERMAN, language_of
+from documents.language.languages import GERMAN, language_of
 
 COURSES = 1000
 FOLLOWS = "> "

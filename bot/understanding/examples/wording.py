@@ -8,7 +8,7 @@ from bot.understanding.examples.expansion import CHOICE, PLACEHOLDER, TEXTS, fil
 from bot.understanding.intents import NONE, QUESTION, Intent, family, intents
 from bot.understanding.text_orders import words_in
 from bot.understanding.wording import WORD, Wording
-from protos.shared.words import folded, split
+from documents.language.words import folded, split
 
 _MARKED = re.compile(r"\[[^\[\]]*\]")
 _BEFORE_MARK = re.compile(r"(\([^()]*\)|[\w']+) (?=\[([a-z_.]+(?:=[^\s\[\]]+)?):)")

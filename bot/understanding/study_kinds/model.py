@@ -12,9 +12,9 @@ from bot.core.declarations.understanding import StudyKind, StudyReading
 from bot.understanding.distress.model import as_read, load_distress_model
 from bot.understanding.distress.wording import features
 from bot.understanding.encoder import Encoder, softmax
-from protos.shared.code_in_prose import read_code_in_prose
-from protos.shared.languages import ENGLISH, GERMAN, language_of
-from protos.shared.typed_text import HANDS_IN, has_code
+from documents.language.code_in_prose import read_code_in_prose
+from documents.language.languages import ENGLISH, GERMAN, language_of
+from documents.language.typed_text import HANDS_IN, has_code
 
 FILE = Path(__file__).with_name("model.npz")
 KINDS = list(StudyKind)

@@ -11,7 +11,7 @@ from tokenizers import Tokenizer
 from bot.understanding.course_words import CourseWords, Likeness, NameKind
 from bot.understanding.encoder import TOKENS_MAX, Floats
 from bot.understanding.wording import respelled
-from protos.shared.words import Word, split
+from documents.language.words import Word, split
 
 WORD_PIECES_MAX = 5
 END_PIECES = 24

@@ -39,7 +39,7 @@ from bot.understanding.tagger.model import BEGINS_REQUEST, BEGINS_SPAN, FIRST_IN
 from bot.understanding.tagger.phrase_training import PhraseCase, train_phrases
 from bot.understanding.tagger.phrases import features_of, phrases_file
 from bot.understanding.tags import EXCEPT, OLD, UNUSED
-from protos.shared.words import split
+from documents.language.words import split
 
 ENCODER = "ibm-granite/granite-embedding-107m-multilingual"
 WIDTH = 384

@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.understanding.tags import Span
 from bot.understanding.values.number_words import in_figures
-from protos.shared.words import NEGATIONS, split
+from documents.language.words import NEGATIONS, split
 
 _WORDS = {
     "exactly": r"(?:exactly|precisely|genau|exakt) #|\b(?:is|are|sits?|stands?) at an? #(?! or)",

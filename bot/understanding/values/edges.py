@@ -23,9 +23,9 @@ from bot.understanding.values.row_lists import with_whole_rows
 from bot.understanding.values.slot import Source
 from bot.understanding.values.text_edges import with_whole_texts
 from bot.understanding.wording import frequent_words
-from protos.shared.name_order import as_spoken
-from protos.shared.names_nouns import KINDS
-from protos.shared.words import NEGATIONS, folded
+from documents.language.name_order import as_spoken
+from documents.language.names_nouns import KINDS
+from documents.language.words import NEGATIONS, folded
 
 SPANS_MAX = 40
 """With more, only punctuation is removed, because each attempt compares all names of the course."""

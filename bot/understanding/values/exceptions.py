@@ -5,7 +5,7 @@ from dataclasses import replace
 
 from bot.understanding.tags import EXCEPT, OLD, Span
 from bot.understanding.values.probes import NAMES, Probe
-from protos.shared.words import NEGATIONS, split
+from documents.language.words import NEGATIONS, split
 
 _MARK = re.compile(
     r"\b(?:except(?: for)?|excluding|apart from|other than|(?:but|aber) (?:not|nicht)|au(?:ß|ss)er"

@@ -23,10 +23,10 @@ from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Job, Row, Slot, Source
 from bot.understanding.wording import everyday_words, frequent_words
-from protos.shared.name_search import Fit, called
-from protos.shared.names import Form, Name, Spelling, name_assignments
-from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS, QUIZZES, WORK
-from protos.shared.words import NEGATIONS, folded, split, words_of
+from documents.language.name_search import Fit, called
+from documents.language.names import Form, Name, Spelling, name_assignments
+from documents.language.names_nouns import GENERAL, KINDS, NOUNS, PLURALS, QUIZZES, WORK
+from documents.language.words import NEGATIONS, folded, split, words_of
 
 WORDS_MAX = 200
 _ALL = words_of("all every everything alle alles")

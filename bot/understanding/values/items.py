@@ -23,11 +23,11 @@ from bot.understanding.values.people import full_names, people_in, without_exclu
 from bot.understanding.values.slot import Slot, Source, records
 from bot.understanding.values.timely_work import is_timely
 from bot.understanding.values.weeks import week_number
-from protos.shared.name_search import called
-from protos.shared.names import Item, ids_meant, is_of_kind
-from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, PLURALS
-from protos.shared.person_names import people_like
-from protos.shared.words import content_words, folded, split
+from documents.language.name_search import called
+from documents.language.names import Item, ids_meant, is_of_kind
+from documents.language.names_nouns import GENERAL, KINDS, NOUNS, PLURALS
+from documents.language.person_names import people_like
+from documents.language.words import content_words, folded, split
 
 DESCRIPTIONS = ("student", "assignment", "material", "topic", "date", "week", "kind", "register", "section")
 

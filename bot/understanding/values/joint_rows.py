@@ -10,7 +10,7 @@ from bot.understanding.tags import Span
 from bot.understanding.values.people import ABOUT_WORK
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.slot import Job, Row
-from protos.shared.words import NEGATIONS, split
+from documents.language.words import NEGATIONS, split
 
 _AND = re.compile(r"\b(?:and|und|but|aber|yet|nor|noch|sowie|as well as|als auch|also|auch)\b|[,;&+]", re.I)
 _OR = re.compile(r"\b(?:or|oder|vs|versus)\b|/", re.I)

@@ -24,7 +24,7 @@ from bot.core.date_reader import (
     read_range,
 )
 from bot.understanding.values.number_words import read_period
-from protos.shared.words import folded, number
+from documents.language.words import folded, number
 
 _DAY = timedelta(days=1)
 _NO_MARKS = str.maketrans(",()", "   ")

@@ -6,11 +6,11 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from bot.arguments.sections import sections_called
 from bot.core.date_reader import WEEKDAYS
 from bot.understanding.wording import frequent_words
-from protos.shared.name_search import Fit, called
-from protos.shared.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
-from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
-from protos.shared.person_names import without_possessive
-from protos.shared.words import (
+from documents.language.name_search import Fit, called
+from documents.language.names import Form, Item, Spelling, find_numbered, is_of_kind, name_assignments
+from documents.language.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS
+from documents.language.person_names import without_possessive
+from documents.language.words import (
     LINKING_WORDS,
     common_beginning,
     content_words,

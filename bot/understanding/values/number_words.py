@@ -4,8 +4,8 @@ import re
 from datetime import timedelta
 from decimal import Decimal
 
-from protos.shared.numbers import parse_decimal
-from protos.shared.words import folded, is_typo, number, ordinal
+from bot.core.numbers import parse_decimal
+from documents.language.words import folded, is_typo, number, ordinal
 
 
 def _counted(start: int, step: int, *lists: str) -> dict[str, int]:

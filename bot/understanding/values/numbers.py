@@ -25,8 +25,8 @@ from bot.understanding.values.number_words import (
     written,
 )
 from bot.understanding.values.slot import Slot, records
-from protos.shared.person_names import people_like
-from protos.shared.words import NEGATIONS, split
+from documents.language.person_names import people_like
+from documents.language.words import NEGATIONS, split
 
 SHARES = {"full": "100%", "half": "50%"}
 _GERMAN_MARK = re.compile(r"\b(?:einer?|ner?|note) (?:glatten? )?[1-6](?:[.,][037])?$")

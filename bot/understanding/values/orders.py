@@ -7,8 +7,8 @@ from itertools import pairwise, takewhile
 
 from bot.understanding.text_orders import Orders, begins_text, last_order_words, orders_of, words_in
 from bot.understanding.wording import is_known, trained_wording
-from protos.shared.name_order import PARTICLES
-from protos.shared.words import NEGATIONS, Word, split, words_of
+from documents.language.name_order import PARTICLES
+from documents.language.words import NEGATIONS, Word, split, words_of
 
 _LINK = re.compile(r":(?!\d)| [-–—] |\b(?:that|dass)\b")
 _WORD_OF_GAP = re.compile(r"""(?<!\S)(?!['’]s\b)[-+("“„']*\w[\w'’]*""")

@@ -14,8 +14,8 @@ from bot.understanding.values.number_words import POINTS, in_figures, read_perio
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.wording import frequent_words, is_order_of, words_before_arg
-from protos.shared.names_nouns import PLURALS
-from protos.shared.words import LINKING_WORDS, NEGATIONS, folded, split
+from documents.language.names_nouns import PLURALS
+from documents.language.words import LINKING_WORDS, NEGATIONS, folded, split
 
 ASK = "ask"
 """The switch with which a command asks for its day, and does not take today."""

@@ -16,8 +16,8 @@ from bot.understanding.values import names
 from bot.understanding.values.number_words import read_number, read_positions, start_of_all
 from bot.understanding.values.slot import Job, Row, Slot
 from bot.understanding.wording import frequent_words
-from protos.shared.name_search import Fit
-from protos.shared.person_names import (
+from documents.language.name_search import Fit
+from documents.language.person_names import (
     people_called,
     people_fitting,
     people_like,

@@ -13,8 +13,8 @@ from bot.understanding.values.number_words import read_period, read_score
 from bot.understanding.values.people import SELECTING
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
-from protos.shared.person_names import people_like
-from protos.shared.words import folded
+from documents.language.person_names import people_like
+from documents.language.words import folded
 
 NAMES = frozenset({Sort.PEOPLE, Sort.SECTION, Sort.ITEM})
 SCORES = frozenset({Sort.MARKS, Sort.LIMIT, Sort.GRADE, Sort.SCORE})

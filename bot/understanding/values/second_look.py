@@ -21,9 +21,9 @@ from bot.understanding.values.overlooked import with_overlooked
 from bot.understanding.values.probes import Probe
 from bot.understanding.values.readers import meaning_of
 from bot.understanding.values.slot import Source
-from protos.shared.name_search import Fit, fit
-from protos.shared.names_nouns import PLURALS
-from protos.shared.words import LINKING_WORDS, NEGATIONS, folded, split, words_of
+from documents.language.name_search import Fit, fit
+from documents.language.names_nouns import PLURALS
+from documents.language.words import LINKING_WORDS, NEGATIONS, folded, split, words_of
 
 WORDS_MAX = 60
 """A longer message gets no second look."""

@@ -9,7 +9,7 @@ from bot.understanding.tags import Span
 from bot.understanding.values.loose_dates import LooseDate
 from bot.understanding.values.probes import NAMES, Probe
 from bot.understanding.values.slot import Job
-from protos.shared.words import NEGATIONS, split
+from documents.language.words import NEGATIONS, split
 
 LIKELIER_BY = 0.25
 """Of two dates or numbers for one argument, one counts alone if its tag is so much likelier."""

@@ -25,7 +25,7 @@ from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import POINTS, in_figures, read_number, read_period, written
 from bot.understanding.values.numbers import SHARES, as_grade
 from bot.understanding.values.slot import Slot, records
-from protos.shared.name_search import Fit
+from documents.language.name_search import Fit
 
 _REPLACING = ("below", "max", "share")
 """The options of a rule that replaces a score."""

@@ -18,8 +18,8 @@ from bot.understanding.unused import WORDS_MAX
 from bot.understanding.values.orders import goes_on_with_order, start_of_text
 from bot.understanding.values.probes import Probe, is_in_title
 from bot.understanding.wording import everyday_words, frequent_words, is_order_of, polite_words
-from protos.shared.names_nouns import NOUNS
-from protos.shared.words import NEGATIONS, split, words_of
+from documents.language.names_nouns import NOUNS
+from documents.language.words import NEGATIONS, split, words_of
 
 _REST_OF_CLAUSE = re.compile(r"( \w[\w'’ ]*)(?:[.?!](?!\S)|$)")
 _NAMES = {Sort.WEEK: re.compile(r"(\w+ \d+):? "), Sort.ITEM: re.compile(r"([QS]\d+|[^:]+(?=:)):? ")}

@@ -16,7 +16,7 @@ from bot.understanding.values.numbers import SHARES
 from bot.understanding.values.orders import end_of_order, may_close_order
 from bot.understanding.values.slot import Job, Slot
 from bot.understanding.wording import example_words
-from protos.shared.words import NEGATIONS, split
+from documents.language.words import NEGATIONS, split
 
 _QUOTED = re.compile(r"""["“„]([^"“„”]+)["“”]|'([^']+)'""")
 _ADDING = re.compile(r"\b(?:add|append|ps|ergänzen?|hinzu\w*)\b", re.IGNORECASE)

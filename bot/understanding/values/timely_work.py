@@ -1,7 +1,7 @@
 """Which assignments a command makes sense for now: open ones for an extension, past ones for a release."""
 
 from bot.client import Assignment
-from protos.shared.words import words_of
+from documents.language.words import words_of
 
 _ON_OPEN_WORK = words_of(
     "addtime changeassignment changequiz extend message moretime outstanding setteams submit team"

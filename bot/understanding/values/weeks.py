@@ -12,7 +12,7 @@ from bot.understanding.values.loose_dates import read_stretch
 from bot.understanding.values.names import names_like
 from bot.understanding.values.number_words import in_figures, read_number, read_position
 from bot.understanding.values.slot import Slot
-from protos.shared.names_nouns import KINDS
+from documents.language.names_nouns import KINDS
 
 
 async def _titles(slot: Slot) -> dict[int, str]:

@@ -5,13 +5,12 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
 
-from documents import text_files
+from documents import fences, text_files
 from documents.addresses import ALTERNATIVES, is_external, is_picture
 from documents.formats import Format, format_of
 from documents.hidden.code import chunk_pictures, options_of
 from documents.hidden.conditions import is_sensitive
 from protos.limits import EMBEDDED_FILES_MAX
-from protos.shared import fences
 
 INCLUDE = "include"
 """The title of an image that stands for an include whose text is not at hand."""

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from typing import Any
 from urllib.parse import unquote
 
+from documents import fences
 from documents.formats.notebook.cells import Cell, opened, source_key, source_of
 from documents.hidden.code import (
     ANSWER_STUB,
@@ -20,7 +21,6 @@ from documents.hidden.css import sheets_in
 from documents.hidden.findings import Findings, RemovedPart
 from documents.hidden.markers import is_placeholder
 from documents.hidden.markup import filter_markdown, without_examples
-from protos.shared import fences
 
 _OTTER_BORDER = re.compile(
     rf"\s*(?:{fences.BACKTICKS}otter\s+)?# ?(BEGIN|END) (QUESTION|SOLUTION|TESTS|PROMPT)\b", re.I

@@ -10,8 +10,8 @@ from operator import attrgetter
 from statistics import median_low
 from typing import NamedTuple
 
+from documents.language.scripts import gap_between
 from documents.layout import BULLETS
-from protos.shared.scripts import gap_between
 
 SAME_LINE = 0.45
 """The most that baselines on one line differ. Like all distances between words and lines, in font sizes."""

@@ -21,9 +21,9 @@ from documents.formats.pdf.layout import (
     joined,
 )
 from documents.formats.pdf.tabs import with_aligned_tables
+from documents.language.scripts import UNSPACED, word_count
 from documents.layout import CELL_BORDER, has_header, is_labelled
 from documents.text import code
-from protos.shared.scripts import UNSPACED, word_count
 
 USUAL_SPACING = 1.2
 SPACING_MAX = 2.6

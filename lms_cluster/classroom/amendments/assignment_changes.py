@@ -32,6 +32,7 @@ from lms_cluster.classroom.autograding.points import follows_maximum
 from lms_cluster.classroom.autograding.queue import follow_assignment
 from lms_cluster.classroom.autograding.settings import autograder_of
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened, was_open
 from lms_cluster.classroom.events import MailText, declare_event
@@ -68,8 +69,7 @@ from lms_cluster.classroom.week_members import with_its_week
 from lms_cluster.errors import invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FILES_MAX
-from protos.shared.dates import moved_cutoff
-from protos.shared.deadlines import has_passed_ms, last_ms
+from protos.rules.dates import moved_cutoff
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion, RubricScore
 from storage.state.models.quizzes import QuizAnswer

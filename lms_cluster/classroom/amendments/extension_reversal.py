@@ -9,6 +9,7 @@ from lms_cluster.classroom.amendments.effects import extended_students
 from lms_cluster.classroom.amendments.list_extensions import students_to_extend
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_requests import WAITING
 from lms_cluster.classroom.effect import Effect
@@ -16,7 +17,6 @@ from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
 from lms_cluster.classroom.times import instant_ms, utc
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment, Extension
 from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.submissions import Submission

@@ -7,6 +7,7 @@ from lms_cluster.classroom.amendments.assignment_changes import newest_attempts
 from lms_cluster.classroom.amendments.section_dates import SectionDates, put_section_dues
 from lms_cluster.classroom.assignments.assignments import editable_assignment, existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import section_dues
 from lms_cluster.classroom.effect import Effect
@@ -16,7 +17,6 @@ from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
 from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.submissions import Submission
 from storage.state.sets import grouped, rows_by_key, tuples

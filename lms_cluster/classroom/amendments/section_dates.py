@@ -11,6 +11,7 @@ from zoneinfo import ZoneInfo
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import assignment_item, editable_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions, extended_dates
 from lms_cluster.classroom.deadlines.section_dues import due_messages, partner_groups, section_dues
 from lms_cluster.classroom.events import MailText, declare_event
@@ -23,8 +24,7 @@ from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.dates import moved_cutoff
-from protos.shared.deadlines import first_ms
+from protos.rules.dates import moved_cutoff
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.people import User
 from storage.state.models.sections import SectionDue

@@ -5,7 +5,7 @@ from peewee import fn
 from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
-from protos.shared.team_ratings import CRITERIA_CHARACTERS_MAX, CRITERIA_MAX, criteria_in
+from protos.rules.team_ratings import CRITERIA_CHARACTERS_MAX, CRITERIA_MAX, criteria_in
 from storage.state.models.assignments import Assignment
 from storage.state.models.team_ratings import TeammateScore
 

@@ -1,11 +1,11 @@
 """The settings of peer review, and a student's time for it."""
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.times import DAY_MS, instant_ms, utc
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import REVIEW_DAYS, REVIEWS_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.peer_review import PeerReview

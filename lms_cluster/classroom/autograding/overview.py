@@ -23,7 +23,7 @@ from lms_cluster.classroom.standing.stored_grades import grades_of
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import GradeVersion

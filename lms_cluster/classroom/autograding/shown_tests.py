@@ -9,9 +9,9 @@ from peewee import fn
 
 from lms_cluster.classroom.autograding.queue import counting_work, runs
 from lms_cluster.classroom.autograding.visibility import shown_report
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder, SubmissionRun
 from storage.state.models.grading import FormerRelease, GradeVersion

@@ -4,13 +4,13 @@ from collections.abc import Callable, Iterable
 
 from peewee import fn
 
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import opening_clock_ms
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos import lms_pb2 as lms
 from protos.limits import SUBMISSION_DELAY_MAX_MS
-from protos.shared.deadlines import last_ms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import SubmissionRun
 from storage.state.models.grading import GradeVersion

@@ -5,8 +5,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 
 from lms_cluster.classroom.chats.records import record_of
-from protos.shared.chat_settings import Settings
-from protos.shared.settings_messages import known_zone, settings_of
+from protos.rules.chat_settings import Settings
+from protos.rules.settings_messages import known_zone, settings_of
 from storage.state.events import Cursor
 from storage.state.models.chats import Chat
 from storage.state.sets import among, records

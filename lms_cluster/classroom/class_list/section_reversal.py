@@ -6,6 +6,7 @@ from lms_cluster.classroom.amendments.extension_reversal import KEPT_DATES
 from lms_cluster.classroom.amendments.section_date_reversal import work_in_time_by_section
 from lms_cluster.classroom.class_list.sections import notify_moved, store_sections
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.section_dues import partner_groups, section_dues
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.people.enrolment_changes import take_back_enrolment_changes
@@ -13,7 +14,6 @@ from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.standing.ended_zeros import zeros_that_may_end
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.sections import SectionDue
 

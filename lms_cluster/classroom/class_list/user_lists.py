@@ -5,6 +5,8 @@ from itertools import islice
 
 from peewee import Expression, ModelSelect, fn
 
+from documents.language.name_order import by_family_name
+from documents.language.person_names import person_fit
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import Search, without_index
@@ -30,8 +32,6 @@ from lms_cluster.classroom.quizzes.open_questions import anybody_may_have_begun
 from lms_cluster.classroom.standing.expectations import is_settled, not_expected_to_do
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from protos.shared.name_order import by_family_name
-from protos.shared.person_names import person_fit
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import FormerUsername, User

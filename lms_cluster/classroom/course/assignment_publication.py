@@ -7,6 +7,7 @@ from peewee import ModelSelect
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.review_settings import reviews_end_ms
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms, has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
@@ -24,7 +25,6 @@ from lms_cluster.classroom.standing.grade_versions import is_newest
 from lms_cluster.classroom.times import DAY_MS, utc
 from lms_cluster.classroom.week_members import week_of, with_its_week
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import first_ms, has_passed_ms, last_ms
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 from storage.state.models.attempts import Attempt

@@ -22,7 +22,7 @@ from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, FollowConfiguration, UtcOffsetChange
 from protos.limits import COURSE_TITLE_CHARACTERS_MAX
-from protos.shared.settings_messages import known_zone
+from protos.rules.settings_messages import known_zone
 from storage.state.connection import CompiledStatement
 from storage.state.models.course_details import CourseDetails
 

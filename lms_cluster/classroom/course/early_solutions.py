@@ -11,6 +11,7 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.access import access_by_dates
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.effect import Effect
@@ -18,7 +19,6 @@ from lms_cluster.classroom.materials.solution_names import solved_assignments
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.standing.late_days import load_late_days
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.quizzes import Quiz
 from storage.state.models.submissions import Submission

@@ -7,6 +7,7 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions, due_ms_for
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
@@ -25,7 +26,6 @@ from lms_cluster.classroom.times import REMIND_AHEAD_MS
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AnnounceOpening, RemindOfDue
-from protos.shared.deadlines import first_ms
 from storage.state.events import Audience
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension, Reminder, is_published
 from storage.state.models.people import User

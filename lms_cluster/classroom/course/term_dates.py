@@ -10,7 +10,7 @@ from lms_cluster.classroom.times import utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.dates import moved, moved_cutoff
+from protos.rules.dates import moved, moved_cutoff
 from storage.state.models.assignments import Assignment, AssignmentFile, RubricLine, is_published
 from storage.state.models.course import CourseTerm
 

@@ -4,12 +4,12 @@ Responses to posts do not report it, because they are stored for retries and wou
 """
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.times import utc
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.models.assignments import Assignment, is_published
 
 _BY_DATES = (lms.ACCESS_OPEN, lms.ACCESS_CLOSED, lms.ACCESS_ATTEMPTS_USED)

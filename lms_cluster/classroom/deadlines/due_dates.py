@@ -12,13 +12,13 @@ from typing import Any, NamedTuple
 
 from peewee import IntegerField, fn
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, late_period_ms
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, dues_by_student
 from lms_cluster.classroom.deadlines.time_limits import TimeLimits
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.times import DAY_MS, days_between_ms
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms, late_period_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, Extension, ExtraAttempt
 from storage.state.models.grading import IS_HIDING, FormerRelease, GradeVersion, HiddenFor

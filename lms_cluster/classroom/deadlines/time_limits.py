@@ -4,7 +4,7 @@ from typing import NamedTuple
 
 from peewee import fn
 
-from protos.shared.deadlines import FOREVER_MS, first_ms, last_ms
+from lms_cluster.classroom.deadline_minutes import FOREVER_MS, first_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt, ExtraTime, LateAnswer

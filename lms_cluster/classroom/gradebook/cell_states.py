@@ -5,13 +5,13 @@ from functools import cached_property, lru_cache
 from typing import NamedTuple
 
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.cells import CellAttempt, counting, load_cells
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.standing.expectations import Expectations, calculated_columns
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.submissions import Submission

@@ -37,7 +37,7 @@ from lms_cluster.classroom.standing.stored_rules import (
     extra_by_rules,
 )
 from protos import lms_pb2 as lms
-from protos.shared.pass_marks import DEFAULT_PASS_PERCENT
+from protos.rules.pass_marks import DEFAULT_PASS_PERCENT
 
 
 class Result(NamedTuple):

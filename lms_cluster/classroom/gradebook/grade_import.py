@@ -10,6 +10,7 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_not_withdrawn, require_published
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import late_policy
 from lms_cluster.classroom.gradebook.imported_scores import ImportedScores
 from lms_cluster.classroom.grading.typed_totals import TypedTotals, adjust_wholes, version_with_scores
@@ -40,7 +41,6 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import Value, Violation, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX, POINTS_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import MissingWorkZero
 from storage.state.models.submissions import Submission

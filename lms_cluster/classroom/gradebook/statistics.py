@@ -7,6 +7,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.averages import mean, quantile
 from lms_cluster.classroom.gradebook.course_total import Result
@@ -25,7 +26,6 @@ from lms_cluster.classroom.standing.grade_versions import EARNED, counting_attem
 from lms_cluster.classroom.standing.stored_grades import counting_grades, newest_grades
 from lms_cluster.classroom.submissions.stored_work import load_attempts
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import GradeVersion
 from storage.state.models.materials import Material, Reading

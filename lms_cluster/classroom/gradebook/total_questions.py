@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.cell_states import Cells
 from lms_cluster.classroom.gradebook.course_total import Result, course_total
@@ -20,7 +21,6 @@ from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.standing.missing_work import held_work
 from lms_cluster.classroom.standing.stored_rules import assignments_in, counted_by_rules
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 
 

@@ -8,13 +8,13 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.gradebook.course_total import Result
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
 from lms_cluster.classroom.standing.expectations import Expectations, Pairs
 from lms_cluster.classroom.standing.missing_work import held_work
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.grading import GradeVersion

@@ -15,6 +15,7 @@ from lms_cluster.classroom.assignments.assignments import (
 from lms_cluster.classroom.assignments.total_groups import require_group
 from lms_cluster.classroom.autograding.points import criterion_points, missed_in_tests
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import all_attached, file_message
@@ -66,7 +67,6 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
 from protos import lms_pb2 as lms
 from protos.limits import FEEDBACK_CHARACTERS_MAX, FILES_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, RubricLine
 from storage.state.models.files import StoredFile

@@ -18,7 +18,7 @@ from lms_cluster.classroom.standing.sheets import GradingSheet
 from lms_cluster.classroom.standing.stored_grades import newest_grades
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.pass_marks import passes
+from protos.rules.pass_marks import passes
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import Regrade
 from storage.state.models.submissions import Submission

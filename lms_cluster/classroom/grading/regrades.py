@@ -7,6 +7,7 @@ from peewee import Expression, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.names import shown_name
 from lms_cluster.classroom.operations import collection, command
@@ -21,7 +22,6 @@ from lms_cluster.classroom.validation import require_text
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.limits import REGRADE_REASON_CHARACTERS_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, Regrade, RegradeMark, RegradeMessage

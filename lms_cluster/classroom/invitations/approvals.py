@@ -4,6 +4,7 @@ from collections.abc import Iterator, Sequence, Set
 
 from peewee import Expression
 
+from documents.language.person_names import Similarity
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.invitations.guesses import Guesses
@@ -26,7 +27,6 @@ from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import ExpireJoinRequests
 from protos.limits import JOIN_REQUESTS_MAX
-from protos.shared.person_names import Similarity
 from storage.state.models.chats import Chat
 from storage.state.models.invitations import JoinRequest
 from storage.state.models.people import ProviderAccount, Session, User

@@ -5,10 +5,10 @@ from collections import defaultdict
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from documents.language.person_names import Resemblance, Similarity, SimilarNames, name_words
 from lms_cluster.classroom.invitations.introductions import Introduction, read_introduction
 from lms_cluster.classroom.invitations.proofs import Student
 from protos.limits import JOIN_REQUESTS_MAX
-from protos.shared.person_names import Resemblance, Similarity, SimilarNames, name_words
 from protos.shared.text_caches import text_cache
 
 CANDIDATES_MAX = 4

@@ -6,8 +6,8 @@ import re
 from typing import NamedTuple
 
 from protos.limits import CONFIRMATION_CODE_DIGITS
+from protos.rules.student_numbers import digits_of, secret_digits
 from protos.shared import fixed_unicode
-from protos.shared.student_numbers import digits_of, secret_digits
 
 _WORD = re.compile(r"[a-z0-9@._+-]+")
 

@@ -7,8 +7,8 @@ from lms_cluster.classroom.people.identities import plain_number
 from lms_cluster.classroom.people.mailboxes import add_mailboxes
 from lms_cluster.classroom.rules_versions import ENDED_LINKS_VERSION, MAIL_VERSION, PROOF_VERSION
 from protos import lms_pb2 as lms
+from protos.rules.mail_addresses import is_mailable
 from protos.shared import fixed_unicode
-from protos.shared.mail_addresses import is_mailable
 from storage.state.models.mail import Mailbox, OwedMail
 from storage.state.models.people import LinkCode, User
 from storage.state.sets import among, grouped, tuples, values

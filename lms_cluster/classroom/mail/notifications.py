@@ -9,6 +9,7 @@ from peewee import Expression
 
 from lms_cluster.classroom.chats.recipients import Recipient, recipients
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import is_due_within_ms
 from lms_cluster.classroom.events import EVENTS
 from lms_cluster.classroom.mail.outbox import MailKind, mailed_since, owe
 from lms_cluster.classroom.operations import AuditPolicy, command
@@ -21,9 +22,8 @@ from lms_cluster.classroom.times import REMIND_AHEAD_MS, instant_ms
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import QueueNotificationMails, Unsubscribe
-from protos.shared.deadlines import is_due_within_ms
-from protos.shared.mail_addresses import is_mailable
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.mail_addresses import is_mailable
+from protos.rules.topics import TOPIC_OF_EVENT
 from storage.state.connection import PARAMETER, CompiledStatement
 from storage.state.events import Cursor
 from storage.state.models.log import Event

@@ -6,6 +6,7 @@ from typing import Any
 
 from peewee import Expression, ModelSelect
 
+from documents.language.name_search import fit
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.deadlines.due_dates import due_dates
@@ -43,7 +44,6 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial
 from protos.limits import TITLE_CHARACTERS_MAX
-from protos.shared.name_search import fit
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment
 from storage.state.models.files import StoredFile

@@ -6,9 +6,9 @@ from pathlib import PurePosixPath
 from typing import Final
 
 from documents.file_names import SOLUTION_WORD, Meant, meant_by, names_solution
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.deadlines.opening import has_opened
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import first_ms
 from storage.state.models.assignments import Assignment, AssignmentVersion, is_published
 
 _FILLERS: Final = frozenset({"the", "to", "of", "for", "with", "zu", "zum", "zur", "mit", "sample", "model"})

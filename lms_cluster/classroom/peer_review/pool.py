@@ -10,12 +10,12 @@ from typing import NamedTuple
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import require_changeable
 from lms_cluster.classroom.assignments.review_settings import reviews_end_ms
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.classroom.times import utc
 from lms_cluster.errors import lms_error
-from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.peer_review import PeerReview
 from storage.state.models.submissions import Submission

@@ -8,6 +8,7 @@ from google.protobuf.message import Message
 from peewee import Expression, ModelSelect, fn
 
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.people.authentications import note_sign_out
@@ -52,7 +53,6 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AddFirstAdministrator, AddUser, CreateSession, EndSession, SetPassword
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
-from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.events import Cursor
 from storage.state.models.assignments import Assignment

@@ -2,10 +2,10 @@
 
 from peewee import ModelSelect
 
+from documents.language.name_order import by_family_name
+from documents.language.person_names import people_fitting
 from lms_cluster.classroom.context import Search
 from protos import lms_pb2 as lms
-from protos.shared.name_order import by_family_name
-from protos.shared.person_names import people_fitting
 from storage.state.models.people import User
 from storage.state.sets import among, tuples
 

@@ -4,12 +4,12 @@ there are none of quizzes, exams and assignments that have not opened."""
 import re
 from collections.abc import Collection, Sequence
 
+from documents.language.names_nouns import TASK_NOUN
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.opened_items import get_as_asker
 from lms_cluster.classroom.questions.turns import study_request_of, text_for_tutor, turn_of
 from protos import lms_pb2 as lms
 from protos.limits import QUESTION_CHARACTERS_MAX
-from protos.shared.names_nouns import TASK_NOUN
 from protos.tutor_index import QUERY_CHARS_MAX
 from storage.state.models.threads import Thread
 

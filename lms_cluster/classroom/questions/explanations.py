@@ -10,6 +10,7 @@ from peewee import ModelSelect, fn
 
 from documents.model import DOUBTFUL
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.questions.conversations import (
     PAUSE_MS_MAX,
     previous_turn,
@@ -31,7 +32,6 @@ from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.standing.stored_rules import course_rules
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import first_ms
 from protos.tutor_index import QUERY_CHARS_MAX, abridged
 from protos.tutor_pb2 import Context, Exchange, Explaining, ExplainRequest, Passage
 from storage.state.connection import PARAMETER, CompiledSelect

@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from peewee import JOIN
 
+from documents.language.typed_text import ends_with_question_mark
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
 from lms_cluster.classroom.operations import collection, command
@@ -46,7 +47,6 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.effects import FAQ_ANSWER, FAQ_QUESTION
 from protos.limits import TEXT_CHARACTERS_MAX
-from protos.shared.typed_text import ends_with_question_mark
 from protos.texts import search_words
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.threads import (

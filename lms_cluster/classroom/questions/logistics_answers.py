@@ -12,9 +12,12 @@ from dataclasses import replace
 from functools import cached_property
 from itertools import chain, islice, product
 
+from documents.language.names import Form, Item
+from documents.language.names_nouns import NOUNS
 from documents.student_copy import student_text
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import rubrics_of
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.questions.logistics_facts import AssignmentFacts
@@ -40,9 +43,6 @@ from lms_cluster.classroom.standing.late_days import load_late_days
 from lms_cluster.classroom.times import written
 from lms_cluster.errors import translatable
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import last_ms
-from protos.shared.names import Form, Item
-from protos.shared.names_nouns import NOUNS
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.course import Announcement
 from storage.state.models.faq import KnownAnswer

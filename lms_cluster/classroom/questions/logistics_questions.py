@@ -11,10 +11,10 @@ from dataclasses import dataclass, field
 from enum import Enum
 from itertools import pairwise
 
-from protos.shared.languages import ENGLISH, GERMAN, language_of
-from protos.shared.names import Form, Item, Name, Spelling, name_assignments
-from protos.shared.names_nouns import KINDS, NOUNS
-from protos.shared.words import folded, number, ordinal, split, stem, words_of
+from documents.language.languages import ENGLISH, GERMAN, language_of
+from documents.language.names import Form, Item, Name, Spelling, name_assignments
+from documents.language.names_nouns import KINDS, NOUNS
+from documents.language.words import folded, number, ordinal, split, stem, words_of
 from storage.state.search import keywords, stems
 
 _OTHER_QUESTION = re.compile(

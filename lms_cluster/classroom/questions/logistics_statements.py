@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from protos.shared.words import stem, words_of
+from documents.language.words import stem, words_of
 from storage.state.search import keywords, stems
 
 QUOTES_MAX = 3

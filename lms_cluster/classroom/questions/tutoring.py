@@ -11,6 +11,7 @@ from peewee import JOIN, Expression, ModelSelect, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.effect import Effect
 from lms_cluster.classroom.events import declare_event
 from lms_cluster.classroom.meaning import WORDS_ALONE, Meaning, indexed_key
@@ -24,7 +25,6 @@ from lms_cluster.classroom.reversal import Keys, Restorable, reverse_of
 from lms_cluster.classroom.times import timestamp, written
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import first_ms
 from protos.tutor_index import QUESTIONS_MAX, abridged
 from protos.tutor_pb2 import Passage
 from storage.state.connection import PARAMETER, CompiledSelect

@@ -5,8 +5,8 @@ An editor lets people overwrite a question in its place, and files have no ids, 
 
 from lms_cluster.classroom.quiz_content.quiz_questions import has_right_answer
 from protos import lms_pb2 as lms
+from protos.rules.answer_keys import is_right_number, is_right_text
 from protos.shared import fixed_unicode
-from protos.shared.answer_keys import is_right_number, is_right_text
 
 _MARKUP = fixed_unicode.Pattern(r"[`$]|\*\*(?!\d)|[.,;:?!]+(?=[ \t\n]|$)")
 _WORD = fixed_unicode.Pattern(r"\w+|[^ \t\n]")

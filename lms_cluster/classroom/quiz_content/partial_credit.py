@@ -12,7 +12,7 @@ from lms_cluster.classroom.quiz_content.typed_answers import (
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_TEXT_CHARACTERS_MAX, QUIZ_TEXTS_MAX
-from protos.shared.answer_keys import has_fitting_credit
+from protos.rules.answer_keys import has_fitting_credit
 
 
 def check_credit(field: str, question: lms.QuizQuestion, fields: Fields, version: int) -> None:

@@ -10,7 +10,7 @@ from lms_cluster.classroom.rules_versions import (
 )
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_NUMBER
-from protos.shared import answer_keys
+from protos.rules import answer_keys
 
 _DECIMAL = re.compile(r"-?\d{1,12}(\.\d{1,9})?", re.ASCII)
 """Few enough digits for exact calculations with Decimal."""

@@ -7,6 +7,7 @@ from typing import NamedTuple
 from peewee import fn
 
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.opening import opening_clock_ms
 from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
@@ -15,7 +16,6 @@ from lms_cluster.classroom.submissions.counted_time import last_disclosure_ms, t
 from lms_cluster.classroom.times import instant_ms
 from protos import lms_pb2 as lms
 from protos.limits import ANSWER_DELAY_MAX_MS, SENT_AGO_MAX
-from protos.shared.deadlines import last_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 

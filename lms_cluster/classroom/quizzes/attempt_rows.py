@@ -12,13 +12,13 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.attempts import new_attempt
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.deadlines.time_limits import end_with
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quiz_content.stored_draws import fresh_draw, stored_draw
 from lms_cluster.classroom.submissions.submissions import attempt_count
 from lms_cluster.errors import invalid_field, lms_error
-from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt

@@ -9,6 +9,7 @@ from peewee import Expression
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import has_open_timed_attempt
 from lms_cluster.classroom.events import MailText, declare_event
@@ -55,7 +56,6 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CloseQuiz
 from protos.limits import ANSWER_DELAY_MAX_MS
-from protos.shared.deadlines import first_ms
 from storage.state.connection import CompiledStatement
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, is_published
 from storage.state.models.attempts import Attempt

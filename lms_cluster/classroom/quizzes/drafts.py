@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from peewee import Expression, fn
 
 from lms_cluster.classroom import ids
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.points import hundredths_of
 from lms_cluster.classroom.quiz_content.draws import places_of
 from lms_cluster.classroom.quiz_content.quiz_questions import characters_max, is_right, marking_rules
@@ -17,7 +18,6 @@ from lms_cluster.classroom.standing.penalties import Penalties
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_DRAFT_SEPARATOR, QUIZ_DRAFTS_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.quizzes import QuizAnswer
 from storage.state.sets import among, delete_rows, insert_rows, tuples, update_rows

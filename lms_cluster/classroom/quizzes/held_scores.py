@@ -3,11 +3,11 @@ when the quiz has closed for everybody."""
 
 from collections.abc import Iterable
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of
 from lms_cluster.classroom.quizzes.answer_times import has_closed
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.quizzes import HeldScore
 from storage.state.models.submissions import Submission

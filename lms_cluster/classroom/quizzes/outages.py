@@ -11,6 +11,7 @@ from peewee import fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.section_dues import cutoff_with, section_dues
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
 from lms_cluster.classroom.events import MailText, declare_event
@@ -22,7 +23,6 @@ from lms_cluster.classroom.scheduled_work import Stage, when_due
 from protos import lms_pb2 as lms
 from protos.command_pb2 import MarkUptime
 from protos.limits import OUTAGE_MIN_MS
-from protos.shared.deadlines import last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion

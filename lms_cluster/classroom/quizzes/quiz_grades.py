@@ -10,6 +10,7 @@ from peewee import Expression, Field, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.points import points_text
 from lms_cluster.classroom.quiz_content.draws import Draw, places_of
 from lms_cluster.classroom.quiz_content.essays import attempt_parts, essays_max, is_not_held
@@ -41,7 +42,6 @@ from lms_cluster.classroom.submissions.stored_work import RECEIPT_COLUMNS, NewWo
 from lms_cluster.classroom.submissions.submissions import submission_digest
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledStatement
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment

@@ -9,6 +9,7 @@ from peewee import ModelSelect, fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.context import Search, without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.operations import ItemFiles, collection
@@ -41,7 +42,6 @@ from lms_cluster.classroom.submissions.submissions import attempt_count, newest_
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.limits import LAST_MESSAGE_MS
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.attempts import Attempt
 from storage.state.models.quizzes import Quiz, QuizAnswer

@@ -5,6 +5,7 @@ from peewee import fn
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import existing_assignment
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.grading.missing_zeros import release_zeros
 from lms_cluster.classroom.operations import command
@@ -16,7 +17,6 @@ from lms_cluster.classroom.standing.former_releases import hidden_students
 from lms_cluster.classroom.standing.missing_work import due_zeros
 from protos import lms_pb2 as lms
 from protos.command_pb2 import GiveQuizZeros
-from protos.shared.deadlines import first_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, Extension
 from storage.state.models.quizzes import Quiz
 from storage.state.models.sections import SectionDue

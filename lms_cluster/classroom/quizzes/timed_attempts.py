@@ -8,6 +8,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignment_versions import earlier_version
 from lms_cluster.classroom.assignments.assignments import changeable_assignment, existing_student
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
+from lms_cluster.classroom.deadline_minutes import first_ms, last_ms
 from lms_cluster.classroom.deadlines.access import require_open
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN, MINUTE_MS
@@ -34,7 +35,6 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_MINUTES_MAX
-from protos.shared.deadlines import first_ms, last_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.attempts import OUTSIDE_LECTURES, Attempt
 from storage.state.models.quizzes import QuizAnswer

@@ -5,7 +5,7 @@ from fractions import Fraction
 from typing import NamedTuple
 
 from lms_cluster.classroom.standing.mark_points import nearest
-from protos.shared.team_ratings import OTHER_RATERS_MIN
+from protos.rules.team_ratings import OTHER_RATERS_MIN
 from storage.state.sets import grouped
 
 DISPUTED_SPREAD = Fraction(1, 2)

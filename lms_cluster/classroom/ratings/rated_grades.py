@@ -31,7 +31,7 @@ from lms_cluster.classroom.times import timestamp
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
-from protos.shared.team_ratings import CAP_PERCENT_MAX
+from protos.rules.team_ratings import CAP_PERCENT_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.calculated_grades import Calculation, Source
 from storage.state.models.submissions import Submission

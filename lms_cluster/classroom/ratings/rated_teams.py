@@ -13,7 +13,7 @@ from lms_cluster.classroom.rules_versions import EXPECTATIONS_VERSION, RULES_VER
 from lms_cluster.classroom.standing.expectations import Expectations
 from lms_cluster.classroom.submissions.claims import PIECE
 from lms_cluster.errors import lms_error
-from protos.shared.team_ratings import criteria_in
+from protos.rules.team_ratings import criteria_in
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 from storage.state.models.submissions import Submission

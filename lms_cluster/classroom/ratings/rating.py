@@ -2,6 +2,7 @@
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms, has_passed_ms
 from lms_cluster.classroom.deadlines.opening import has_opened
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
@@ -16,8 +17,7 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RequestRatings
-from protos.shared.deadlines import first_ms, has_passed_ms
-from protos.shared.team_ratings import COMMENT_CHARACTERS_MAX, SCORE_MAX
+from protos.rules.team_ratings import COMMENT_CHARACTERS_MAX, SCORE_MAX
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.team_ratings import RatingRequest, TeamComment, TeammateScore
 from storage.state.sets import among, delete_rows, insert_rows, tuples

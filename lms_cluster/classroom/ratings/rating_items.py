@@ -2,9 +2,11 @@
 
 from collections.abc import Sequence
 
+from documents.language.name_order import by_family_name
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import readable_assignments
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.people.accounts import class_list
@@ -22,9 +24,7 @@ from lms_cluster.classroom.submissions.submissions import newest_submission
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import last_ms
-from protos.shared.name_order import by_family_name
-from protos.shared.team_ratings import criteria_in
+from protos.rules.team_ratings import criteria_in
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 from storage.state.models.team_ratings import TeamComment
 from storage.state.models.teams import Team, TeamMember

@@ -3,8 +3,8 @@
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
+from documents.language.name_search import Fit, fit, last_words, searched_text
 from protos import lms_pb2 as lms
-from protos.shared.name_search import Fit, fit, last_words, searched_text
 from storage.state.signed_words import SignedWords
 
 

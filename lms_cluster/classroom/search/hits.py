@@ -5,6 +5,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice, zip_longest
 
+from documents.language.name_search import Fit
+from documents.language.words import number
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.operations import collection
 from lms_cluster.classroom.permissions import READERS
@@ -15,8 +17,6 @@ from lms_cluster.classroom.search.in_materials import Materials
 from lms_cluster.classroom.search.in_messages import announcements, find_among, find_in_threads, own_feedback
 from lms_cluster.errors import invalid_field
 from protos import lms_pb2 as lms
-from protos.shared.name_search import Fit
-from protos.shared.words import number
 from storage.state.word_query import WordQuery
 
 

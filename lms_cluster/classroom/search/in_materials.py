@@ -2,6 +2,7 @@
 
 from functools import partial
 
+from documents.language.name_search import Fit
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
 from lms_cluster.classroom.materials.materials import readable_materials
@@ -9,7 +10,6 @@ from lms_cluster.classroom.questions.tutoring import passages_meant, unquotable_
 from lms_cluster.classroom.search.found import Found, TitleSearch, WholeHit
 from lms_cluster.classroom.search.passages import PassageMatches, first_passage, with_passage
 from protos import lms_pb2 as lms
-from protos.shared.name_search import Fit
 from storage.state.models.materials import Material, Passage, PassageIndex, UnspacedIndex
 from storage.state.models.schedule import times_of_return
 from storage.state.search import SEARCH_TERMS_MAX, question_terms

@@ -5,6 +5,7 @@ from functools import cached_property
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import extended_dates
 from lms_cluster.classroom.gradebook.cell_states import BEYOND_GRID, Cells
 from lms_cluster.classroom.gradebook.course_total import Result
@@ -16,7 +17,6 @@ from lms_cluster.classroom.section_members import sections_by_user
 from lms_cluster.classroom.selection.activity import Activity, activity_of
 from lms_cluster.classroom.standing.stored_rules import assignments_in
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import IS_PUBLISHED, Assignment
 
 

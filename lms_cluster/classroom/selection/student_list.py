@@ -5,6 +5,7 @@ The list is one item without pages, because its order and its averages need all 
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import Search
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.gradebook.averages import mean
 from lms_cluster.classroom.names import shown_names
 from lms_cluster.classroom.operations import collection
@@ -16,7 +17,6 @@ from lms_cluster.classroom.selection.records import Records
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
 from protos.limits import MISSING_NAMED_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.people import User
 

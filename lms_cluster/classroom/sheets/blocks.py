@@ -6,9 +6,9 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from documents.language.typed_text import HANDS_IN
+from documents.language.words import stem
 from protos.shared.text_caches import text_cache
-from protos.shared.typed_text import HANDS_IN
-from protos.shared.words import stem
 from storage.state.search import keywords
 
 EXCERPT_CHARACTERS, REST_CHARACTERS = 1_200, 700

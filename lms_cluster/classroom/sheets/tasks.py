@@ -5,6 +5,8 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
 
+from documents import fences
+from documents.language.names_nouns import TASK_NOUN
 from documents.model import Section
 from lms_cluster.classroom.sheets.blocks import (
     EXCERPT_CHARACTERS,
@@ -15,8 +17,6 @@ from lms_cluster.classroom.sheets.blocks import (
     shortened,
     stems_in,
 )
-from protos.shared import fences
-from protos.shared.names_nouns import TASK_NOUN
 
 TASKS_MAX = 30
 TASK_WORDS_MIN = 5

@@ -1,9 +1,9 @@
 """Releases up to 0.4.0 compared work with its due date to the millisecond. Such work stays as late as its
 receipt says, until an instructor corrects it."""
 
+from lms_cluster.classroom.deadline_minutes import FOREVER_MS, exact_until, has_passed_ms, move_exact_until
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.standing.late_days import late_days_by_term
-from protos.shared.deadlines import FOREVER_MS, exact_until, has_passed_ms, move_exact_until
 from storage.state.connection import CompiledStatement
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import ExactDeadlines

@@ -9,6 +9,7 @@ from functools import cache, cached_property
 
 from peewee import Expression, Query, fn
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.people.enrolments import Enrolments
@@ -17,7 +18,6 @@ from lms_cluster.classroom.standing.grade_versions import has_not_ended, is_newe
 from lms_cluster.classroom.standing.resits import resit_takers
 from lms_cluster.classroom.standing.stored_rules import voluntary_assignments
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, is_published
 from storage.state.models.grading import GradeVersion

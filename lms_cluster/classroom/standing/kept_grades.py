@@ -2,6 +2,7 @@
 them all."""
 
 from lms_cluster.classroom.context import ApplyContext, Search
+from lms_cluster.classroom.deadline_minutes import exact_until
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -25,7 +26,6 @@ from lms_cluster.classroom.standing.recalculation import (
 )
 from lms_cluster.classroom.standing.zeros import forget_facts, note_zeros_of_earlier_rules, outdated_zeros
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import exact_until
 from storage.state.connection import CompiledStatement
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment

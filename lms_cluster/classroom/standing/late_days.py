@@ -15,11 +15,11 @@ from typing import Any
 from peewee import JOIN, Expression, Tuple
 
 from lms_cluster.classroom.context import without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, late_policy
 from lms_cluster.classroom.standing.grade_versions import EARNED, is_newest
 from lms_cluster.classroom.standing.stored_rules import course_rules
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion

@@ -5,6 +5,7 @@ from datetime import timedelta
 
 from peewee import fn
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.deadlines.time_limits import IS_TIMED_AND_OPEN
 from lms_cluster.classroom.people.accounts import class_list
@@ -12,7 +13,6 @@ from lms_cluster.classroom.section_members import members, sections_by_user
 from lms_cluster.classroom.standing.expectations import Expectations, Pairs, calculated_columns
 from lms_cluster.classroom.standing.grade_versions import is_newest
 from protos.limits import SENT_AGO_MAX
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 from storage.state.models.attempts import Attempt
 from storage.state.models.grading import GradeVersion, MissingWorkZero

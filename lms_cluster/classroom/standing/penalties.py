@@ -3,10 +3,10 @@
 from collections.abc import Collection, Iterable
 from typing import NamedTuple
 
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions, late_policy
 from lms_cluster.classroom.standing.late_days import late_days_by_term
 from lms_cluster.classroom.standing.stored_grades import StoredGrade
-from protos.shared.deadlines import has_passed_ms
 from storage.state.models.assignments import Assignment
 
 

@@ -11,9 +11,9 @@ from typing import NamedTuple
 from peewee import Expression, fn
 
 from lms_cluster.classroom.context import without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms
 from lms_cluster.classroom.deadlines.due_dates import Extensions
 from lms_cluster.classroom.standing.stored_grades import StoredGrade, grades_of
-from protos.shared.deadlines import has_passed_ms
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.grading import GradeVersion, MissingWorkZero

@@ -7,6 +7,7 @@ from peewee import Value, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.deadline_minutes import first_ms, last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions
 from lms_cluster.classroom.people.accounts import class_list
 from lms_cluster.classroom.quiz_content.question_groups import question_count
@@ -14,7 +15,6 @@ from lms_cluster.classroom.quiz_content.quiz_questions import quiz_of, quizzes_o
 from lms_cluster.classroom.rules_versions import MADE_TIME_VERSION, RIGHTS_VERSION
 from lms_cluster.errors import lms_error
 from protos.limits import ANSWER_DELAY_MAX_MS, CONFIRMATION_GRACE_MS, SUBMISSION_DELAY_MAX_MS
-from protos.shared.deadlines import first_ms, last_ms
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment, AssignmentVersion, Extension
 from storage.state.models.autograding import SubmissionRun

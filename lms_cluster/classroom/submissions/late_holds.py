@@ -5,11 +5,11 @@ from collections.abc import Collection
 from peewee import fn
 
 from lms_cluster.classroom.context import ApplyContext, without_index
+from lms_cluster.classroom.deadline_minutes import last_ms
 from lms_cluster.classroom.deadlines.due_dates import DueDates, due_ms_for
 from lms_cluster.classroom.rules_versions import LATE_HOLD_VERSION
 from lms_cluster.classroom.standing.grade_versions import EARNED
 from protos import lms_pb2 as lms
-from protos.shared.deadlines import last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment, ExtraAttempt
 from storage.state.models.grading import IS_HIDING, FormerRelease, GradeVersion

@@ -23,6 +23,7 @@ from lms_cluster.classroom.assignments.assignments import (
 )
 from lms_cluster.classroom.assignments.shown_questions import questions_as_shown
 from lms_cluster.classroom.context import ApplyContext, Search, without_index
+from lms_cluster.classroom.deadline_minutes import has_passed_ms, last_ms
 from lms_cluster.classroom.deadlines.access import access_by_dates, require_open
 from lms_cluster.classroom.deadlines.due_dates import DueDates, Extensions, due_dates
 from lms_cluster.classroom.deadlines.time_limits import overtime_seconds
@@ -49,7 +50,6 @@ from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import SENT_AGO_MAX, TEXT_CHARACTERS_MAX
-from protos.shared.deadlines import has_passed_ms, last_ms
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.events import Audience
 from storage.state.models.assignments import Assignment, AssignmentFile

@@ -12,6 +12,8 @@ from zoneinfo import ZoneInfo
 
 from peewee import ModelSelect, fn
 
+from documents.language.name_search import Fit
+from documents.language.person_names import people_called
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.assignments import (
     assignment_for_work,
@@ -47,8 +49,6 @@ from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import DISPLAY_NAME_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX, TEAM_SIZE_MAX, TEAMS_MAX
 from protos.shared import fixed_unicode
-from protos.shared.name_search import Fit
-from protos.shared.person_names import people_called
 from protos.texts import search_words
 from storage.state.connection import LIST_PARAMETER, CompiledSelect
 from storage.state.models.assignments import IS_PUBLISHED, Assignment

@@ -7,6 +7,7 @@ from typing import Final
 
 from peewee import SQL, fn
 
+from documents import fences
 from documents.formulas.latex import formula_as_text
 from documents.formulas.typed import typed_formulas
 from lms_cluster.classroom import ids
@@ -30,7 +31,6 @@ from lms_cluster.classroom.questions.visibility import SeenPost, seen_posts
 from lms_cluster.classroom.threads.forum import forum_mode_of, may_edit, may_reply
 from lms_cluster.classroom.times import timestamp
 from protos import lms_pb2 as lms
-from protos.shared import fences
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect
 from storage.state.models.faq import KnownAnswer
 from storage.state.models.forum import AllThreadsRead, ListedThread, PostReport, ThreadMark

@@ -9,9 +9,9 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Final
 
+from documents.language.stop_words import STOP_WORDS
 from lms_cluster.classroom.people.accounts import is_person
 from protos.shared import fixed_unicode
-from protos.shared.stop_words import STOP_WORDS
 from protos.texts import search_words, without_umlauts
 from storage.state.models.people import User
 from storage.state.search import materials_containing

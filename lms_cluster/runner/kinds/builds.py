@@ -10,7 +10,7 @@ from documents.exercises.trees import HEADERS, Files, folder_of, name_of, text_o
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests, case, finding, plain
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _ERROR: Final = re.compile(
     r"^(?:\[ERROR\] )?(?P<path>[^\s:]{1,1000}):\[?(?P<line>\d{1,5})"

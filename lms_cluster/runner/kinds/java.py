@@ -11,7 +11,7 @@ from lms_cluster.runner.kinds.builds import failed_build
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _SCRIPT: Final = r"""
 shopt -s nullglob

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
 
 from lms_cluster.runner.reports import BrokenTests
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _HIDDEN: Final = re.compile(r"(?m)^.*BEGIN HIDDEN TESTS[\s\S]*?(?:END HIDDEN TESTS.*|\Z)")
 _CELLS_MAX: Final = 2_000

@@ -14,7 +14,7 @@ from lms_cluster.runner.kinds.notebook_repair import Repair, repaired, with_pyth
 from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import BrokenTests
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _NBGRADER: Final = """
 mkdir -p /tmp/course/submitted/student/task && cp -- *.ipynb "$_" && cd /tmp/course

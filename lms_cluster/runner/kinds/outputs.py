@@ -24,8 +24,8 @@ from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests, case, cut, plain, require_few_enough
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
-from protos.shared import differences
-from protos.shared.failure_reasons import FailureReason
+from protos.rules import differences
+from protos.rules.failure_reasons import FailureReason
 
 _INPUTS: Final = "/autograder/inputs"
 _ORIGINALS: Final = "/autograder/originals"

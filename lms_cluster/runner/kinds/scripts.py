@@ -22,7 +22,7 @@ from lms_cluster.runner.kinds.workspace import Stopped, Workspace
 from lms_cluster.runner.reports import BrokenTests, case, finding, plain, total
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 
 _SIGNALS: Final = range(129, 160)
 _LAST_LINES: Final = 8

@@ -21,7 +21,7 @@ from bot.core.registry import Registry
 from bot.core.turn.conversation import ChatConversation
 from bot.tools import generate
 from protos import lms_pb2
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 from tests.bot.commands.chatting import Chat
 from tests.bot.place import Place
 

@@ -12,7 +12,7 @@ from bot.content.quiz_formats.quiz_text import parse_choices, parse_questions, s
 from bot.core.bad_values import BadValue
 from bot.core.i18n import using_language
 from bot.core.richtext import Style
-from protos.shared.typed_text import dedent
+from documents.language.typed_text import dedent
 
 ANSWERS = "\n- no\n* yes"
 

@@ -4,7 +4,7 @@ import pytest
 
 from bot.content.tables.roster_files import read_roster
 from bot.core.bad_values import BadFiles
-from protos.shared.name_order import as_spoken, by_family_name
+from documents.language.name_order import as_spoken, by_family_name
 
 
 def roster(head: str, row: str) -> bytes:

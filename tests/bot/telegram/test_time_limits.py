@@ -11,7 +11,7 @@ from bot.core.messages import Role
 from bot.notifications import time_warnings
 from bot.state.store import BotStore
 from lms_cluster.classroom.quizzes import outages
-from protos.shared.topics import TOPICS
+from protos.rules.topics import TOPICS
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running
 from tests.bot.web.timed_quizzes import publish

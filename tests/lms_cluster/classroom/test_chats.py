@@ -9,8 +9,8 @@ from lms_cluster.classroom.chats.recipients import recipients
 from lms_cluster.classroom.chats.records import chats_with_key, ended_chats
 from protos import lms_pb2 as lms
 from protos.command_pb2 import HoldLease
-from protos.shared.chat_settings import Settings
-from protos.shared.settings_messages import settings_message, settings_of
+from protos.rules.chat_settings import Settings
+from protos.rules.settings_messages import settings_message, settings_of
 from storage.state.events import Cursor
 from tests.lms_cluster.course import Course, token
 

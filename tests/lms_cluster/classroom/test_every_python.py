@@ -17,8 +17,8 @@ REVIEWED = {
     # It only counts integers.
     f"{CLASSROOM}.grading.team_changes.is_alone_by_default": {"statistics.multimode"},
     # These divide Fractions.
-    "protos.shared.answer_keys.is_right_number": {"float"},
-    "protos.shared.answer_keys._is_rounded": {"float"},
+    "protos.rules.answer_keys.is_right_number": {"float"},
+    "protos.rules.answer_keys._is_rounded": {"float"},
     f"{CLASSROOM}.old_logs.copied_grades._factor_in": {"float"},
     # Single operations on floats, which IEEE 754 defines exactly. None of them passes floats to `sum`, which
     # rounds differently since Python 3.12.
@@ -30,7 +30,7 @@ REVIEWED = {
     "lms_cluster.errors.lms_error": {"float"},
     "storage.state.search.SIMILAR_SHARE": {"float"},
     # Only for characters of Unicode 3.2, and for ASCII digits.
-    "protos.shared.answer_keys._folded": {"casefold"},
+    "protos.rules.answer_keys._folded": {"casefold"},
     f"{CLASSROOM}.quiz_content.typed_answers.stored_number": {"decimal.Decimal"},
     # With re.ASCII.
     f"{CLASSROOM}.questions.attachments._EXTENSION": {"IGNORECASE"},

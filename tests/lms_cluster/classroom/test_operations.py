@@ -35,7 +35,7 @@ from lms_cluster.generate import ROOT, generated_files
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
-from protos.shared.topics import TOPIC_OF_EVENT
+from protos.rules.topics import TOPIC_OF_EVENT
 from raft import Entry, EntryKind
 from tests.lms_cluster.course import Course, token
 

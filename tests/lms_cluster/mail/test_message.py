@@ -14,7 +14,7 @@ from lms_cluster.classroom.mail.notifications import Happening
 from lms_cluster.mail.letters import LINES_MAX, Letters, texts
 from lms_cluster.mail.message import Party, as_bytes
 from protos import lms_pb2 as lms
-from protos.shared.mail_addresses import is_mailable
+from protos.rules.mail_addresses import is_mailable
 
 URL = "https://class.example.org/a-long-path-of-the-course-of-distributed-systems/"
 NEWS = [Happening(lms.EVENT_KIND_ANNOUNCEMENT)]

@@ -16,7 +16,7 @@ from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.node import fencing, node
 from lms_cluster.node.data_dir import DataDirError, recover_alone
 from protos import lms_pb2 as lms
-from protos.shared.replaced_clusters import proof_metadata
+from protos.rules.replaced_clusters import proof_metadata
 from raft import Role
 from raft.runtime.secret import ClusterSecret
 from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster

@@ -6,7 +6,7 @@ import pytest
 
 from documents.exercises.placing import place
 from lms_cluster.runner.kinds.notebook_repair import repaired
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 from tests.lms_cluster.runner.test_exercises import NOTEBOOKS, RIGHT, WRONG, notebook, report, score
 
 

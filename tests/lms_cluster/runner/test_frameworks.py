@@ -7,7 +7,7 @@ import pytest
 
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 from tests.bot.web.browser.tabs import require
 from tests.lms_cluster.runner.test_exercises import report, score, seen
 

@@ -16,7 +16,7 @@ from lms_cluster.runner.kinds.workspace import Workspace
 from lms_cluster.runner.reports import case
 from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
-from protos.shared.failure_reasons import FailureReason
+from protos.rules.failure_reasons import FailureReason
 from tests.documents.test_java_marks import MARKED
 from tests.lms_cluster.course_files import zipped
 from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen

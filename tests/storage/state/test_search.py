@@ -5,8 +5,8 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from peewee import SqliteDatabase
 
+from documents.language.scripts import word_count
 from protos.command_pb2 import Section
-from protos.shared.scripts import word_count
 from storage.state import unspaced_index
 from storage.state.models.materials import Material, MaterialText, Passage
 from storage.state.search import (

@@ -5,6 +5,7 @@ from unittest.mock import patch
 
 import pytest
 
+from documents.language.person_names import similar_names
 from lms_cluster.classroom.invitations import join_requests
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.classroom.invitations.proofs import confirmation_code
@@ -14,7 +15,6 @@ from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.command_pb2 import AskToJoin, CreateSession, EndSession
-from protos.shared.person_names import similar_names
 from storage.state.models.invitations import JoinRequest
 from tests.lms_cluster.course import Course, at, token
 

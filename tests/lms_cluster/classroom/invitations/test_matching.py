@@ -2,10 +2,10 @@
 
 import pytest
 
+from documents.language.person_names import Similarity
 from lms_cluster.classroom.invitations.introductions import read_introduction
 from lms_cluster.classroom.invitations.matching import ClassIndex
 from lms_cluster.classroom.invitations.proofs import Student
-from protos.shared.person_names import Similarity
 
 CLASS = ClassIndex(
     [

@@ -8,12 +8,12 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from documents.language.names import Item
 from lms_cluster.classroom.questions.logistics_questions import (
     AssignmentQuestion,
     Fact,
     parse_question,
 )
-from protos.shared.names import Item
 
 pytestmark = pytest.mark.slow
 

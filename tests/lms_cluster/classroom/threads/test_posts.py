@@ -11,7 +11,7 @@ from lms_cluster.classroom.threads.writing import POSTS_AN_HOUR, THREAD_CHARACTE
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
-from protos.shared.chat_settings import Settings
+from protos.rules.chat_settings import Settings
 from tests.lms_cluster.classroom.threads.conftest import CLASS, INSTRUCTORS, QUESTION, STAFF, Forum
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, token
 

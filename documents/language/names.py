@@ -12,10 +12,10 @@ from enum import Enum, auto
 from itertools import pairwise
 from unicodedata import east_asian_width
 
-from protos.shared.name_search import Fit, fit, is_letter, plain_words
-from protos.shared.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS, WORK
+from documents.language.name_search import Fit, fit, is_letter, plain_words
+from documents.language.names_nouns import GENERAL, KINDS, NOUNS, QUIZZES, READINGS, WORK
+from documents.language.words import Word, number, ordinal, split, words_of
 from protos.shared.text_caches import text_cache
-from protos.shared.words import Word, number, ordinal, split, words_of
 
 _ID_LETTERS = {"a": "assignment", "m": "material", "q": "question", "s": "submission"}
 _BEFORE_NUMBERS = words_of("# - . no nr number nummer")

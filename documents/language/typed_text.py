@@ -2,8 +2,8 @@
 
 import re
 
-from protos.shared import fences
-from protos.shared.words import common_beginning
+from documents import fences
+from documents.language.words import common_beginning
 
 SHORTHAND = {
     "ur": "your",

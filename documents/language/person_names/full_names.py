@@ -2,8 +2,8 @@
 
 from collections.abc import Mapping, Sequence, Set
 
-from protos.shared.name_search import Fit, fit, whole_forms
-from protos.shared.person_names.typed_names import people_called
+from documents.language.name_search import Fit, fit, whole_forms
+from documents.language.person_names.typed_names import people_called
 
 _CHARACTERS_READ = 300
 """Limits the work for one cell."""

@@ -4,8 +4,8 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from protos.shared.name_search import Fit, best, fit, has_accents, last_words, searched_text
-from protos.shared.person_names.words import TITLES
+from documents.language.name_search import Fit, best, fit, has_accents, last_words, searched_text
+from documents.language.person_names.words import TITLES
 
 _TITLES_AT_START = re.compile(rf"(?:(?:{'|'.join(sorted(TITLES))})[. ]+)+", re.IGNORECASE)
 _INITIAL = re.compile(r"[a-z]\.?")

@@ -7,8 +7,8 @@ from enum import IntEnum
 from itertools import pairwise, product
 from typing import NamedTuple
 
-from protos.shared.person_names.nicknames import is_nickname
-from protos.shared.person_names.words import NameWord, name_words
+from documents.language.person_names.nicknames import is_nickname
+from documents.language.person_names.words import NameWord, name_words
 from protos.shared.text_caches import text_cache
 
 WORDS_MAX = 8

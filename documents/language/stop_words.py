@@ -1,6 +1,6 @@
 """The common words that the search ignores, and that name nobody."""
 
-from protos.shared.words import words_of
+from documents.language.words import words_of
 
 # Apply depends on this list.
 STOP_WORDS = words_of("""

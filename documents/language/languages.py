@@ -16,8 +16,8 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from protos.shared import fences
-from protos.shared.words import words_of
+from documents import fences
+from documents.language.words import words_of
 
 ENGLISH = "en"
 GERMAN = "de"

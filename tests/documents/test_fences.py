@@ -8,13 +8,13 @@ from random import Random
 import pytest
 from markdown_it import MarkdownIt
 
+from documents import fences
 from documents.student_copy import student_text
-from protos.shared import fences
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow
 
-ROOT = Path(__file__).parents[1]
+ROOT = Path(__file__).parents[2]
 PACKAGES = "bot", "documents", "lms_cluster", "protos", "storage", "tutor"
 FENCE = re.compile(r"```|~~~|(?:[`~]|\[[`~:]{2,3}\])\{[3-9]")
 PROSE = re.compile(r"(?:[a-z]+ ){3}```[ .]")
@@ -100,7 +100,7 @@ def has_own_fence(source: str) -> bool:
 
 
 def test_no_other_module_has_a_pattern_for_fences() -> None:
-    """Use protos.shared.fences. A sentence may mention a fence."""
+    """Use documents.fences. A sentence may mention a fence."""
     sources = {path: path.read_text("utf-8") for name in PACKAGES for path in (ROOT / name).rglob("*.py")}
     found = [path for path, source in sources.items() if FENCE.search(source) and has_own_fence(source)]
     assert found == [Path(fences.__file__)]

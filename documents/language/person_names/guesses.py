@@ -4,10 +4,10 @@ import difflib
 import re
 from collections.abc import Mapping
 
-from protos.shared.name_search import Fit
-from protos.shared.person_names.typed_names import people_called
-from protos.shared.person_names.words import TITLES, spellings
-from protos.shared.words import content_words, is_slip, is_typo
+from documents.language.name_search import Fit
+from documents.language.person_names.typed_names import people_called
+from documents.language.person_names.words import TITLES, spellings
+from documents.language.words import content_words, is_slip, is_typo
 
 
 def without_possessive(typed: str) -> str:

@@ -1,6 +1,6 @@
 """The nouns for kinds of work and of materials, in English and German. All words are folded."""
 
-from protos.shared.words import words_of
+from documents.language.words import words_of
 
 _GENERAL = """
     homework hw hausaufgabe ha / hausaufgaben

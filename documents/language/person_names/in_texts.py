@@ -3,8 +3,8 @@
 import re
 from collections.abc import Mapping, Sequence
 
-from protos.shared.person_names.words import NameWord, name_words, spellings
-from protos.shared.stop_words import STOP_WORDS
+from documents.language.person_names.words import NameWord, name_words, spellings
+from documents.language.stop_words import STOP_WORDS
 
 _WORD = re.compile(r"\w+")
 _LETTERS_MIN = 3

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protos.shared.numbers import AmbiguousNumber, TooManyDecimals, parse_hundredths, parse_percent
+from bot.core.numbers import AmbiguousNumber, TooManyDecimals, parse_hundredths, parse_percent
 
 
 @pytest.mark.parametrize(("word", "hundredths"), [("8", 800), ("8,25", 825), (".5", 50), ("0.500", 50)])

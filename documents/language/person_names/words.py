@@ -1,8 +1,8 @@
 """Divides a person's name into the words that are compared."""
 
-from protos.shared.name_search import plain_words, word_spellings
+from documents.language.name_search import plain_words, word_spellings
+from documents.language.words import words_of
 from protos.shared.text_caches import text_cache
-from protos.shared.words import words_of
 
 TITLES = words_of("dr prof professor mr mrs ms miss frau herr herrn")
 

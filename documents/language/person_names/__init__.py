@@ -13,23 +13,23 @@ Every function takes the words, and the full names by username. They differ in h
 All of them compare spellings as `name_search` does. Apply must not use them, so that they can change.
 """
 
-from protos.shared.person_names.full_names import FullNames
-from protos.shared.person_names.guesses import (
+from documents.language.person_names.full_names import FullNames
+from documents.language.person_names.guesses import (
     closest_person,
     people_like,
     people_nicknamed,
     without_possessive,
 )
-from protos.shared.person_names.in_texts import people_named_in
-from protos.shared.person_names.similar_names import Resemblance, Similarity, SimilarNames
-from protos.shared.person_names.typed_names import (
+from documents.language.person_names.in_texts import people_named_in
+from documents.language.person_names.similar_names import Resemblance, Similarity, SimilarNames
+from documents.language.person_names.typed_names import (
     Match,
     people_called,
     people_fitting,
     person_fit,
     person_fits,
 )
-from protos.shared.person_names.words import TITLES, name_key, name_words
+from documents.language.person_names.words import TITLES, name_key, name_words
 
 __all__ = [
     "TITLES",

@@ -5,10 +5,10 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from documents.language.person_names import TITLES
+from documents.language.words import words_of
 from protos.shared import fixed_unicode
-from protos.shared.person_names import TITLES
 from protos.shared.text_caches import text_cache
-from protos.shared.words import words_of
 
 _TITLES = TITLES | words_of("mx sir dame rev ing dring dipling med rer nat phil habil")
 _SUFFIXES = words_of("jr sr jnr snr ii iii iv phd md msc bsc mba esq")

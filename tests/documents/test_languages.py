@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from protos.shared.languages import is_english
+from documents.language.languages import is_english
 
 ENGLISH_OR_NONE = [
     *("", "42", "👍", "quorum?", "fsync vs fdatasync", "linearizability", "kubectl nginx etcd systemd"),
@@ -43,5 +43,5 @@ def test_other_languages_are_recognised_without_accents_and_with_english_terms()
 
 @pytest.mark.parametrize("course", ["course", "soils"])
 def test_the_questions_of_the_demo_are_english(course: str) -> None:
-    lines = (Path(__file__).parents[1] / "demo" / course / "questions.jsonl").read_text("utf-8").splitlines()
+    lines = (Path(__file__).parents[2] / "demo" / course / "questions.jsonl").read_text("utf-8").splitlines()
     assert [line for line in lines if not is_english(json.loads(line)["question"])] == []

@@ -2,7 +2,7 @@
 
 import pytest
 
-from protos.shared.code_in_prose import read_code_in_prose
+from documents.language.code_in_prose import read_code_in_prose
 
 
 @pytest.mark.parametrize(

@@ -7,8 +7,8 @@ from typing import Final
 from zoneinfo import available_timezones
 
 from protos import lms_pb2 as lms
-from protos.shared.chat_settings import Settings
-from protos.shared.topics import TOPICS
+from protos.rules.chat_settings import Settings
+from protos.rules.topics import TOPICS
 
 _TIME: Final = re.compile(r"([01][0-9]|2[0-3]):[0-5][0-9]")
 _LANGUAGE: Final = re.compile(r"[A-Za-z]{2,3}(?![A-Za-z])")

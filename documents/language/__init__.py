@@ -1,0 +1,1 @@
+"""Reads what people type: words, scripts, languages, and the names of people and items."""
