@@ -16,7 +16,7 @@ from lms_cluster.config import CLUSTER_FILE, RosterField, SignInConfig, write_co
 from lms_cluster.openid.check import provider_problems
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel, open_channel, start_server
 from tests.certificates import issue
-from tests.lms_cluster.mail.test_server import send
+from tests.lms_cluster.mail.sending import send
 from tests.mail_server import HOST, SECONDS, WEB_URL, self_signed
 from tests.microsoft_365 import microsoft_365
 from tests.unreachable import UNREACHABLE

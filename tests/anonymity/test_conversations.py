@@ -7,8 +7,8 @@ import pytest
 
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
+from tests.anonymity.askers import opened
 from tests.anonymity.reachable import reached_by, tried_by
-from tests.anonymity.test_reachable import opened
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow

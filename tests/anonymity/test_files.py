@@ -21,9 +21,9 @@ from protos import lms_pb2 as lms
 from storage.state.blobs import CHUNK_BYTES_MAX
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
-from tests.documents.test_without_metadata import signed_mp4, signed_ogg, signed_pdf, signed_picture
+from tests.documents.signed_files import signed_mp4, signed_ogg, signed_pdf, signed_picture
 from tests.released_client import Released
-from tests.secrecy.test_hidden_places import Client
+from tests.secrecy.hidden_places import Client
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
 from tests.world import PEOPLE

@@ -4,8 +4,7 @@ Whatever the one shows and the other does not would tell something about who ask
 know it from. New kinds of items, filters and commands are tried without being named here.
 """
 
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import pytest
@@ -17,8 +16,6 @@ from protos.lms_pb2 import (
     RATING_HELPFUL,
     RATING_WRONG,
     RECIPIENT_INSTRUCTOR,
-    ROLE_ADMINISTRATOR,
-    ROLE_STUDENT,
     Answer,
     Citation,
     NewAnswer,
@@ -28,18 +25,15 @@ from protos.lms_pb2 import (
     NewMaterialWithdrawal,
     NewQuery,
     NewRating,
-    NewReading,
     NewResolution,
     NewReveal,
-    NewSubmission,
-    NewTeaching,
 )
+from tests.anonymity.askers import ASKERS, opened
 from tests.anonymity.reachable import reached_by, tried_by
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, at
 
 pytestmark = pytest.mark.slow
 
-ASKERS = ("ann", "bob")
 OBSERVERS = ("grace", "alan", "cid", "root", "dean", "tess")
 """Instructors, a classmate who asked one question of their own, administrators, one of whom also teaches."""
 
@@ -47,23 +41,6 @@ ONE_OF_EACH_ROLE = ("grace", "cid", "root", "tess")
 
 Step = Callable[[Course, str], object]
 """Something that the asker of its question does."""
-
-
-def classroom(course: Course) -> None:
-    """What both have in common."""
-    course.add("cid", ROLE_STUDENT)
-    course.add("dean", ROLE_ADMINISTRATOR)
-    course.add("tess", ROLE_ADMINISTRATOR)
-    course.accepted("tess", start_teaching=NewTeaching())
-    course.material("Raft", "A quorum is a majority. A leader is elected by a quorum.")
-    course.material("Solutions", "A quorum is a majority.")
-    assignment = course.assignment()
-    for student in (*ASKERS, "cid"):
-        course.accepted(student, read_material=NewReading(material_id="M1"))
-        file = course.upload(student, student.encode())
-        submission = NewSubmission(assignment_id=assignment, files=[file])
-        course.grade(course.accepted(student, submit=submission).item.id)
-    course.release(assignment)
 
 
 def asks(text: str, recipient: int, private: bool = False) -> Step:
@@ -105,16 +82,6 @@ def write_by_name(course: Course) -> None:
     course.accepted("ann", send_personal_message={"text": "I am in hospital."})
     request = {"text": "I have the flu.", "assignment_id": "A1", "due": at(course.now_ms + 86_400_000)}
     course.accepted("bob", send_personal_message=request)
-
-
-@contextmanager
-def opened(folder: Path, name: str) -> Iterator[Course]:
-    course = Course(folder / f"{name}.db")
-    try:
-        classroom(course)
-        yield course
-    finally:
-        course.classroom.close()
 
 
 def play(course: Course, steps: Sequence[tuple[Step, int]], askers: Sequence[str]) -> None:

@@ -1,7 +1,6 @@
 """The PDF with comments, read back as a viewer without annotations shows it."""
 
 import re
-from datetime import UTC, datetime
 from pathlib import Path
 from unittest.mock import Mock
 
@@ -9,10 +8,9 @@ import pytest
 from PIL import features
 from pypdfium2 import PdfDocument, raw
 
-from bot.client import Comment, Deduction, File, Grade, Mark, MarkPlace
 from bot.content.commented_pdf import fonts, lines
-from bot.content.commented_pdf.jobs import Job, Written, write
 from documents.formats.pdf.page_picture import drawn_pages
+from tests.bot.commented_pdfs import mark, words_in, written
 from tests.bot.web.documents import LAB, SORT, notebook
 from tests.bot.web.spotted_files import GREEN, SPOT_OF_PHOTO, SPOTS_OF_SCAN, middle_of, photo, scan
 from tests.lms_cluster.course_files import pdf, zipped
@@ -20,27 +18,6 @@ from tests.lms_cluster.course_files import pdf, zipped
 pytestmark = pytest.mark.slow
 
 LOHIT = Path("/usr/share/fonts/truetype/lohit-devanagari/Lohit-Devanagari.ttf")
-
-
-def mark(text: str, name: str = "", points: int = 0, **place) -> Mark:
-    amounts = {"bonuses" if points > 0 else "deductions": (Deduction(amount=abs(points)),)} if points else {}
-    places = (MarkPlace(sha256=name, name=name, **place),) if place else ()
-    return Mark(comment=Comment(text=text, **amounts), places=places)
-
-
-def written(files: dict, *marks: Mark, text: str = "", language: str = "en", **fields) -> Written:
-    """The name of a file serves as its digest."""
-    grade = Grade(
-        assignment_title="Sorting", points_max=20, graded_at=datetime.now(UTC), marks=marks, **fields
-    )
-    contents = {name: each.encode() if isinstance(each, str) else each for name, each in files.items()}
-    return write(Job(language, grade, text, tuple(File(sha256=name, name=name) for name in files), contents))
-
-
-def words_in(content: bytes) -> str:
-    return " ".join(
-        word for page in PdfDocument(content) for word in page.get_textpage().get_text_bounded().split()
-    )
 
 
 @pytest.fixture

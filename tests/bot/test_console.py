@@ -3,72 +3,23 @@
 import asyncio
 import io
 import os
-import time
 from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
 
-from bot.adapters.console.adapter import ConsoleAdapter, Languages
-from bot.adapters.console.input import Complete, EndOfInput, LineSource, PipedLines
-from bot.adapters.console.output import JsonPrinter, Output, TextPrinter, render, wrap
-from bot.core.engine import Engine
+from bot.adapters.console.input import Complete, EndOfInput, PipedLines
+from bot.adapters.console.output import render, wrap
 from bot.core.i18n import using_language
 from bot.core.messages import Awaited, Button, Incoming, OutgoingFile, Reply, StreamedReply
 from bot.core.richtext import Text, bold, plain
-from bot.state.store import BotStore
-from tests.bot.place import Classroom, registry
+from tests.bot.consoles import LOGIN, Terminal
 from tests.waiting import eventually
-
-
-class Terminal:
-    """A console over given lines; what it printed is in `printed`."""
-
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
-        self.output = io.StringIO()
-        self.json = False
-        self.classroom = Classroom()
-        self.refused = False
-
-    async def run(self, lines: LineSource, strict: bool = False) -> str:
-        adapter = self.adapter(lines, strict)
-        store = BotStore(self.folder / "bot.db", adapter.name)
-        await adapter.run(Engine(adapter, registry(self.classroom), store, time.time).handle)
-        store.close()
-        self.refused = adapter.refused
-        return self.output.getvalue()
-
-    async def pipe(self, content: str | bytes, strict: bool = False) -> str:
-        data = content.encode() if isinstance(content, str) else content
-        return await self.run(PipedLines(io.BytesIO(data)), strict)
-
-    def adapter(
-        self,
-        lines: LineSource,
-        strict: bool = False,
-        opening: str = "/help",
-        languages: Languages = lambda chat: (),
-    ) -> ConsoleAdapter:
-        output = Output(self.output)
-        printer = JsonPrinter(output) if self.json else TextPrinter(output, styled=False)
-        return ConsoleAdapter(
-            "me",
-            lines,
-            printer,
-            self.folder / "downloads",
-            strict=strict,
-            opening=opening,
-            languages=languages,
-        )
 
 
 @pytest.fixture
 def terminal(tmp_path: Path) -> Terminal:
     return Terminal(tmp_path)
-
-
-LOGIN = "/login grace\npassword of grace\n"
 
 
 # --- piped ---

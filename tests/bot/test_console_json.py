@@ -10,7 +10,7 @@ import pytest
 from bot.adapters.console.input import PipedLines
 from bot.core.messages import Button, OutgoingFile, Reply
 from bot.core.richtext import bold, join, plain
-from tests.bot.test_console import LOGIN, Terminal
+from tests.bot.consoles import LOGIN, Terminal
 
 
 @pytest.fixture

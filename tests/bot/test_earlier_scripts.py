@@ -11,7 +11,7 @@ from bot.app import ConsoleOptions, run_console
 from bot.arguments.all_assignments import release_all_button
 from bot.config import from_addresses
 from bot.core.messages import Button
-from tests.bot.test_pipe import Pipe
+from tests.bot.consoles import Pipe
 from tests.solo.classroom import seated
 from tests.transcripts.plays import FOLDER
 

@@ -1,14 +1,12 @@
 """What a notice says of each kind of event, and what a reply to it begins."""
 
 from dataclasses import replace
-from datetime import UTC, datetime, timedelta
-from zoneinfo import ZoneInfo
+from datetime import datetime, timedelta
 
 import pytest
 
 from bot.client import (
     Announcement,
-    Answer,
     Assignment,
     AssignmentChange,
     AssignmentContent,
@@ -24,34 +22,19 @@ from bot.client import (
     RegradeMessage,
     Submission,
     TextEdit,
-    Thread,
     User,
 )
 from bot.client.coursework import NO_RULES
-from bot.client.private_threads import thread_of
-from bot.client.values.questions import FollowUp, Query, QueryState
-from bot.core.dates import Calendar
+from bot.client.values.questions import FollowUp, QueryState
 from bot.core.messages import Opens
 from bot.core.previews.score_changes import ScoreChange, ScoreChanges
 from bot.core.references import resolved, with_titles
 from bot.notifications.event_messages import notification
 from bot.notifications.group_notices import group_notice
 from protos import lms_pb2
+from tests.bot.events import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUESTION, question_with
 from tests.bot.place import as_shown
 
-NOW = datetime(2026, 11, 1, tzinfo=UTC)
-CALENDAR = Calendar(lambda: NOW, ZoneInfo("UTC"))
-ASSIGNMENT = Assignment(
-    id="A1",
-    title="Elections",
-    instructions="",
-    points=20,
-    everybodys_due=NOW + timedelta(days=7),
-    submissions=0,
-    rules=NO_RULES,
-    extended_due=None,
-    placement=Placement(),
-)
 CONTENT = AssignmentContent("", "", 0, NOW, NO_RULES)
 LATER = replace(CONTENT, due=NOW + timedelta(days=7))
 RENAMED = AssignmentChange(
@@ -64,28 +47,7 @@ RENAMED = AssignmentChange(
 MOVED = AssignmentChange(
     changed_at=NOW, author="Grace", fields=("due", "instructions"), before=CONTENT, after=LATER
 )
-_ASKED = Query(
-    id="Q1",
-    text="Why?",
-    recipient=Recipient.INSTRUCTOR,
-    state=QueryState.PENDING,
-    pseudonym="Blue Heron",
-    answers=(),
-    asked_at=NOW,
-)
-QUESTION = thread_of(_ASKED)
-ANSWER = Answer(
-    text="Because.", author="grace", by_tutor=False, citations=(), model="", abstained=False, generated=False
-)
 ANSWER_LATER = replace(ANSWER, text="And then.")
-OF_TUTOR = Answer(
-    text="Of old.", author="", by_tutor=True, citations=(), model="small", abstained=False, generated=False
-)
-
-
-def question_with(**changes: object) -> Thread:
-    """The thread of an event in which the nodes' Query has these fields."""
-    return thread_of(replace(_ASKED, **changes))
 
 
 @pytest.mark.parametrize(

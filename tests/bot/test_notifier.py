@@ -3,18 +3,15 @@
 import asyncio
 import re
 from collections.abc import AsyncIterator
-from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
+from dataclasses import replace
+from datetime import timedelta
 from pathlib import Path
 from typing import cast
 
 import pytest
 
 from bot.client import (
-    Announcement,
-    Assignment,
     Citation,
-    Event,
     LmsClient,
     LmsError,
     Material,
@@ -22,7 +19,6 @@ from bot.client import (
     Submission,
     User,
 )
-from bot.client.coursework import NO_RULES
 from bot.core.chat_state import ChatState, Session
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
@@ -32,81 +28,9 @@ from bot.notifications import notifier
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified
 from protos import lms_pb2
+from tests.bot.events import ADA, ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUESTION, Feed, question_with
 from tests.bot.place import Place
-from tests.bot.test_notifications import ANSWER, ASSIGNMENT, CALENDAR, NOW, OF_TUTOR, QUESTION, question_with
 from tests.waiting import eventually
-
-ADA = Session("token of ada", "ada", Role.STUDENT)
-
-
-@dataclass
-class Feed:
-    """A cluster that only has news. A cursor is the number of events before it."""
-
-    events: list[Event] = field(default_factory=list)
-    cursors: list[str] = field(default_factory=list)
-    """Where each watch began."""
-    given: int = 0
-    """How many events the newest watch was given."""
-    taken: int = 0
-    """How many events the newest watch has done with."""
-    fault: LmsError | None = None
-    """Breaks every watch where it stands, until it is taken away."""
-    _changed: asyncio.Event = field(default_factory=asyncio.Event)
-
-    def announce(self, text: str) -> None:
-        item = Announcement(id=f"N{len(self.events) + 1}", text=text, author="grace", announced_at=NOW)
-        self.happen(lms_pb2.EVENT_KIND_ANNOUNCEMENT, item)
-
-    def happen(self, kind: int, item: object, at: datetime | None = None) -> None:
-        self.events.append(Event(str(len(self.events) + 1), kind, item, at))
-        self._changed.set()
-
-    async def get(self, kind: type, assignment_id: str) -> Assignment:
-        """The assignment of the latest event about one."""
-        assert kind is Assignment
-        told = (each.item for each in reversed(self.events) if isinstance(each.item, Assignment))
-        return next(
-            told,
-            Assignment(
-                id=assignment_id,
-                title="Elections",
-                instructions="",
-                points=20,
-                everybodys_due=NOW,
-                submissions=0,
-                rules=NO_RULES,
-                extended_due=None,
-                placement=Placement(),
-            ),
-        )
-
-    def break_with(self, fault: LmsError | None) -> None:
-        self.fault = fault
-        self._changed.set()
-
-    async def is_watched_again(self) -> None:
-        watches = len(self.cursors)
-        await eventually(lambda: len(self.cursors) > watches)
-
-    def as_user(self, token: str) -> Feed:
-        return self
-
-    async def watch(self, cursor: str) -> AsyncIterator[Event]:
-        self.cursors.append(cursor)
-        if cursor == "foreign":
-            raise LmsError("INVALID_ARGUMENT", "INVALID_FIELD", "no such cursor")
-        at = int(cursor) if cursor else len(self.events)
-        yield Event(str(at), 0, None)
-        while True:
-            if self.fault is not None:
-                raise self.fault
-            while at < len(self.events):
-                self.given = at = at + 1
-                yield self.events[at - 1]
-                self.taken = at
-            self._changed.clear()
-            await self._changed.wait()
 
 
 class Bot:

@@ -1,10 +1,8 @@
 """`python -m bot console` and `script` in a pipe, as processes over a classroom with real services."""
 
-import asyncio
 import json
 import re
 from collections.abc import AsyncIterator
-from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -16,37 +14,13 @@ from bot.__main__ import main
 from bot.client import AssignmentRules, NewMaterial, QuizQuestion
 from bot.replies import charts
 from bot.state.store import BotStore
-from tests import programs
+from tests.bot.consoles import Pipe
 from tests.solo.classroom import SoloClassroom, seated
 from tests.transcripts.plays import FOLDER
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
-
-
-@dataclass(frozen=True, slots=True)
-class Ended:
-    status: int
-    replies: str
-    log: str
-
-
-class Pipe:
-    def __init__(self, classroom: SoloClassroom, state: Path) -> None:
-        self._nodes = ("--nodes", classroom.address)
-        self.state = state
-        self.program = main
-
-    async def console(self, said: str, *words: str, **variables: str) -> Ended:
-        return await self._run(said, "console", *self._nodes, "--state", str(self.state), *words, **variables)
-
-    async def script(self, path: Path) -> Ended:
-        return await self._run("", "script", *self._nodes, str(path))
-
-    async def _run(self, said: str, *words: str, **variables: str) -> Ended:
-        ended = await asyncio.to_thread(programs.run, self.program, *words, said=said, **variables)
-        return Ended(ended.returncode, ended.stdout, ended.stderr)
 
 
 @pytest_asyncio.fixture

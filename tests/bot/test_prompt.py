@@ -20,8 +20,8 @@ from bot.core.dialogs.access import may_hold_secret
 from bot.core.dispatch.completion import Suggestion
 from bot.core.engine import Engine
 from bot.state.store import BotStore
+from tests.bot.consoles import LOGIN, Terminal
 from tests.bot.place import Classroom, registry
-from tests.bot.test_console import LOGIN, Terminal
 
 pytestmark = pytest.mark.slow
 

@@ -32,9 +32,8 @@ from bot.notifications import notifier
 from bot.notifications.notifier import Notifier
 from bot.state.store import BotStore, Notified
 from protos import lms_pb2
+from tests.bot.events import ADA, ANSWER, ASSIGNMENT, QUESTION, Feed, question_with
 from tests.bot.place import Place
-from tests.bot.test_notifications import ANSWER, ASSIGNMENT, QUESTION, question_with
-from tests.bot.test_notifier import ADA, Feed
 from tests.bot.web.documents import Course
 from tests.solo.classroom import seated
 from tests.waiting import eventually

@@ -9,8 +9,8 @@ import pytest
 import pytest_asyncio
 
 from bot.client import NewAnnouncement
+from tests.bot.consoles import Pipe
 from tests.bot.terminal import TerminalProcess
-from tests.bot.test_pipe import Pipe
 from tests.bot.web.room import handed_in
 from tests.solo.classroom import SoloClassroom, seated
 from tests.waiting import eventually

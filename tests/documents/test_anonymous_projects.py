@@ -10,21 +10,12 @@ from zipfile import ZipFile, ZipInfo
 
 import pytest
 
-from documents.large_files import Output
 from documents.without_metadata.project_names import Authors
-from documents.without_metadata.projects import write_anonymous_project
-from tests.documents.test_locations import has_location, located, shown, unzipped, zipped
-from tests.documents.test_without_metadata import NAME, signed_pdf
+from tests.documents.located_files import has_location, located, shown, unzipped, zipped
+from tests.documents.sample_texts import reviewed
+from tests.documents.signed_files import NAME, signed_pdf
 
 pytestmark = pytest.mark.slow
-
-ADA = ("al42", "Ada Lovelace", "4711042")
-
-
-def reviewed(content: bytes, name: str = "file-1.zip", authors: tuple[str, ...] = ADA) -> bytes:
-    parts: list[bytes] = []
-    write_anonymous_project(name, content, authors, Output(parts.append))
-    return b"".join(parts)
 
 
 @pytest.mark.parametrize(

@@ -7,6 +7,7 @@ import pytest
 from bot.client.doubtful_parts import doubt_inside
 from documents.answers import Answers, answers_in
 from documents.doubts import doubts_in
+from tests.documents.sample_texts import code, notebook
 
 ASKED = "Its answers seem to be filled in."
 COUNT = "def count(birds):\n    {}\ncount(pond)"
@@ -16,15 +17,6 @@ SET_UP = "import pandas as pd\npond = pd.read_csv('pond.csv')\npond.head()"
 
 def text(source):
     return {"cell_type": "markdown", "metadata": {}, "source": source}
-
-
-def code(source, *, has_run=True):
-    outputs = [{"output_type": "stream", "name": "stdout", "text": "7"}] * has_run
-    return {"cell_type": "code", "metadata": {}, "source": source, "outputs": outputs}
-
-
-def notebook(*cells):
-    return json.dumps({"nbformat": 4, "metadata": {}, "cells": cells}).encode()
 
 
 def sheet(*answers):

@@ -21,8 +21,8 @@ from documents.formats.word import read_word
 from documents.model import plain_text, within
 from documents.student_copy import student_file
 from documents.tables.workbook import read_workbook
+from tests.documents.office_files import workbook
 from tests.documents.sample_files import open_document, word
-from tests.documents.test_embedded import workbook
 from tests.lms_cluster.course_files import repacked
 
 pytestmark = pytest.mark.slow

@@ -6,11 +6,8 @@ from documents.errors import ExtractionError
 from documents.extraction import extracted
 from documents.formats import Format
 from documents.formats.subtitles import read_captions
+from tests.documents.sample_texts import DAMAGED, ZOOM
 
-ZOOM = (
-    "WEBVTT\n\n1\n00:01:10.090 --> 00:01:12.000\nGrace Hopper: Herons wait\n\n"
-    "2\n00:01:12.000 --> 00:01:15.000\nGrace Hopper: for fish.\n"
-)
 TEAMS = (
     "WEBVTT\n\n0b1c-77/10-0\n00:01:10.090 --> 00:01:12.000\n<v Grace Hopper>Herons\nwait</v>\n\n"
     "0b1c-77/10-1\n00:01:12.000 --> 00:01:15.000\n<v Grace Hopper>for fish.</v>\n"
@@ -23,10 +20,6 @@ ROLLING = (
     "00:01:11.990 --> 00:01:12.000 align:start position:0%\nGrace Hopper: Herons wait\n \n\n"
     "00:01:12.000 --> 00:01:15.000 align:start position:0%\nGrace Hopper: Herons wait\n"
     "for<00:01:13.000><c.colorE5E5E5> fish.</c>\n"
-)
-DAMAGED = (
-    "WEBVTT\n\nNOTE Two\nlines.\n\n00:01.000 --> 00:02.000\nOne.\n\n"
-    "{}\nTwo.\n\n00:05.000 --> 00:06.000\nThree.\n"
 )
 
 

@@ -3,7 +3,6 @@
 import io
 import zipfile
 
-import openpyxl
 import pptx
 import pypdfium2
 import pytest
@@ -19,18 +18,10 @@ from bot.client.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes, doubts_in
 from documents.embedded import embedded_data
 from documents.hidden.findings import Unseen
-from tests.documents.test_invisible_text import open_document
+from tests.documents.office_files import open_document, workbook
 from tests.lms_cluster.course_files import pdf, zipped
 
 GRADES = [[f"Student {at}", 50 + at] for at in range(12)]
-
-
-def workbook(rows):
-    book = openpyxl.Workbook()
-    for row in rows:
-        book.active.append(row)
-    book.save(saved := io.BytesIO())
-    return saved.getvalue()
 
 
 def is_asked_about(name, content):

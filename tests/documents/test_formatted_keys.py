@@ -9,7 +9,7 @@ from reportlab.platypus import Paragraph, SimpleDocTemplate
 
 from documents.formats import reader_of
 from documents.quiz_keys import answered_question
-from tests.documents.test_invisible_text import open_document
+from tests.documents.office_files import open_document
 
 pytestmark = pytest.mark.slow
 

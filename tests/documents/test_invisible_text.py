@@ -3,7 +3,6 @@
 import io
 import re
 
-import pptx
 import pytest
 from lxml import etree
 from pptx.dml.color import RGBColor
@@ -15,6 +14,7 @@ from reportlab.pdfgen.canvas import Canvas
 from bot.client.doubtful_parts import doubt_inside
 from documents import worker
 from documents.doubts import doubts_and_notes
+from tests.documents.office_files import SCAN, SENTENCE, add_text, open_document, slide_with
 from tests.documents.sample_files import epub, paragraph, word, zipped
 from tests.lms_cluster import drawn_pdf
 
@@ -47,15 +47,6 @@ def in_rtf(ink, paper):
     return (start + (r"\cbpat2 " if paper else "") + r"{\cf1 heron}\par\pard Name it.\cell}").encode()
 
 
-def open_document(styles, body):
-    prefixes = {"fo": "xsl-fo-compatible", "svg": "svg-compatible", "draw": "drawing"}
-    names = " ".join(
-        f'xmlns:{each}="urn:oasis:names:tc:opendocument:xmlns:{prefixes.get(each, each)}:1.0"'
-        for each in ("office", "text", "style", *prefixes)
-    )
-    return zipped({"content.xml": f"<d {names}>{styles}<office:body>{body}</office:body></d>"})
-
-
 def in_open_document(ink, paper):
     background = f"#{paper}" if paper else "transparent"
     styles = (
@@ -77,20 +68,6 @@ BOX, HERON = f"60 {drawn_pdf.TOP - 120} 200 40 re f ", drawn_pdf.text(72, 100, "
 
 def in_pdf(ink, paper):
     return drawn_pdf.document((pdf_colour(paper) + BOX if paper else "") + pdf_colour(ink) + HERON)
-
-
-def slide_with(change):
-    """`change` gets a slide, and adds the text."""
-    deck = pptx.Presentation()
-    change(deck.slides.add_slide(deck.slide_layouts[6]))
-    deck.save(content := io.BytesIO())
-    return content.getvalue()
-
-
-def add_text(shapes, left=1, text="heron"):
-    run = shapes.add_textbox(Inches(left), Inches(1), Inches(2), Inches(1)).text_frame.paragraphs[0].add_run()
-    run.text = text
-    return run.font
 
 
 def paint(fill, colour):
@@ -239,10 +216,6 @@ def test_the_place_of_a_text_on_a_slide_of_open_document_counts(left, colour, qu
     shapes = shape("rect", 1) + shape("frame", left, "<text:p>heron</text:p>") + shape("rect", 20)
     content = open_document(styles, f'<draw:page draw:master-page-name="M">{shapes}</draw:page>')
     assert doubt_inside("sheet.odp", content) == question
-
-
-SENTENCE = "The exam asks about herons."
-SCAN = "q 550 0 0 700 30 50 cm BI /W 1 /H 1 /BPC 8 /CS /G /F /AHx ID FF> EI Q "
 
 
 def white_on_slide(text):

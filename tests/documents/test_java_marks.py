@@ -5,26 +5,7 @@ import pytest
 from documents.exercises.hidden_tests import by_visibility
 from documents.exercises.proposal import propose
 from protos import lms_pb2 as lms
-
-MARKED = {
-    "Calc.java": "class Calc {}",
-    "GradedTest.java": '@interface GradedTest { double points() default 1; String visibility() default ""; }',
-    "data/Cases.java": "package data; public class Cases { public static int SECRET = 1; }",
-    "CalcTest.java": r'''import org.junit.jupiter.api.*;
-import data.Cases;
-class CalcTest {
-    int one = 1, zero = 0;
-    java.util.Map<String, Integer> map = java.util.Map.of("SECRET", 1);
-    int[] values = {Cases.SECRET, '}', '"', '\''};
-    int helper() { return values[0] * map.size(); /* SECRET */ }
-    // SECRET
-    @Test @GradedTest(points = 5, visibility = "hidden")
-    void SECRET1() throws Exception { assert Calc.f(helper()) == one : """
-        } " SECRET"""; } // SECRET
-    @Test @GradedTest(points = 2) void shown() throws Exception { Calc.f(zero); new String("}"); }
-    @Nested class Inner { @GradedTest(visibility = "hidden") @Test void SECRET2() {} }
-}''',
-}
+from tests.documents.sample_texts import MARKED
 
 
 @pytest.mark.parametrize(

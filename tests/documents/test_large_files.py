@@ -17,11 +17,11 @@ from documents.extraction import extracted
 from documents.formats import Format, format_of
 from documents.large_files import MB, PDF_BYTES_MAX, TEXT_FILE_BYTES_MAX, LargeFile, Output, whole
 from documents.student_copy import findings_in, write_filtered
+from tests.documents.sample_texts import SOLVED_CODE, with_member
 from tests.lms_cluster.course_files import pdf, slides, word, zipped
 
 pytestmark = pytest.mark.slow
 
-SOLVED = "def answer():\n    ### BEGIN SOLUTION\n    return 'zebra'\n    ### END SOLUTION\n"
 NOISE = Random(1).randbytes(6 * MB)
 
 
@@ -32,13 +32,6 @@ def large(content: bytes, reads: list[int] | None = None) -> LargeFile:
         return content[offset : offset + length]
 
     return LargeFile(len(content), read)
-
-
-def with_member(archive: bytes, path: str, content: bytes | str) -> bytes:
-    packed = io.BytesIO(archive)
-    with zipfile.ZipFile(packed, "a") as target:
-        target.writestr(path, content)
-    return packed.getvalue()
 
 
 def copy_of(name: str, content: bytes) -> bytes:
@@ -58,7 +51,7 @@ def deck() -> bytes:
 FILES = {
     "deck.pptx": deck,
     "notes.docx": lambda: with_member(word(("Normal", "They wade.")), "word/media/image1.png", NOISE),
-    "lab.zip": lambda: with_member(zipped({"a.md": "They wade.", "a.py": SOLVED}), "birds.npy", NOISE),
+    "lab.zip": lambda: with_member(zipped({"a.md": "They wade.", "a.py": SOLVED_CODE}), "birds.npy", NOISE),
     "notes.pdf": lambda: pdf(["They wade."]),
     "notes.md": lambda: b"They wade.\n<!-- zebra -->\n",
 }
@@ -78,8 +71,13 @@ def test_text_and_doubts_need_neither_recordings_nor_data(name: str) -> None:
 
 @pytest.mark.filterwarnings("ignore:Duplicate name")
 def test_the_copy_of_an_archive_has_all_else_and_no_trace_of_a_solution() -> None:
-    archive = zipped({"Übung/data.txt": "Herons. " * 999, "inner.zip": zipped({"b.py": SOLVED})})
-    for path, content in [("a.py", SOLVED), ("birds.npy", NOISE), ("a.py", SOLVED), ("a.py~", SOLVED)]:
+    archive = zipped({"Übung/data.txt": "Herons. " * 999, "inner.zip": zipped({"b.py": SOLVED_CODE})})
+    for path, content in [
+        ("a.py", SOLVED_CODE),
+        ("birds.npy", NOISE),
+        ("a.py", SOLVED_CODE),
+        ("a.py~", SOLVED_CODE),
+    ]:
         archive = with_member(archive, path, content)
     copy = copy_of("lab.zip", archive)
     assert b"zebra" in archive and b"zebra" not in copy
@@ -87,14 +85,14 @@ def test_the_copy_of_an_archive_has_all_else_and_no_trace_of_a_solution() -> Non
         assert opened.testzip() is None
         assert opened.namelist() == ["Übung/data.txt", "inner.zip", "a.py", "birds.npy", "a.py~"]
         assert opened.read("birds.npy") == NOISE
-        assert opened.read("a.py") == copy_of("a.py", SOLVED.encode()) != b""
+        assert opened.read("a.py") == copy_of("a.py", SOLVED_CODE.encode()) != b""
         assert zipfile.ZipFile(opened.open("inner.zip")).read("b.py") == opened.read("a.py")
 
 
 def test_an_archive_without_hidden_parts_gets_no_copy_and_a_broken_one_is_withheld() -> None:
     assert copy_of("lab.zip", zipped({"a.py": "x = 1"})) == b""
     with pytest.raises(CannotCheck):
-        findings_in(Format.ZIP, large(zipped({"a.py": SOLVED})[:-30]))
+        findings_in(Format.ZIP, large(zipped({"a.py": SOLVED_CODE})[:-30]))
 
 
 def test_beyond_the_limits_a_file_is_not_taken_for_harmless() -> None:

@@ -1,13 +1,10 @@
 """The real LibreOffice in its sandbox."""
 
-import io
 import subprocess
 import sys
-import zipfile
 from dataclasses import replace
 from pathlib import Path
 
-import docx
 import pytest
 from PIL import Image
 from pypdf import PdfReader
@@ -17,6 +14,7 @@ from documents.errors import ExtractionError
 from documents.formats.pdf.page_picture import page_texts
 from documents.formulas.markup import OFFICE_MATH
 from documents.libreoffice.sources import can_have_pages, source_of
+from tests.documents.office_files import parts_of, whole_word_file
 from tests.documents.sample_files import SAMPLES, zipped
 from tests.libreoffice import use_libreoffice
 
@@ -26,17 +24,6 @@ pytestmark = pytest.mark.slow
 @pytest.fixture(autouse=True)
 def _installed(monkeypatch) -> None:
     use_libreoffice(monkeypatch)
-
-
-def parts_of(content: bytes) -> dict[str, bytes]:
-    with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        return {name: archive.read(name) for name in archive.namelist()}
-
-
-def whole_word_file(forms: list[str]) -> bytes:
-    """The samples lack the parts that only LibreOffice needs."""
-    docx.Document().save(blank := io.BytesIO())
-    return zipped(parts_of(blank.getvalue()) | parts_of(SAMPLES["docx"][0](["<body>", *forms, "</body>"])))
 
 
 def whole_open_document(kind: str, body: str) -> bytes:

@@ -5,10 +5,9 @@ import pytest
 from documents.doubts import Cause, doubts_in
 from documents.formats import format_of
 from documents.student_copy import student_file
+from tests.documents.office_files import powerpoint
 from tests.documents.sample_files import SAMPLES
-from tests.documents.test_answers import code, notebook
-from tests.documents.test_solution_sections import LINE_FORMS
-from tests.documents.test_unshown_parts import powerpoint
+from tests.documents.sample_texts import LINE_FORMS, code, notebook
 from tests.lms_cluster.course_files import pdf
 
 pytestmark = pytest.mark.slow

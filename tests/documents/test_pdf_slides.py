@@ -7,31 +7,10 @@ from PIL import ImageChops
 
 from documents.formats.pdf.page_picture import SIDE_PIXELS, drawn_excerpt
 from documents.formats.pdf.reader import read_pdf
+from tests.documents.office_files import FOG, MOVING, POSTS, deck
 from tests.lms_cluster.drawn_pdf import document, text
 
 pytestmark = pytest.mark.slow
-
-FOG = "One problem of counting herons is the morning fog."
-POSTS = "Observers often mistake a post for a standing bird."
-MOVING = "Another problem of counting herons is that they move."
-
-
-def deck() -> bytes:
-    """All slides have the same title. The third builds up to the fourth."""
-    slides = [
-        ("Ponds", "Volunteers visit each pond on two days of the survey."),
-        ("Boots", "The path is muddy after rain, so they walk slowly."),
-        ("The challenges", FOG),
-        ("The challenges", FOG, POSTS),
-        ("The ideal count", MOVING),
-    ]
-    pages = (
-        text(30, 60, "Herons", size=30)
-        + text(30, 120, subject, size=24)
-        + "".join(text(30, 180 + 45 * at, line, size=16) for at, line in enumerate(lines))
-        for subject, *lines in slides
-    )
-    return document(*pages, box="0 392 612 792")
 
 
 def test_a_slide_that_builds_up_counts_once_and_a_shared_title_gets_its_subtitle() -> None:

@@ -5,20 +5,13 @@ import pytest
 from documents.doubts import Cause, Doubt, doubts_in
 from documents.worker.limits import Limits
 from tests.documents.sample_files import SAMPLES, paragraph, word
+from tests.documents.sample_texts import LINE_FORMS
 from tests.lms_cluster.course_files import pdf
 
 pytestmark = pytest.mark.slow
 
 LESSON = "# Gradients\n\n" + "Some text.\n\n" * 40
 SHEET = LESSON + "### Exercice\n\nDérivez.\n\n## Le modèle\n\nUne droite.\n\n"
-LINE_FORMS = {
-    **dict.fromkeys(("html", "epub"), "<p>{}</p>"),
-    **dict.fromkeys(("odt", "odp"), "<text:p>{}</text:p>"),
-    **dict.fromkeys(("pptx", "xlsx"), "nothing {}"),
-    "docx": paragraph("{}"),
-    "rtf": r"{}\par ",
-    "py": "# {}",
-}
 
 
 def heading_in(name: str, content: str | bytes) -> str:

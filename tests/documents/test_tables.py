@@ -1,6 +1,5 @@
 """What the reader of workbooks makes of cells, and of the ways to hide them."""
 
-import io
 import random
 from datetime import date, time, timedelta
 
@@ -11,14 +10,9 @@ from openpyxl.styles import Color, Font, PatternFill
 
 from documents.hidden.findings import Unseen
 from documents.tables.workbook import read_workbook
+from tests.documents.office_files import saved
 
 pytestmark = pytest.mark.slow
-
-
-def saved(book: Workbook) -> bytes:
-    content = io.BytesIO()
-    book.save(content)
-    return content.getvalue()
 
 
 @pytest.mark.parametrize(

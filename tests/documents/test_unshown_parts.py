@@ -12,8 +12,8 @@ from bot.client.doubtful_parts import doubt_inside
 from documents.doubts import doubts_and_notes
 from documents.hidden.findings import Unseen
 from documents.hidden.slides import Slide, unshown_parts
+from tests.documents.office_files import SCAN, SENTENCE, add_text, powerpoint, slide_with
 from tests.documents.sample_files import zipped
-from tests.documents.test_invisible_text import SCAN, SENTENCE, add_text, slide_with
 from tests.lms_cluster import drawn_pdf
 
 pytestmark = pytest.mark.slow
@@ -24,15 +24,6 @@ ANSWER = "Solution: seven"
 def picture(opacity=255):
     Image.new("RGBA", (9, 9), (0, 0, 200, opacity)).save(saved := io.BytesIO(), "PNG")
     return io.BytesIO(saved.getvalue())
-
-
-def powerpoint(text, *, notes="", is_hidden=False):
-    def change(slide):
-        add_text(slide.shapes, text=text)
-        slide.notes_slide.notes_text_frame.text = notes
-        slide.element.set("show", str(int(not is_hidden)))
-
-    return slide_with(change)
 
 
 def impress(text, *, notes="", is_hidden=False):

@@ -23,7 +23,7 @@ from storage.state.blobs import read_file
 from storage.state.classroom import Classroom
 from storage.state.models.files import StoredFile
 from tests.lms_cluster.cluster import Person, RunningCluster
-from tests.lms_cluster.test_lmsctl import run
+from tests.lms_cluster.operating import run
 
 SCAN, SLIDES, LATER = (random.Random(seed).randbytes(600_000) for seed in range(3))
 

@@ -15,30 +15,7 @@ from lms_cluster.config import (
     set_text,
     write_config,
 )
-
-GOOD = """
-title = "Distributed Systems"
-time_zone = "Asia/Kolkata"
-tutor = "127.0.0.1:50060"
-secret_file = "cluster.secret"
-tls = false
-
-[[nodes]]
-id = "n1"
-address = "127.0.0.1:50051"
-data = "n1"
-
-[[nodes]]
-id = "n2"
-address = "lms-2.school.example:50051"
-data = "/var/lib/homeroom/n2"
-"""
-
-
-def written(folder: Path, text: str) -> Path:
-    path = folder / "cluster.toml"
-    path.write_text(text)
-    return path
+from tests.lms_cluster.operating import GOOD, SIGN_IN, written
 
 
 def test_a_cluster_is_its_title_zone_tutor_and_nodes(tmp_path: Path) -> None:
@@ -55,19 +32,6 @@ def test_a_cluster_is_its_title_zone_tutor_and_nodes(tmp_path: Path) -> None:
 def test_nodes_and_bots_read_the_same_address_of_the_web_chat(tmp_path: Path) -> None:
     file = written(tmp_path, 'web_url = "https://Class.example.org:443/soils"' + GOOD)
     assert load_config(file).web_url == from_file(file).web_url == "https://class.example.org/soils/"
-
-
-SIGN_IN = f"""web_url = "https://class.example.org"
-telegram_bot = "@class_bot"
-{GOOD}
-[sign_in]
-name = "Example University"
-issuer = "https://login.example.edu"
-client_id = "homeroom"
-secret_file = "sign-in.secret"
-match = "email"
-passwords = false
-"""
 
 
 def test_nodes_and_bots_read_the_provider(tmp_path: Path) -> None:

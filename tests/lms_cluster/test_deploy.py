@@ -15,7 +15,7 @@ from lms_cluster.lmsctl.deploy.machines import File, Machine, plan
 from lms_cluster.lmsctl.errors import CommandFailed
 from protos import lms_pb2 as lms
 from storage.files import LOG_FILE, STATE_FILE
-from tests.lms_cluster.test_new_cluster import NODES, output_of, prepare
+from tests.lms_cluster.operating import NODES, output_of, prepare
 
 pytestmark = pytest.mark.slow
 

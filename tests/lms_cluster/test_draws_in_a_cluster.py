@@ -5,7 +5,7 @@ import time
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_draws import COUNT, drawn
+from tests.lms_cluster.classroom.quizzes.draws import COUNT, drawn
 from tests.lms_cluster.cluster import Person, RunningCluster
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]

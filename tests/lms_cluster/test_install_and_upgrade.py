@@ -19,8 +19,8 @@ from lms_cluster.lmsctl.new_cluster import write_folder
 from lms_cluster.lmsctl.one_server import command, requirements
 from lms_cluster.node.data_dir import restore_node
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES
-from tests.lms_cluster.classroom.quizzes.test_time_limits import publish, start
+from tests.lms_cluster.classroom.quizzes.quizzing import CLOSES
+from tests.lms_cluster.classroom.quizzes.timed import publish, start
 
 pytestmark = pytest.mark.slow
 

@@ -12,6 +12,7 @@ from lms_cluster.dev_cluster.commands import show
 from lms_cluster.lmsctl import main
 from lms_cluster.lmsctl.classroom import PASSWORD_VARIABLE
 from tests.lms_cluster.cluster import NODES, RunningCluster
+from tests.lms_cluster.operating import run
 from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
@@ -26,11 +27,6 @@ def config(cluster: RunningCluster, tmp_path: Path) -> Path:
     path = tmp_path / "cluster.toml"
     path.write_text("\n".join(lines))
     return path
-
-
-async def run(monkeypatch: pytest.MonkeyPatch, config: Path, *words: str) -> None:
-    monkeypatch.setattr("sys.argv", ["lmsctl", "--config", str(config), *words])
-    await asyncio.to_thread(main)
 
 
 async def test_the_first_administrator_is_made_once(

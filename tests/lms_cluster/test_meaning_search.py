@@ -16,19 +16,15 @@ from lms_cluster.tutor_client.meaning_search import MeaningSearch
 from protos import lms_pb2 as lms
 from protos.command_pb2 import PublishMaterial, ReplaceMaterial, Section
 from protos.tutor_pb2 import ANSWER_MODE_ABSTAINED, GetLLMAnswerResponse
+from tests.lms_cluster.asking import PARKING, QUESTION, answered, ask
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.cluster import Person, RunningCluster
 from tests.lms_cluster.course import Course
-from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
 from tests.long_question import PROGRAM
 from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
-
-
-PARKING = "An automobile may stand behind the library."
-QUESTION = "Where do I leave my car?"
 
 
 @pytest.fixture

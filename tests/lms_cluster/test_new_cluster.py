@@ -3,23 +3,15 @@
 import json
 import shutil
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
 from cryptography import x509
 
 from lms_cluster.config import ConfigError, load_config, read_secret
-from lms_cluster.lmsctl import main
+from tests.lms_cluster.operating import NODES, output_of, prepare
 
 PROGRAMS = ("homeroom-node", "homeroom-runner", "homeroom-tutor", "homeroom-bot", "lmsctl")
-NODES = ("--node", "n1=10.0.0.1", "--node", "n2=10.0.0.2:6000", "--node", "n3=[fd00::3]")
-
-
-def prepare(monkeypatch: pytest.MonkeyPatch, folder: Path, *words: str) -> None:
-    arguments = ["lmsctl", "prepare", str(folder), "--title", "Soils", "--tutor", "10.0.0.9", *words]
-    monkeypatch.setattr(sys, "argv", arguments)
-    main()
 
 
 def test_the_files_fit_the_machines(
@@ -131,12 +123,6 @@ def test_nginx_serves_the_address_and_prefers_the_first_web_chat(
 def test_a_single_web_chat_is_reached_on_loopback(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     prepare(monkeypatch, tmp_path / "cluster", *NODES, "--web", "10.0.0.1", "--url", "https://a.example")
     assert "{\n    server 127.0.0.1:8080;\n}" in (tmp_path / "cluster/nginx.conf").read_text()
-
-
-def output_of(*command: str) -> str:
-    done = subprocess.run(command, capture_output=True, text=True, check=False)
-    assert (done.returncode, done.stderr) == (0, ""), done.stdout
-    return done.stdout
 
 
 @pytest.mark.skipif(not shutil.which("promtool"), reason="needs promtool")

@@ -13,7 +13,7 @@ import pytest
 from aiohttp import test_utils, web
 
 from lms_cluster.lmsctl.new_cluster import write_folder
-from tests.lms_cluster.test_new_cluster import NODES, prepare
+from tests.lms_cluster.operating import NODES, prepare
 from tests.waiting import eventually_in_thread
 
 pytestmark = [pytest.mark.slow, pytest.mark.skipif(not shutil.which("nginx"), reason="needs nginx")]

@@ -12,8 +12,8 @@ from lms_cluster.tutor_client.servers import in_order
 from protos.lms_pb2 import GetClusterStatusRequest, GetClusterStatusResponse, NewMaterial
 from protos.problems import survey
 from protos.tutor_pb2 import WRITER_STATE_READY
+from tests.lms_cluster.asking import answered, ask
 from tests.lms_cluster.cluster import RunningCluster
-from tests.lms_cluster.test_tutor_dispatcher import answered, ask
 from tests.lms_cluster.tutor import SmallTutor
 from tests.waiting import eventually
 

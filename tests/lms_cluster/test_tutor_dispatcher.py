@@ -17,7 +17,6 @@ from protos.lms_pb2 import (
     KIND_QUERY,
     QUERY_STATE_PENDING,
     RECIPIENT_INSTRUCTOR,
-    RECIPIENT_TUTOR,
     TUTOR_POLICY_HINT,
     TUTOR_POLICY_OFF,
     TUTOR_POLICY_QUOTE,
@@ -29,10 +28,10 @@ from protos.lms_pb2 import (
     NewMaterial,
     NewQuery,
     NewTutoring,
-    Query,
     WatchRequest,
 )
-from tests.lms_cluster.cluster import Person, RunningCluster
+from tests.lms_cluster.asking import answered, ask, query
+from tests.lms_cluster.cluster import RunningCluster
 from tests.lms_cluster.tutor import SmallTutor
 from tests.solo.held_writer import SOURDOUGH, HeldWriter
 from tests.solo.real_tutor import PAGE, pipeline_of_words
@@ -59,27 +58,6 @@ async def cluster(
     await cluster.start()
     yield cluster
     await cluster.stop()
-
-
-async def ask(person: Person, text: str, node_id: str = "n1") -> str:
-    posted = await person.post(node_id, query=NewQuery(text=text, recipient=RECIPIENT_TUTOR))
-    assert posted.item.query.state == QUERY_STATE_PENDING
-    return posted.item.id
-
-
-async def query(person: Person, query_id: str, node_id: str) -> Query:
-    (item,) = (await person.get(node_id, kind=KIND_QUERY, id=query_id)).items
-    return item.query
-
-
-async def answered(person: Person, query_id: str, node_id: str) -> Query:
-    async def probe() -> Query | None:
-        found = await query(person, query_id, node_id)
-        return found if found.answers else None
-
-    found = await eventually(probe)
-    assert found is not None
-    return found
 
 
 async def test_the_tutor_answers_from_the_materials_and_is_asked_once(

@@ -27,7 +27,7 @@ from protos.problems import Survey
 from tests.bot.commands.chatting import Chat
 from tests.bot.web.client import Page, Refused, buttons_of, text_of
 from tests.bot.web.room import Room
-from tests.lms_cluster.test_config import SIGN_IN, written
+from tests.lms_cluster.operating import SIGN_IN, written
 from tests.openid.scripted import WEB_URL, Json, ScriptedProvider, person, sign_in_config
 from tests.solo.classroom import seated
 from tests.world import PEOPLE

@@ -66,17 +66,17 @@ from lms_cluster.runner.plain_pytest import Progress
 from lms_cluster.runner.reports import BrokenTests
 from protos.limits import INTRODUCTION_CHARACTERS_MAX, POST_CHARACTERS_MAX, QUESTION_CHARACTERS_MAX
 from protos.lms_pb2 import AutograderSettings
-from tests.bot.commands.gradebook.test_gradebook import BOOK, NOW
+from tests.bot.commands.gradebook.sample_book import BOOK, NOW
+from tests.bot.commented_pdfs import mark, written
 from tests.bot.course_folder import exports
 from tests.bot.files.photos import from_camera
-from tests.bot.quiz_formats import test_limits_groups_pictures as exams
-from tests.bot.quiz_formats import test_quiz_files as quizzes
-from tests.bot.test_commented_pdf import mark, written
+from tests.bot.quiz_formats import exams
+from tests.bot.quiz_formats import samples as quizzes
+from tests.documents.located_files import cleaned, located
+from tests.documents.located_files import zipped as zipped_bytes
 from tests.documents.reading import extract
-from tests.documents.test_anonymous_projects import reviewed
-from tests.documents.test_locations import cleaned, located
-from tests.documents.test_locations import zipped as zipped_bytes
-from tests.documents.test_without_metadata import (
+from tests.documents.sample_texts import reviewed
+from tests.documents.signed_files import (
     SIGNED_EMF,
     SIGNED_SVG,
     SIGNED_TEXT,

@@ -1,16 +1,11 @@
 """A marker stands in every hidden place of every kind of file, and in nothing that a student can obtain."""
 
-import io
 import json
-import random
-import zipfile
-from collections.abc import AsyncIterator
-from contextlib import aclosing, suppress
+from contextlib import aclosing
 from datetime import timedelta
 from hashlib import sha256
 from pathlib import Path
 from typing import Any
-from uuid import uuid4
 from zoneinfo import ZoneInfo
 
 import grpc
@@ -21,16 +16,14 @@ from bot.client import Assignment, AssignmentRules, EmbeddedFile, NewMaterial
 from bot.commands.registry import build_registry
 from bot.core.dates import Calendar
 from bot.core.memory.shown_answers import ShownAnswers
-from documents.formats import Format
 from documents.screening import instructions_digest
 from protos import lms_pb2 as lms
-from protos.lms_pb2_grpc import LmsServiceStub
 from protos.tutor_pb2 import ANSWER_MODE_QUOTED, GetLLMAnswerRequest, GetLLMAnswerResponse
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
-from tests.documents.test_hidden_parts import HIDDEN, HIDDEN_CELLS, UNCLEAR
 from tests.released_client import Released
+from tests.secrecy.hidden_places import MARKER, PUBLIC, Client, course_files, unpacked
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
 from tests.solo.tutor import WholeTutor
@@ -38,28 +31,7 @@ from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
-MARKER = "zebra"
-PUBLIC = "Herons are counted at dawn, when they leave the colony."
 QUESTION = "When are herons counted?"
-
-
-def course_files(seed: int) -> dict[str, bytes]:
-    def text(format_: Format) -> str:
-        forms = [*HIDDEN[format_], *UNCLEAR.get(format_, ())]
-        random.Random(seed).shuffle(forms)
-        return "\n\nshown\n\n".join([PUBLIC, *forms])
-
-    texts = {
-        "notes.md": text(Format.MARKDOWN),
-        "sheet.tex": text(Format.LATEX),
-        "lab.py": text(Format.CODE),
-        "page.html": text(Format.HTML),
-        "lab.ipynb": json.dumps({"cells": [cell for cells in HIDDEN_CELLS for cell in cells]}),
-    }
-    with zipfile.ZipFile(packed := io.BytesIO(), "w") as archive:
-        for name, content in texts.items():
-            archive.writestr(name, content)
-    return {**{name: content.encode() for name, content in texts.items()}, "all.zip": packed.getvalue()}
 
 
 async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
@@ -91,63 +63,6 @@ def listed_files(value: Any) -> list[dict[str, str]]:
     if isinstance(value, dict):
         return [value] if {"sha256", "name"} <= value.keys() else listed_files(list(value.values()))
     return [file for each in value for file in listed_files(each)] if isinstance(value, list) else []
-
-
-class Client:
-    """A client of the student's own, which keeps all that it receives."""
-
-    def __init__(self, channel: grpc.aio.Channel, token: str) -> None:
-        self._stub = LmsServiceStub(channel)
-        self._options: Any = {"metadata": (("authorization", f"Bearer {token}"),), "timeout": 60}
-        self.received: list[bytes] = []
-
-    async def get(self, **request: Any) -> list[lms.Item]:
-        with suppress(grpc.aio.AioRpcError):
-            response = await self._stub.Get(lms.GetRequest(**request), **self._options)
-            self.received.append(response.SerializeToString())
-            return list(response.items)
-        return []
-
-    async def items(self) -> AsyncIterator[lms.Item]:
-        """Those of all lists, each also by its id, and those of the events up to the assignment."""
-        for kind in lms.Kind.values():
-            for item in await self.get(kind=kind):
-                for each in [item, *await self.get(kind=kind, id=item.id)]:
-                    yield each
-        events = self._stub.Watch(lms.WatchRequest(cursor="1.0"), **self._options)
-        async for event in events:
-            self.received.append(event.SerializeToString())
-            yield event.item
-            if event.item.HasField("assignment"):
-                events.cancel()
-                break
-
-    async def download(self, **request: Any) -> bytes | str:
-        """The content, or the text of the refusal."""
-        try:
-            parts = [
-                each async for each in self._stub.Download(lms.DownloadRequest(**request), **self._options)
-            ]
-        except grpc.aio.AioRpcError as error:
-            return str(error.details())
-        content = b"".join(each.chunk for each in parts)
-        self.received += [parts[0].SerializeToString(), *unpacked(content)]
-        return content
-
-    async def post(self, **request: Any) -> None:
-        response = await self._stub.Post(lms.PostRequest(request_id=uuid4().hex, **request), **self._options)
-        self.received.append(response.SerializeToString())
-
-    async def correct(self, text: str) -> None:
-        response = await self._stub.CorrectSpelling(lms.CorrectSpellingRequest(text=text), **self._options)
-        self.received.append(response.SerializeToString())
-
-
-def unpacked(content: bytes) -> list[bytes]:
-    if not content.startswith(b"PK"):
-        return [content]
-    with zipfile.ZipFile(io.BytesIO(content)) as archive:
-        return [part for name in archive.namelist() for part in unpacked(archive.read(name))]
 
 
 async def from_the_viewer(page: Page, item_ids: list[str], members: int) -> list[bytes]:

@@ -3,7 +3,7 @@ the manual denies them."""
 
 import re
 from collections.abc import Iterator
-from contextlib import closing, suppress
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -24,11 +24,11 @@ from tests.secrecy import (  # noqa: F401
     thread_moves,
     week_moves,
 )
-from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT, send_random
-from tests.secrecy.story import MOVES, NotPossible, Story
+from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT
+from tests.secrecy.rounds import ROUNDS_IN_TERM, play, play_round
+from tests.secrecy.story import MOVES, Story
 from tests.seeds import seeds
 
-ROUNDS_IN_TERM = 2
 FURTHER_ROUNDS_MAX = 12
 NO_TEXT = re.compile(
     r".*[._](ids?|sha256|hash|usernames?|students?|members|invited|graders|sections|code|model|media_type)"
@@ -58,37 +58,6 @@ def not_played(story: Story) -> set[str]:
     """The moves that were never accepted, and the fields that never had a marker."""
     accepted = {command.WhichOneof("data") for _, command in story.accepted}
     return (MOVES.keys() - accepted) | (set(text_fields(Command.DESCRIPTOR)) - story.marked_fields)
-
-
-def play(story: Story, name: str) -> None:
-    """Afterwards, somebody looks at the item at once: some secrets last only until the next command."""
-    known = len(story.ids)
-    with suppress(NotPossible):
-        if name in MOVES:
-            MOVES[name][0](story)
-        else:
-            send_random(story, name)
-    story.advance()
-    while story.responses:
-        author, outcome = story.responses.pop()
-        story.check(author, f"the response to {name}", outcome)
-    reads.read_items(story, story.pick(story.people), story.ids[known:][-1:])
-    if name == "erase":
-        reads.check_erased(story)
-
-
-def play_round(story: Story, indexes: reads.Indexes) -> None:
-    names = [
-        *WITHOUT_TEXT,
-        *ABOUT_OWN_ACCOUNT,
-        *(name for name, (_, times) in MOVES.items() for _ in range(times)),
-    ]
-    story.random.shuffle(names)
-    for name in names:
-        story.advance(story.pick((0, 1, 5)))
-        play(story, name)
-        if story.chance(0.1):
-            indexes.check(story)
 
 
 def read_as_every_role(story: Story) -> None:

@@ -11,7 +11,7 @@ from tests.bot.web.browser.conftest import browser, site  # noqa: F401
 from tests.bot.web.browser.devices import OWN_PHONE, cached, keep, until_stored
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course, in_days
-from tests.secrecy.test_hidden_places import MARKER, PUBLIC, course_files
+from tests.secrecy.hidden_places import MARKER, PUBLIC, course_files
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]
 

@@ -8,10 +8,9 @@ import pytest
 
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, TERM
-from tests.lms_cluster.classroom.quizzes.test_time_limits import start
-from tests.lms_cluster.classroom.test_polls import ask, close
+from tests.lms_cluster.classroom.polls import ask, close
+from tests.lms_cluster.classroom.quizzes.quizzing import CLOSES, ESSAY, HOUR, LEADER, TERM, like, quiz
+from tests.lms_cluster.classroom.quizzes.timed import start
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

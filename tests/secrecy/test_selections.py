@@ -10,9 +10,9 @@ import pytest
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_time_limits import END, publish
+from tests.lms_cluster.classroom.quizzes.timed import END, publish
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import exam, record
+from tests.lms_cluster.classroom.syllabus.grading_rules import exam, record
 from tests.lms_cluster.course import MINUTE_MS, TUTOR, Course
 
 pytestmark = pytest.mark.slow

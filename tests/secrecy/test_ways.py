@@ -22,8 +22,8 @@ from tests.push_service import push_service
 from tests.secrecy import reads
 from tests.secrecy.deliveries import Deliveries
 from tests.secrecy.model import Person
+from tests.secrecy.rounds import ROUNDS_IN_TERM, play_round
 from tests.secrecy.story import Story, markers_in
-from tests.secrecy.test_markers import ROUNDS_IN_TERM, play_round
 from tests.secrecy.ways import PUBLISHING, TAKING_BACK, Room
 
 pytestmark = pytest.mark.slow

@@ -9,6 +9,8 @@ from tests.simulation.cluster import Cluster
 from tests.simulation.disk import LogDisk
 from tests.simulation.node import DiskCopy, SimulatedNode
 
+SAVED_SECONDS = 1.5
+"""By then every node has stored what the leader knows."""
 ROLLED_BACK: Final = "disk rolled back"
 COPIES: Final = 0.1
 ROLLBACKS: Final = 0.3
@@ -55,3 +57,8 @@ def _knows_more(disk: LogDisk, node_id: NodeId, copy: LogDisk) -> bool:
         each.node_id == node_id and not copy.holds(each.index, each.log_term)
         for each in disk.evidence().acknowledgements
     )
+
+
+def keep_evidence(cluster: Cluster) -> None:
+    for node in cluster.nodes.values():
+        node.keep_evidence()

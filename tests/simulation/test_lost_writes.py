@@ -12,7 +12,7 @@ from tests.simulation.checkers import Checkers
 from tests.simulation.cluster import Cluster, play
 from tests.simulation.node import SimulatedNode
 from tests.simulation.registers import Write
-from tests.simulation.test_rollbacks import SAVED_SECONDS, keep_evidence
+from tests.simulation.rollbacks import SAVED_SECONDS, keep_evidence
 
 pytestmark = pytest.mark.slow
 

@@ -8,16 +8,9 @@ from raft.core.witness import Witness
 from tests.simulation.cluster import Cluster, Violated, play
 from tests.simulation.node import DiskCopy, SimulatedNode
 from tests.simulation.registers import Write
+from tests.simulation.rollbacks import SAVED_SECONDS, keep_evidence
 
 pytestmark = pytest.mark.slow
-
-SAVED_SECONDS = 1.5
-"""By then every node has stored what the leader knows."""
-
-
-def keep_evidence(cluster: Cluster) -> None:
-    for node in cluster.nodes.values():
-        node.keep_evidence()
 
 
 async def copied(cluster: Cluster) -> tuple[SimulatedNode, SimulatedNode, SimulatedNode, DiskCopy]:

@@ -1,6 +1,8 @@
 """Plays a runner of a SoloClassroom: it runs no code, and reports what the test says."""
 
 import asyncio
+import io
+import zipfile
 
 import grpc
 
@@ -11,6 +13,9 @@ from protos.runner_pb2_grpc import RunnerServiceStub
 from raft.runtime.secret import ClusterSecret
 from tests.solo.classroom import SoloClassroom
 
+PASSED = lms.TestReport(
+    tests=[{"name": "test_sort", "status": "TEST_STATUS_PASSED", "score": 1, "max_score": 1}]
+)
 SECONDS = 60.0
 
 
@@ -48,3 +53,14 @@ class PlayedRunner:
         async with grpc.aio.insecure_channel(self.address) as channel:
             call = getattr(RunnerServiceStub(channel), method)(request, timeout=SECONDS, metadata=metadata)
             return [part async for part in call] if method == "DownloadRunFile" else [await call]
+
+
+def zipped(*paths: str) -> bytes:
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for path in paths:
+            archive.writestr(zipfile.ZipInfo(path), "pass")
+    return packed.getvalue()
+
+
+TESTS = zipped("test_sort.py", "setup.sh")

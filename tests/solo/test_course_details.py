@@ -12,7 +12,7 @@ from bot.config import from_addresses
 from lms_cluster.classroom.course.details import course_zone
 from protos import lms_pb2
 from tests.solo.classroom import SoloClassroom, seated
-from tests.solo.test_summer_time import BERLIN, TENTH_A_DAY
+from tests.solo.summer_time import BERLIN, TENTH_A_DAY
 from tests.waiting import eventually
 from tests.world import PEOPLE
 

@@ -2,8 +2,6 @@
 
 import asyncio
 import hashlib
-import io
-import zipfile
 from collections.abc import AsyncIterator
 from typing import Any
 from uuid import uuid4
@@ -19,24 +17,9 @@ from protos.lms_pb2_grpc import LmsServiceStub
 from raft.runtime.secret import ClusterSecret
 from tests.lms_cluster.cluster import SECONDS, refusal
 from tests.solo.classroom import SoloClassroom
-from tests.solo.runner import PlayedRunner
+from tests.solo.runner import PASSED, TESTS, PlayedRunner, zipped
 
 pytestmark = pytest.mark.slow
-
-PASSED = lms.TestReport(
-    tests=[{"name": "test_sort", "status": "TEST_STATUS_PASSED", "score": 1, "max_score": 1}]
-)
-
-
-def zipped(*paths: str) -> bytes:
-    packed = io.BytesIO()
-    with zipfile.ZipFile(packed, "w") as archive:
-        for path in paths:
-            archive.writestr(zipfile.ZipInfo(path), "pass")
-    return packed.getvalue()
-
-
-TESTS = zipped("test_sort.py", "setup.sh")
 
 
 class Client:

@@ -1,18 +1,15 @@
 """Late penalties for each day, over the weekends on which the clocks are changed."""
 
 from datetime import UTC, datetime, timedelta
-from zoneinfo import ZoneInfo
 
 import pytest
 
-from bot.client import Assignment, AssignmentRules, LatePolicy, Submission
+from bot.client import Assignment, Submission
 from tests.solo.classroom import SoloClassroom
+from tests.solo.summer_time import BERLIN, TENTH_A_DAY
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
-
-BERLIN = ZoneInfo("Europe/Berlin")
-TENTH_A_DAY = AssignmentRules(late=LatePolicy(10, timedelta(days=1)))
 
 
 @pytest.mark.parametrize(

@@ -16,7 +16,7 @@ from storage.snapshots import write_checksum
 from storage.state.blobs import read_file
 from storage.state.classroom import Classroom
 from storage.state.models.files import StoredFile
-from tests.storage.test_released_files import FIXTURES, FOUNDERS
+from tests.storage.released_files import FIXTURES, FOUNDERS
 
 
 @pytest.mark.slow

@@ -17,7 +17,7 @@ from lms_cluster.classroom.state_machine import apply_command
 from lms_cluster.classroom.threads.lists import find_threads
 from protos.command_pb2 import Command, Outcome
 from protos.lms_pb2 import RECIPIENT_INSTRUCTOR, ROLE_ADMINISTRATOR
-from raft import Entry, EntryKind, HardState, Membership, Snapshot
+from raft import Entry, EntryKind, HardState, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.migrations.classroom_db.audit_commands import RELEASED_DEEDS
 from storage.sqlite import schema_version
@@ -37,24 +37,20 @@ from storage.state.models.threads import Thread
 from storage.state.models.tutor import DismissedGap
 from storage.state.search import search_passages
 from tests.storage.copies import with_tables
+from tests.storage.released_files import (
+    FIFTH_STATE_HASH,
+    FIXTURES,
+    FOUNDERS,
+    FOURTH_STATE_HASH,
+    SECOND_STATE_HASH,
+    SIXTH_STATE_HASH,
+    STATE_HASH,
+    THIRD_STATE_HASH,
+)
 
 pytestmark = pytest.mark.slow
 
-FIXTURES = Path(__file__).parent / "fixtures"
-FOUNDERS = Membership(voters=("n1", "n2", "n3"))
 LAST = 332
-STATE_HASH = "389abfa879cff2157a477c954a1ef5f2f99de54049b8fc8d16690078c77d3a2e"
-"""Of the classroom.db of 0.1.0, as 0.1.0 computes it."""
-SECOND_STATE_HASH = "704f09795bf5cce35e28e4ca651ca66d21994312ba031424ad7b6bb9e9014446"
-"""The same for the second release."""
-THIRD_STATE_HASH = "0ac68328e9d67005f475cc558f201ea3a4327417d527a0cfad85360e95a5f198"
-"""The same for the third release."""
-FOURTH_STATE_HASH = "4cb1b1324faddecf5454a6bc86b57f405918ed100fc1a1b3d5e4d954154442a2"
-"""The same for the fourth release."""
-FIFTH_STATE_HASH = "3478b11bd0299e3a85fbdcea0fd55d88d1ec6a584dbfdae271358c495ba3ada8"
-"""The same for the fifth release."""
-SIXTH_STATE_HASH = "6e680b89356bc02d0a99294f12628020f010dded2592c830525c9481731e063e"
-"""The same for the sixth release."""
 SEVENTH_STATE_HASH = "87e85145d2801ae451524c81b0dd88fd21fe0c73a8c0a90419a5f500cff5e114"
 """The same for the seventh release."""
 EIGHTH_STATE_HASH = "4489cd4b1427f3d93ddffaac167316789478257be88466eb53af3b32bf23aede"

@@ -11,10 +11,10 @@ import pytest
 from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.node.data_dir import init_node, recover_alone, restore_node
-from tests.storage.test_released_files import FIXTURES
+from tests.storage.released_files import FIXTURES
 from tests.system.conftest import connect
 from tests.system.forked import ForkedCluster
-from tests.system.test_lmsctl import ask, questions
+from tests.system.operating import ask, questions
 from tests.waiting import eventually_in_thread
 
 

@@ -15,31 +15,11 @@ import pytest
 from bot.client import LmsClient
 from demo.classroom import add_users
 from lms_cluster.dev_cluster.cluster import LocalCluster, wait_for_vote
-from lms_cluster.lmsctl import main
 from storage.files import LOG_FILE
-from tests import programs
-from tests.released_client import Released
 from tests.system.conftest import connect, status_of
 from tests.system.forked import ForkedCluster
-from tests.system.test_membership import damage
+from tests.system.operating import ask, damage, lmsctl, questions
 from tests.world import PEOPLE, sign_in
-
-
-def lmsctl(
-    cluster: LocalCluster, *words: str, said: str = "", succeeds: bool = True
-) -> subprocess.CompletedProcess[str]:
-    """`said`: what the person at the terminal types."""
-    done = programs.run(main, "--config", str(cluster.folder / "cluster.toml"), *words, said=said)
-    assert (done.returncode == 0) is succeeds, done.stdout + done.stderr
-    return done
-
-
-async def ask(client: LmsClient, text: str) -> None:
-    await Released(client.as_user(await sign_in(client, "ada"))).ask_staff(f"request-{text}", text)
-
-
-async def questions(client: LmsClient) -> list[str]:
-    return [query.text for query in await Released(client.as_user(await sign_in(client, "grace"))).queries()]
 
 
 async def test_a_backup_begins_a_cluster_anew(

@@ -17,6 +17,7 @@ from storage.files import LOG_FILE, STATE_FILE
 from tests.system.conftest import connect, status_of
 from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS, new_assignment, texts_of
+from tests.system.operating import damage
 from tests.waiting import eventually, eventually_in_thread
 from tests.world import sign_in
 
@@ -122,15 +123,6 @@ async def test_damaged_data_is_kept_while_nobody_could_replace_it(cluster: Local
     cluster.node("n3").start()
     await asyncio.to_thread(cluster.wait_caught_up, "n1")
     assert len(list(data.glob("damaged-*"))) == 1
-
-
-def damage(path: Path) -> None:
-    """As a bad disk does it: the file's second page is gone, and a stretch of its last one is something
-    else."""
-    content = bytearray(path.read_bytes())
-    content[4096:8192] = bytes(4096)
-    content[-2048:] = bytes(reversed(content[-2048:]))
-    path.write_bytes(content)
 
 
 def test_a_lone_node_with_a_damaged_log_refuses_to_start_and_names_the_way_out(tmp_path: Path) -> None:

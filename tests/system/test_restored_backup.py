@@ -20,13 +20,13 @@ from bot.state.store import ASIDE_PREFIX, BotStore
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.dev_cluster.process import free_ports, is_listening
 from lms_cluster.node.data_dir import restore_node
+from tests.bot.telegram.course import enter, set_assignment
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import TOKEN, BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment
 from tests.bot.web.client import Page, text_of
 from tests.markers import markers_below
-from tests.system.test_lmsctl import lmsctl
+from tests.system.operating import lmsctl
 from tests.waiting import eventually
 from tests.world import PEOPLE, sign_in
 

@@ -9,7 +9,7 @@ import pytest
 
 from documents.model import DOUBTFUL
 from protos import tutor_pb2
-from tests.tutor.backends.test_openai import LAMPORT, QUERY, answered
+from tests.tutor.backends.asking import LAMPORT, QUERY, answered
 from tests.tutor.chat_server import ChatServer
 from tests.tutor.conftest import CLOCKS, request, serving, weighted
 from tutor.backends.openai import OpenAIBackend

@@ -7,8 +7,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from tests.tutor.conftest import CLOCKS, COURSE, ELECTION
-from tests.tutor.test_pipeline import TEXTS
-from tests.tutor.test_text import NASTY
+from tests.tutor.samples import NASTY, TEXTS
 from tutor.generative import UNQUOTED_MARK, mark_unquoted, match_quotes
 from tutor.types import Mode, Passage
 

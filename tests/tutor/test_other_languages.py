@@ -8,8 +8,8 @@ import pytest
 
 from protos.tutor_pb2 import ForgetRequest
 from tests.tutor.conftest import WordBackend, WordEmbedder, request, serving, weighted
-from tests.tutor.service.test_meaning import caches_with
-from tests.tutor.test_short_answers import LIKELY, Scripted
+from tests.tutor.samples import LIKELY, Scripted
+from tests.tutor.service.inspecting import caches_with
 from tutor.__main__ import WRITER
 from tutor.answer import NOT_COVERED
 from tutor.backends.base import Relevance

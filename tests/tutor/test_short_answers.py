@@ -11,6 +11,7 @@ from documents.model import DOUBTFUL
 from protos import tutor_pb2
 from protos.shared.text_caches import clear_text_caches
 from tests.tutor.conftest import COURSE, FixedScores, WordBackend, request, serving, weighted
+from tests.tutor.samples import ANSWER, LIKELY, SURE, UNLIKELY, UNSURE, Scripted
 from tutor.__main__ import WEIGHTS
 from tutor.backends.answer_finder import ANSWER_TOKENS_MAX, AnswerFinder
 from tutor.backends.base import Relevance
@@ -27,36 +28,9 @@ from tutor.types import Basis, Mode, Passage, Policy, Question, Study
 
 QUESTION = Question("What is a Lamport clock?", COURSE)
 EVIDENCE = "Logical clocks: A Lamport clock is a counter that orders events without a physical clock."
-ANSWER = "a counter that orders events"
 CALIBRATION = weighted(coverage=6.0)
 IN_DOUBT = 2.0 + log_odds(CLEAR_MIN - 0.05)
 """With these log odds from the reranker, an answer is not quite clear, so the answer finder reads it."""
-SURE, UNSURE = -0.01, -8.0
-LIKELY, UNLIKELY = {f"It is {ANSWER}.": SURE}, {f"It is {ANSWER}.": UNSURE}
-
-
-class Scripted:
-    """Finds ANSWER, and writes the given drafts, or waits until it is cancelled."""
-
-    name = "scripted"
-
-    def __init__(self, drafts: Mapping[str, float] | None, found: float = 10.0) -> None:
-        self._drafts = drafts
-        self._found = found
-        self.evidence = ""
-
-    def find(self, question: str, text: str, start: int = 0) -> Span:
-        begin = text.find(ANSWER, start)
-        return Span(begin, begin + len(ANSWER), self._found) if begin >= 0 else Span(start, start + 1, -10.0)
-
-    def draft(self, question: str, evidence: str, stop: Stop) -> Mapping[str, float]:
-        self.evidence = evidence
-        while self._drafts is None:
-            stop.check()
-        return self._drafts
-
-    def log_likelihood(self, text: str) -> float:
-        return -float(len(text))
 
 
 @pytest.fixture(scope="module")

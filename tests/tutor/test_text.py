@@ -2,19 +2,11 @@
 
 import pytest
 from hypothesis import given
-from hypothesis import strategies as st
 
+from tests.tutor.samples import NASTY
 from tutor.text import sentences
 
 pytestmark = pytest.mark.slow
-
-NASTY = st.text(
-    st.one_of(
-        st.characters(),
-        st.sampled_from(list(".!?…。\n\r\t \u2028\u00a0\"'`#|-*•1a(:")),
-    ),
-    max_size=400,
-)
 
 
 def texts(text: str) -> list[str]:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from tests.tutor.test_text import NASTY
+from tests.tutor.samples import NASTY
 from tutor.text import visible
 from tutor.units import (
     BLOCK_CHARS_MAX,

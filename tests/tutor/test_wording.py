@@ -3,7 +3,7 @@
 import pytest
 from hypothesis import given
 
-from tests.tutor.test_text import NASTY
+from tests.tutor.samples import NASTY
 from tutor.wording import QUERIES_MAX, Query, expand_shorthand, main_question, queries_in
 
 pytestmark = pytest.mark.slow

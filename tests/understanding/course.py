@@ -29,7 +29,7 @@ from bot.core.command import Run
 from bot.core.dates import Calendar
 from bot.core.engine import Engine
 from bot.core.memory.shown_answers import ShownAnswers
-from bot.core.messages import FileRef, Incoming, Reply
+from bot.core.messages import FileRef, Incoming, Reply, Role
 from bot.core.previews.rehearsal import REHEARSING
 from bot.state.store import BotStore
 from demo.classroom import COURSE
@@ -41,6 +41,8 @@ from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 
+USERS = {Role.STUDENT: "amara", Role.INSTRUCTOR: "okonkwo", Role.ADMINISTRATOR: "admin"}
+NOT_KEPT = "That looks like a password"
 NOW = datetime(2026, 11, 3, 12, tzinfo=UTC)
 """A Tuesday."""
 _NO_LIMITS = replace(DEFAULT_LIMITS, **dict.fromkeys(DEFAULT_LIMITS.__dataclass_fields__, 10**6))

@@ -9,22 +9,20 @@ import pytest
 from bot.client import Submission, Thread
 from bot.core.declarations.understanding import Reading
 from bot.core.errors import unless_failed
-from bot.core.messages import Role
 from bot.core.parsing import parser
 from bot.core.turn.dialog_steps import message_arg
 from bot.understanding.intents import intents
 from bot.understanding.message import Message
 from protos.limits import TEXT_CHARACTERS_MAX
 from tests.seeds import seeds
-from tests.understanding.course import Course
+from tests.understanding.course import USERS, Course
+from tests.understanding.given_readings import say
 from tests.understanding.measure import MISREAD
 from tests.understanding.sentences import sentence_of
-from tests.understanding.test_reader import say
 
 pytestmark = pytest.mark.slow
 
 UNUSED = "I did not use these words: "
-USERS = {Role.STUDENT: "amara", Role.INSTRUCTOR: "okonkwo", Role.ADMINISTRATOR: "admin"}
 STRANGE = ("marmalade", "zeppelin", "quokka", "trombone", "4711")
 JOINTS = (" ", ", ", " with ", " - ", " but ", " except ", ". ")
 PARAGRAPH = (

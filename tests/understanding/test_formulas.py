@@ -2,8 +2,7 @@
 
 import pytest
 
-from tests.understanding.course import Course, password_of
-from tests.understanding.test_talking import NOT_KEPT
+from tests.understanding.course import NOT_KEPT, Course, password_of
 
 pytestmark = pytest.mark.slow
 

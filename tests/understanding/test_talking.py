@@ -9,12 +9,10 @@ from bot.core.memory.known_passwords import COMPARE_SECONDS, KnownPasswords
 from bot.core.messages import FromGroup
 from lms_cluster.api.auth import Passwords
 from tests.bot.place import as_shown
-from tests.understanding.course import Course, Person, password_of
+from tests.understanding.course import NOT_KEPT, Course, Person, password_of
 from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
-
-NOT_KEPT = "That looks like a password"
 
 
 async def test_a_message_for_the_instructors_needs_a_tap(course: Course) -> None:

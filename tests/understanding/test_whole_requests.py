@@ -8,9 +8,8 @@ import pytest
 from bot.core.messages import FromGroup
 from bot.understanding.intents import QUESTION, family, intents
 from tests.bot.place import as_shown
-from tests.understanding.course import Course
+from tests.understanding.course import USERS, Course
 from tests.understanding.measure import MISREAD
-from tests.understanding.test_every_word import USERS
 
 pytestmark = pytest.mark.slow
 

@@ -8,8 +8,8 @@ from bot.client.cluster import problem_lines
 from bot.client.node_versions import RULES_VERSION_MIN, UPGRADE_FIRST
 from bot.core.context import using
 from bot.core.previews.effects import CONSENT, Consent
+from tests.bot.client.scripted_cluster import ID, client, impatient, nodes, refusal_of_a_write, requests
 from tests.bot.client.scripted_node import Answer, Context, ScriptedNode, broken_off, refused
-from tests.bot.client.test_rotation import ID, client, impatient, nodes, refusal_of_a_write, requests
 
 pytestmark = pytest.mark.slow
 

@@ -6,11 +6,11 @@ from contextlib import AsyncExitStack
 
 import grpc
 import pytest
-import pytest_asyncio
 
 from bot.client import LmsClient, LmsError, Material, NewAnnouncement, connection, events, long_work
 from bot.core.context import PROGRESS_LINE, using
 from protos import lms_pb2
+from tests.bot.client.scripted_cluster import ID, client, impatient, nodes, refusal_of_a_write, requests
 from tests.bot.client.scripted_node import (
     Context,
     ScriptedNode,
@@ -21,48 +21,15 @@ from tests.bot.client.scripted_node import (
     well,
 )
 
+__all__ = ["client", "impatient", "nodes"]
+
 pytestmark = pytest.mark.slow
-
-ID = "request-1"
-
-
-@pytest_asyncio.fixture
-async def nodes() -> AsyncIterator[list[ScriptedNode]]:
-    nodes = [ScriptedNode() for _ in range(3)]
-    for node in nodes:
-        await node.start()
-    yield nodes
-    for node in nodes:
-        await node.stop()
-
-
-@pytest_asyncio.fixture
-async def client(nodes: list[ScriptedNode]) -> AsyncIterator[LmsClient]:
-    client = LmsClient({f"n{number}": node.address for number, node in enumerate(nodes)})
-    yield client
-    await client.close()
-
-
-@pytest.fixture
-def impatient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Gives up soon. An answer that a busy machine delays is still not taken for a lost one."""
-    monkeypatch.setattr(connection, "RETRY_SECONDS", 1.0)
 
 
 @pytest.fixture
 def expects_silence(monkeypatch: pytest.MonkeyPatch, impatient: None) -> None:
     monkeypatch.setattr(connection, "WRITE_SECONDS", 0.3)
     monkeypatch.setattr(connection, "READ_SECONDS", 0.3)
-
-
-def requests(nodes: list[ScriptedNode]) -> list[object]:
-    return [request for node in nodes for request in node.requests]
-
-
-async def refusal_of_a_write(client: LmsClient) -> LmsError:
-    with pytest.raises(LmsError) as caught:
-        await client.as_user("token").post(ID, NewAnnouncement(text="Hello."))
-    return caught.value
 
 
 async def test_a_write_goes_on_to_the_next_node_with_the_same_request(

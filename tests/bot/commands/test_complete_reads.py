@@ -5,7 +5,7 @@ import pytest
 from bot.client import Announcement, Grade, ListSlice, LmsClient, LmsError, NewAnnouncement
 from lms_cluster.classroom import queries
 from protos import lms_pb2
-from tests.bot.commands.assignments.test_change_assignment import Chats
+from tests.bot.commands.assignments.assigning import Chats
 from tests.bot.commands.chatting import Chat
 
 pytestmark = pytest.mark.slow

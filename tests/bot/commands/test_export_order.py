@@ -13,7 +13,7 @@ from bot.content.tables import csv_files
 from bot.core.messages import OutgoingFile
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.submissions.test_download import unpacked
+from tests.bot.commands.submissions.handing_in import unpacked
 
 pytestmark = pytest.mark.slow
 

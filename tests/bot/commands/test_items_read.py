@@ -24,7 +24,7 @@ from bot.commands.teams import teams
 from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.grading.test_feedback_import import packed
+from tests.bot.commands.grading.feedback import packed
 from tests.released_client import Released
 from tests.solo.classroom import SoloClassroom
 

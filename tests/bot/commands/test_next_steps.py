@@ -10,7 +10,7 @@ from bot.core.messages import Reply
 from bot.core.parsing import parser
 from bot.core.registry import Registry
 from tests.bot.commands.chatting import Chat, labels
-from tests.bot.commands.questions.test_questions import tutor
+from tests.bot.commands.questions.asking import fixed_tutor
 from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
@@ -69,7 +69,7 @@ async def test_what_was_looked_for_and_not_found_leads_back_to_the_whole_list(
 
 
 async def test_a_helpful_answer_leads_back_to_its_question(chat: Chats, classroom: SoloClassroom) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada = await chat("ada")
     await ada.run("ask", to=Recipient.TUTOR, question="Why do clocks drift?")
     assert labels(await ada.run("rate", question="Q1", rating=Rating.HELPFUL)) == [

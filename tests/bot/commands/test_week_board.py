@@ -12,9 +12,9 @@ from bot.commands.places.views import PlaceRequest
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import build
 from tests.bot.course_folder.syncing import request_id
-from tests.bot.course_folder.test_weeks import build
 
 pytestmark = pytest.mark.slow
 

@@ -1,6 +1,8 @@
 """Syncs folders that are kept in memory, as `homeroom sync --yes` does, or with `asks` as the chat does."""
 
+import io
 import secrets
+import zipfile
 from collections.abc import Mapping, Sequence
 
 from bot.content.course_folder.answers import Answer, with_answer
@@ -11,7 +13,6 @@ from bot.content.course_folder.report import describe, targets_of
 from bot.content.course_folder.steps import Plan
 from bot.content.files.sent_archives import pieces_of
 from tests.bot.commands.chatting import Chat
-from tests.bot.course_folder.test_contents import zipped
 
 Files = Mapping[str, str | bytes]
 
@@ -53,3 +54,11 @@ async def check_export(chat: Chat) -> None:
 async def exported_contents(chat: Chat) -> dict[str, bytes]:
     members = await exported_files(chat.lms, chat.calendar)
     return {each.path: b"".join([piece async for piece in pieces_of(chat.lms, each)]) for each in members}
+
+
+def zipped(files: Mapping[str, str | bytes]) -> bytes:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
+        for path, text in files.items():
+            archive.writestr(path, text)
+    return content.getvalue()

@@ -22,12 +22,12 @@ from bot.client import (
     assignment_change,
 )
 from bot.core.declarations.confirmation import PREPARED
-from bot.core.messages import Reply
 from bot.core.richtext import Span, Style
 from tests.bot.client.intercepting import intercept
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import everything, pictures
 from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
 from tests.waiting import eventually
 
@@ -38,10 +38,6 @@ START = "start = 2026-10-26\n"
 TASKS = f'{START}[[assignment]]\nfile = "week*/task.md"\npoints = 10\ndue = "sun"\n'
 
 
-def pictures(reply: Reply) -> list[bytes]:
-    return [file.content for file in reply.files if file.picture]
-
-
 async def can_download(chat: Chat, item_id: str, content: str) -> bool:
     try:
         await chat.lms.download(item_id, hashlib.sha256(content.encode()).hexdigest())
@@ -50,18 +46,6 @@ async def can_download(chat: Chat, item_id: str, content: str) -> bool:
             raise
         return False
     return True
-
-
-async def everything(chat: Chat) -> str:
-    """The replies for all items, and every file that the nodes name in them."""
-    found: list[object] = []
-    for each in await chat.lms.get_all(Material):
-        material = await chat.lms.get(Material, each.id)
-        found += [material, await chat.run("materials", which=each.id)]
-        found += [await chat.lms.download(each.id, file.file.sha256) for file in material.placement.embedded]
-    for task in await chat.lms.get_all(Assignment):
-        found += [await chat.lms.get(Assignment, task.id), await chat.run("assignments", assignment=task.id)]
-    return repr(found)
 
 
 async def test_a_shared_picture_is_uploaded_once(chat: Chats) -> None:

@@ -11,11 +11,9 @@ import pytest
 
 from bot.adapters.sync_directory import add_arguments, run_sync
 from bot.arguments.weeks import numbered_week
-from bot.client import FileDecision, Material, Scheduled
+from bot.client import FileDecision, Scheduled
 from bot.config import Config
 from bot.content.course_folder.answers import with_answer
-from bot.content.course_folder.contents import Contents, read_contents
-from bot.content.course_folder.folder import read_archive
 from bot.content.course_folder.lines import Section
 from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.questions import questions_of
@@ -24,39 +22,17 @@ from bot.content.course_folder.summary import to_schedule
 from bot.core.bad_values import BadValue
 from bot.core.dates import Calendar
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED, Card
-from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.chatting import labels
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import Chats
-from tests.bot.course_folder.syncing import Files, planned, request_id, synced
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import AUTUMN_START, paths_of, published, suggested, texts
+from tests.bot.course_folder.syncing import planned, request_id, synced, zipped
 from tests.lms_cluster.course_files import word_xml
 from tests.seeds import seeds
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
-
-START = "start = 2026-10-05\n"
-"""The tests run in week 5."""
-
-
-def texts(paths: str) -> dict[str, str]:
-    return {path: f"Read about {path}." for path in paths.split()}
-
-
-def suggested(files: Files, calendar: Calendar) -> Contents:
-    return read_contents(
-        read_archive("c.zip", zipped({f"c/{k}": v for k, v in files.items()})), calendar, asks=True
-    )
-
-
-def paths_of(contents: Contents) -> set[str]:
-    return {str(each.source.path) for each in contents.materials}
-
-
-async def published(student: Chat) -> set[str]:
-    """The names of the files that the student can list."""
-    return {each.file.name for each in await student.lms.get_all(Material)}
 
 
 @pytest.mark.parametrize("seed", seeds(12))
@@ -163,7 +139,7 @@ async def test_a_question_names_no_whole_folder_if_it_decides_only_a_part(chat: 
 async def test_a_first_yes_keeps_the_suggested_choice_and_adds_only_weeks_to_it(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("a.md week1/b.md week1/c.csv week1/d.json labs/week2-e.md labs/f.md materials/g.md h.csv")
-    files["course.toml"] = START
+    files["course.toml"] = AUTUMN_START
     for _run in range(2):
         await synced(grace, files)
         assert await published(ada) == {"a.md", "b.md", "c.csv", "d.json", "week2-e.md", "g.md"}
@@ -181,7 +157,7 @@ async def test_what_an_earlier_release_published_counts_as_chosen(
 ) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     files = texts("week1/a.md extra/b.md extra/c.md more/d.md more/e.md")
-    files["course.toml"] = f'{START}[[material]]\nfile = "extra/b.md"\n[[material]]\nfile = "all"\n'
+    files["course.toml"] = f'{AUTUMN_START}[[material]]\nfile = "extra/b.md"\n[[material]]\nfile = "all"\n'
     files |= texts("all/f.md")
     with monkeypatch.context() as patched:
         patched.setattr("bot.content.course_folder.choices.Choices.records", lambda _self: [])
@@ -227,7 +203,7 @@ async def test_a_script_has_only_one_first_sync(chat: Chats) -> None:
 
 async def test_a_file_that_is_deleted_or_moved_out_of_the_weeks_is_withdrawn(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
-    kept = texts("week1/a.md extra/b.md") | {"course.toml": START}
+    kept = texts("week1/a.md extra/b.md") | {"course.toml": AUTUMN_START}
     await synced(grace, kept | {"week2/b.md": "Deleted.", "week2/c.md": "Moved."})
     await synced(grace, kept | {"attic/c.md": "Moved."}, withdraw=True)
     assert await published(ada) == {"a.md"}
@@ -337,7 +313,7 @@ async def test_only_a_long_sync_tells_its_progress(chat: Chats, monkeypatch: pyt
 
 async def test_the_student_view_is_the_later_download_and_confirms_the_summary(chat: Chats) -> None:
     grace, ada = await chat("grace"), await chat("ada")
-    quiz = f'{START}[[quiz]]\nfile = "q.txt"\ndue = "week 9"'
+    quiz = f'{AUTUMN_START}[[quiz]]\nfile = "q.txt"\ndue = "week 9"'
     files = {"a.md": "Why?\n<!-- zebra -->\n", "course.toml": quiz, "q.txt": "Which?\n* one\n- two"}
     values = {"export": None, "file": (grace.attach("c.zip", zipped(files)),)}
     values[PREPARED] = (await grace.preview("sync")(values)).prepared
@@ -354,7 +330,7 @@ async def test_the_student_view_is_the_later_download_and_confirms_the_summary(c
 
 async def test_a_pattern_decides_files_and_no_folder(chat: Chats) -> None:
     grace = await chat("grace")
-    files = texts("week1/a.md week2/b.md") | {"course.toml": START}
+    files = texts("week1/a.md week2/b.md") | {"course.toml": AUTUMN_START}
     plan = await planned(grace, files, "private week1/*", asks=True)
     assert [each.key for each in plan.changes] == ["week2/b.md"]
     await carry_out(plan, plan.changes, request_id())

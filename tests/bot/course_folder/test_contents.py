@@ -1,8 +1,5 @@
 """Folders as people keep them, and what is wrong in a course file."""
 
-import io
-import zipfile
-from collections.abc import Mapping
 from datetime import date
 from pathlib import Path, PurePosixPath
 from zoneinfo import ZoneInfo
@@ -10,27 +7,15 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from bot.arguments.weeks import Weeks, week_in
-from bot.content.course_folder.contents import Contents, read_contents
-from bot.content.course_folder.folder import read_archive, read_directory
+from bot.content.course_folder.contents import read_contents
+from bot.content.course_folder.folder import read_directory
 from bot.core.bad_values import BadFiles
 from bot.core.chat_state import ChatState, using_locale
 from bot.core.dates import Calendar
 from documents.student_copy import student_text
+from tests.bot.course_folder.folders import START, read
 
 BERLIN = ZoneInfo("Europe/Berlin")
-START = "start = 2027-03-15\n"
-
-
-def zipped(files: Mapping[str, str | bytes]) -> bytes:
-    content = io.BytesIO()
-    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
-        for path, text in files.items():
-            archive.writestr(path, text)
-    return content.getvalue()
-
-
-def read(files: Mapping[str, str | bytes], calendar: Calendar) -> Contents:
-    return read_contents(read_archive("course.zip", zipped(files)), calendar)
 
 
 @pytest.mark.parametrize(

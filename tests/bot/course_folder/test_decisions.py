@@ -28,9 +28,8 @@ from bot.core.bad_values import BadValue
 from tests.bot.client.intercepting import Proceed, intercept
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import TERM, Chats, titles
-from tests.bot.course_folder.syncing import planned, request_id, synced
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.commands.sync.term_folder import TERM, Chats, titles
+from tests.bot.course_folder.syncing import planned, request_id, synced, zipped
 from tests.lms_cluster.course_files import word_xml
 from tests.waiting import eventually
 

@@ -5,7 +5,7 @@ import pytest
 from bot.arguments import late_penalties
 from bot.client import Assignment
 from tests.bot.commands.chatting import Chat
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
 from tests.bot.course_folder.syncing import check_export, exported_contents, planned, synced
 
 pytestmark = pytest.mark.slow

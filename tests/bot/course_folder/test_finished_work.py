@@ -7,12 +7,9 @@ import pytest
 from bench.screening import outcomes
 from bot.content.course_folder.folder import read_archive
 from bot.core.dates import Calendar
-from tests.bot.commands.sync.test_sync import Chats
-from tests.bot.course_folder.syncing import Files, planned, synced
-from tests.bot.course_folder.test_choices import paths_of, published, suggested, texts
-from tests.bot.course_folder.test_contents import read, zipped
-from tests.bot.course_folder.test_names import pdf
-from tests.bot.course_folder.test_tree import ticked
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import paths_of, pdf, published, read, suggested, texts, ticked
+from tests.bot.course_folder.syncing import Files, planned, synced, zipped
 
 pytestmark = pytest.mark.slow
 

@@ -4,9 +4,9 @@ import pytest
 
 from bot.client import Assignment
 from bot.content.course_folder.plan import carry_out
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import AUTUMN_START, published, texts
 from tests.bot.course_folder.syncing import planned, request_id, synced
-from tests.bot.course_folder.test_choices import START, published, texts
 
 pytestmark = pytest.mark.slow
 
@@ -35,7 +35,7 @@ async def test_what_an_earlier_release_may_have_held_waits_for_an_answer(
     chat: Chats, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     grace, ada = await chat("grace"), await chat("ada")
-    files = texts("week1/a.md week1/hw1.Rmd misc/b.md") | {"course.toml": START}
+    files = texts("week1/a.md week1/hw1.Rmd misc/b.md") | {"course.toml": AUTUMN_START}
     with monkeypatch.context() as as_earlier_releases:
         as_earlier_releases.setattr("bot.content.course_folder.upgrade.Upgrade.records", lambda _self: [])
         await synced(grace, files)
@@ -59,7 +59,10 @@ async def test_after_an_upgrade_only_the_new_files_of_an_assignment_wait(
     task: str, chat: Chats, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     entry = f'\n[[assignment]]\nfile = "week*/{task}"\nfiles = "*.py"\npoints = 5\ndue = "fri 18:00"\n'
-    grace, files = await chat("grace"), texts(f"week9/{task} week9/a.py") | {"course.toml": START + entry}
+    grace, files = (
+        await chat("grace"),
+        texts(f"week9/{task} week9/a.py") | {"course.toml": AUTUMN_START + entry},
+    )
     with monkeypatch.context() as as_earlier_releases:
         as_earlier_releases.setattr("bot.content.course_folder.upgrade.Upgrade.records", lambda _self: [])
         await synced(grace, files)

@@ -1,18 +1,17 @@
 """Which files of a folder may be solutions or exams."""
 
-import io
 from collections.abc import Mapping
 from functools import partial
 from pathlib import PurePosixPath
 
 import pytest
-from matplotlib.figure import Figure
 
 from bot.content.course_folder.folder import Folder, FolderFile
 from bot.content.course_folder.screening import Screening
 from bot.content.course_folder.upgrade import Upgrade
 from documents.file_names import is_private
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.course_folder.folders import pdf
+from tests.bot.course_folder.syncing import zipped
 from tests.lms_cluster.course_files import word_xml
 
 DOUBTFUL = """
@@ -45,13 +44,6 @@ def reasons(contents: Mapping[str, str | bytes]) -> dict[str, str]:
     ]
     screening = Screening(Folder(files), (), (), Upgrade(Folder(files), (), ()), 2**30)
     return {str(file.path): why for file in files if (why := screening.doubt_about(file))}
-
-
-def pdf(text: str) -> bytes:
-    figure = Figure()
-    figure.text(0.1, 0.9, text, verticalalignment="top")
-    figure.savefig(content := io.BytesIO(), format="pdf")
-    return content.getvalue()
 
 
 def test_names_and_folders_are_judged_by_their_parts() -> None:

@@ -9,12 +9,10 @@ from bot.core.bad_values import BadFiles
 from bot.core.dates import Calendar
 from documents.archives import ArchiveError, zip_of_tar
 from tests.bot.commands.chatting import labels
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
 from tests.bot.course_folder.exports import canvas, moodle, tag, tarred
-from tests.bot.course_folder.syncing import planned
-from tests.bot.course_folder.test_as_made import everything, pictures
-from tests.bot.course_folder.test_choices import paths_of
-from tests.bot.course_folder.test_contents import read, zipped
+from tests.bot.course_folder.folders import everything, paths_of, pictures, read
+from tests.bot.course_folder.syncing import planned, zipped
 
 
 @pytest.mark.slow

@@ -33,7 +33,7 @@ from bot.content.course_folder.lines import Section
 from bot.core.previews.effects import approving
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
 from tests.bot.course_folder.syncing import check_export, planned, request_id, synced
 from tests.seeds import seeds
 

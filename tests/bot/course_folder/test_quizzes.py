@@ -8,7 +8,7 @@ from bot.client import Assignment, Material, Origin, Quiz, QuizSettings
 from bot.content.quiz_formats.quiz_text import source
 from bot.core.declarations.confirmation import PREPARED
 from tests.bot.course_folder.syncing import check_export, exported_contents, synced
-from tests.bot.quiz_formats.test_limits_groups_pictures import BLUE, OWN_FILES, RED
+from tests.bot.quiz_formats.exams import BLUE, OWN_FILES, RED
 
 pytestmark = pytest.mark.slow
 

@@ -13,7 +13,7 @@ from bot.client import (
     Scheduled,
 )
 from tests.bot.commands.chatting import Chat
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
 from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
 
 pytestmark = pytest.mark.slow

@@ -5,8 +5,8 @@ import pytest
 from bot.client import Assignment, Autograder, Material
 from bot.core.bad_values import BadFiles
 from documents.archives import Archive
-from tests.bot.course_folder.syncing import check_export, synced
-from tests.bot.course_folder.test_contents import read, zipped
+from tests.bot.course_folder.folders import read
+from tests.bot.course_folder.syncing import check_export, synced, zipped
 
 pytestmark = pytest.mark.slow
 

@@ -6,10 +6,9 @@ from bot.client import Material
 from bot.content.course_folder.entries import default_title
 from bot.core.dates import Calendar
 from tests.bot.commands.chatting import labels
-from tests.bot.commands.sync.test_sync import Chats
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import paths_of, pdf, published, suggested, texts
 from tests.bot.course_folder.syncing import synced
-from tests.bot.course_folder.test_choices import paths_of, published, suggested, texts
-from tests.bot.course_folder.test_names import pdf
 
 pytestmark = pytest.mark.slow
 

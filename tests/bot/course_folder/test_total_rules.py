@@ -11,9 +11,8 @@ from bot.content.tables.grade_export import canvas_rows
 from bot.content.tables.gradebook import read_gradebook
 from bot.core.bad_values import BadValue
 from bot.replies.rule_lines import rule_line
-from tests.bot.commands.sync.test_sync import Chats
-from tests.bot.course_folder.syncing import request_id, synced
-from tests.bot.course_folder.test_properties import check_export
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.syncing import check_export, request_id, synced
 
 
 @pytest.mark.parametrize("name", ["Final", 'a, "b": c; \\', "A1", "50% über=@", 'assignment "x"', "none"])

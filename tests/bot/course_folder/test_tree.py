@@ -5,35 +5,22 @@ from datetime import timedelta
 import pytest
 
 from bot.client import Assignment, AssignmentContent, NewMaterial, assignment_change
-from bot.content.course_folder.plan import carry_out
 from bot.content.course_folder.report import targets_of
 from bot.content.course_folder.steps import Plan
-from bot.content.course_folder.tree import tree_of, with_ticks
+from bot.content.course_folder.tree import tree_of
 from bot.core.bad_values import BadValue
 from bot.core.declarations.confirmation import AMENDMENTS, PREPARED
-from tests.bot.commands.chatting import Chat, labels
-from tests.bot.commands.sync import test_sync
-from tests.bot.commands.sync.test_sync import Chats
-from tests.bot.course_folder.syncing import Files, check_export, planned, request_id, synced
-from tests.bot.course_folder.test_choices import published, texts
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.commands.chatting import labels
+from tests.bot.commands.sync import term_folder
+from tests.bot.commands.sync.term_folder import Chats
+from tests.bot.course_folder.folders import published, texts, ticked
+from tests.bot.course_folder.syncing import check_export, planned, synced, zipped
 
 pytestmark = pytest.mark.slow
 
 
 def states(plan: Plan) -> dict[str, str]:
     return {file.path: file.state for file in tree_of(plan, targets_of(plan))}
-
-
-async def ticked(chat: Chat, files: Files, *rounds: str) -> Plan:
-    """Applies the lines of each round together, and confirms."""
-    plan = await planned(chat, files, asks=True)
-    for lines in rounds:
-        targets = targets_of(plan)
-        answers = with_ticks(plan.answers, lines.split("\n"), tree_of(plan, targets), targets)
-        plan = await planned(chat, files, asks=True, given=answers)
-    assert await carry_out(plan, plan.changes, request_id()) == []
-    return plan
 
 
 async def test_only_its_own_tick_releases_a_file_that_is_held_back(chat: Chats) -> None:
@@ -151,12 +138,12 @@ async def test_what_the_chat_has_made_is_withdrawn_only_by_the_last_button(chat:
     await synced(grace, texts("a.md b.md"))
     file = await grace.lms.upload("c.md", "text/plain", b"From the chat.")
     await grace.lms.post("in-the-chat", NewMaterial(title="c", file=file))
-    reply = await test_sync.confirm(grace, (await test_sync.plan(grace, texts("a.md")))[1])
+    reply = await term_folder.confirm(grace, (await term_folder.plan(grace, texts("a.md")))[1])
     assert labels(reply)[-2:] == ["Withdraw 1 item", "Withdraw 1 item made in the chat"]
     assert not labels(reply)[0].startswith("Withdraw")
-    await test_sync.confirm(grace, grace.bases["Withdraw 1 item"])
+    await term_folder.confirm(grace, grace.bases["Withdraw 1 item"])
     assert await published(ada) == {"a.md", "c.md"}
-    await test_sync.confirm(grace, grace.bases["Withdraw 1 item made in the chat"])
+    await term_folder.confirm(grace, grace.bases["Withdraw 1 item made in the chat"])
     assert await published(ada) == {"a.md"}
 
 

@@ -9,8 +9,8 @@ from bot.content.course_folder.report import targets_of
 from bot.content.course_folder.steps import Plan
 from bot.core.messages import Reply
 from documents.archives import Archive
+from tests.bot.course_folder.folders import START, read
 from tests.bot.course_folder.syncing import planned, synced
-from tests.bot.course_folder.test_contents import START, read
 
 pytestmark = pytest.mark.slow
 

@@ -1,7 +1,6 @@
 """A week that was built by hand, in an export and a sync."""
 
 import io
-from datetime import timedelta
 from hashlib import sha256
 
 import pytest
@@ -9,19 +8,18 @@ from reportlab.pdfgen.canvas import Canvas
 
 from bot.client import (
     Assignment,
-    AssignmentRules,
     NewAssignmentWithdrawal,
     NewScheduleChange,
     NewWeekChange,
     NewWeekOrder,
-    NewWeekPublication,
 )
 from bot.client.weeks import week_id
 from bot.commands.materials.outline import read_outline
 from bot.commands.materials.week_files import Addition
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.sync.test_sync import Chats, titles
+from tests.bot.commands.sync.term_folder import Chats, titles
+from tests.bot.course_folder.folders import build
 from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
 
 pytestmark = pytest.mark.slow
@@ -36,22 +34,6 @@ async def outline(chat: Chat) -> list[object]:
         )
         for week in (await read_outline(chat)).weeks
     ]
-
-
-async def build(grace: Chat, clock: Clock) -> None:
-    lms = grace.lms
-    for week, name in ((1, "herons.txt"), (2, "owls [new].txt"), (2, "bats.txt")):
-        await grace.run(
-            "week", basis=Addition(week, [0]).prepared, files=(grace.attach(name, name.encode()),)
-        )
-    due = clock() + timedelta(days=9)
-    await lms.add_assignment(request_id(), "Count", "All.", 5, due, AssignmentRules(awaited_week_id="W2"))
-    await lms.post(
-        request_id(), NewWeekChange(week_id=week_id(2), title="Night", item_ids=["P2", "A1", "P3"])
-    )
-    await lms.post(request_id(), NewWeekOrder(week_ids=["W2", "W1", "W3"]))
-    await lms.post(request_id(), NewWeekPublication(week_id=week_id(1), now=True))
-    await lms.post(request_id(), NewWeekPublication(week_id=week_id(2), at=clock() + timedelta(days=2)))
 
 
 async def test_a_sync_publishes_nothing_of_the_week_and_keeps_later_changes(

@@ -17,8 +17,7 @@ from bot.core.previews.effects import approving
 from documents.file_names import Meant, meant_by
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.course_folder.syncing import planned, request_id, synced
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.course_folder.syncing import planned, request_id, synced, zipped
 from tests.lms_cluster.course_files import pdf
 
 pytestmark = pytest.mark.slow

@@ -14,7 +14,7 @@ from bot.content.quiz_formats.display import to_answer
 from bot.content.quiz_formats.quiz_files import ALL, read_quiz_file
 from bot.content.quiz_formats.quiz_text import parse_questions, source
 from bot.core.bad_values import BadValue
-from tests.bot.quiz_formats.test_quiz_files import zipped
+from tests.bot.quiz_formats.samples import named_lines, zipped
 
 pytestmark = pytest.mark.slow
 
@@ -177,12 +177,6 @@ def read(name, lines, places=ALL):
         body = "".join(f"<p><r><t>{line}</t></r></p>" for line in lines)
         return read_quiz_file(name, zipped({"word/document.xml": f"<d>{body}</d>"}), places)
     return read_quiz_file(name, "\n".join(lines).encode(), places)
-
-
-def named_lines(quiz):
-    listed = re.findall(r"[Ll]ines? (\d[\d, –]*)", " ".join([*quiz.left_out, *quiz.remarks]))
-    ranges = re.findall(r"(\d+)(?:–(\d+))?", " ".join(listed))
-    return {number for first, last in ranges for number in range(int(first), int(last or first) + 1)}
 
 
 def lost(lines, quiz):

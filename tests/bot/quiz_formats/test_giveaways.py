@@ -11,7 +11,7 @@ from bot.content.quiz_formats.quiz_files import read_questions, read_quiz_file
 from bot.content.quiz_formats.quiz_text import source
 from bot.content.quiz_formats.typed_answers import parse_answer_number, parse_key
 from bot.core.bad_values import BadValue
-from tests.bot.quiz_formats.test_every_line import named_lines
+from tests.bot.quiz_formats.samples import named_lines
 
 pytestmark = pytest.mark.slow
 

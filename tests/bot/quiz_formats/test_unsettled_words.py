@@ -6,8 +6,8 @@ from openpyxl.cell.text import InlineFont
 
 from bot.content.quiz_formats.quiz_files import read_quiz_file
 from bot.core.bad_values import BadValue
+from tests.documents.office_files import workbook
 from tests.documents.sample_files import word
-from tests.documents.test_embedded import workbook
 
 
 @pytest.mark.parametrize(

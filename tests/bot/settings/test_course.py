@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.bot.commands.assignments.test_change_assignment import Chats
+from tests.bot.commands.assignments.assigning import Chats
 from tests.bot.course_folder.syncing import synced
 
 pytestmark = pytest.mark.slow

@@ -14,7 +14,7 @@ from bot.settings.quizzes import QUIZ_SETTINGS
 from bot.settings.table import SettingTable
 from bot.tools.generate import full_registry
 from bot.tools.settings_page import SETTINGS_PAGE, settings_page
-from tests.bot.commands.assignments.test_change_assignment import Chats
+from tests.bot.commands.assignments.assigning import Chats
 from tests.bot.course_folder.syncing import synced
 
 HERE = Path(__file__).parent

@@ -37,8 +37,8 @@ from bot.settings.setting import Setting
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.course_folder.syncing import check_export, exported_contents, request_id, synced
 from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.forms import column, form_of
 from tests.bot.web.room import Room
-from tests.bot.web.test_forms import column, form_of
 from tests.solo.classroom import seated
 
 pytestmark = pytest.mark.slow

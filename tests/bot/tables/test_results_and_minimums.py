@@ -12,8 +12,8 @@ from bot.client import AssignmentRules, Grade, weights_change
 from bot.content.tables.grade_export import LONG_COLUMNS, workbook_rows
 from bot.content.tables.gradebook import read_gradebook, with_minimums
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.submissions.test_download import Chats
-from tests.bot.tables.test_rubric_columns import saved, send
+from tests.bot.commands.submissions.handing_in import Chats
+from tests.bot.tables.sending import saved, send
 
 pytestmark = pytest.mark.slow
 

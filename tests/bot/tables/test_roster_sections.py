@@ -4,7 +4,7 @@ import pytest
 
 from bot.content.tables.roster_files import read_roster
 from bot.core.bad_values import BadValue
-from tests.bot.commands.people.test_roster_import import complaints, read
+from tests.bot.commands.people.rosters import complaints, read
 
 
 @pytest.mark.parametrize(

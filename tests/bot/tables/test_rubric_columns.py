@@ -1,7 +1,5 @@
 """The CSV file of /download has the rubric's scores, and the imports read them."""
 
-import csv
-import io
 from datetime import timedelta
 
 import pytest
@@ -10,10 +8,10 @@ from bot.client import AssignmentRules, Grade, RubricLine
 from bot.commands.grading.rubric_input import parse_marks
 from bot.content.files.archives import ArchiveWriter
 from bot.core.bad_values import BadValue
-from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.submissions.test_download import Chats, rows, unpacked
+from tests.bot.commands.submissions.handing_in import Chats, rows, unpacked
+from tests.bot.tables.sending import saved, send
 
 pytestmark = pytest.mark.slow
 
@@ -36,21 +34,6 @@ async def grace(chat: Chats, clock: Clock) -> Chat:
 
 async def exported(grace: Chat, **values: object) -> list[dict[str, str]]:
     return rows(unpacked((await grace.run("download", assignment="A1", **values)).files)["A1-grades.csv"])
-
-
-def saved(sheet: list[dict[str, str]]) -> bytes:
-    """As a German Excel saves it."""
-    out = io.StringIO()
-    writer = csv.DictWriter(out, list(sheet[0]), delimiter=";")
-    writer.writeheader()
-    writer.writerows(sheet)
-    return out.getvalue().encode("cp1252")
-
-
-async def send(grace: Chat, command: str, **values: object) -> None:
-    card = await grace.preview(command)(values)
-    assert isinstance(card, Card)
-    await grace.run(command, **values, **{PREPARED: card.prepared})
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,8 @@ from bot.content.tables.csv_files import BadSheet
 from bot.content.tables.grade_files import read_grades
 from bot.content.tables.roster_files import Roster, read_roster
 from bot.content.tables.roster_identities import listed_twice
-from tests.bot.commands.gradebook.test_gradebook import TITLED
-from tests.documents.test_tables import saved
+from tests.bot.commands.gradebook.sample_book import TITLED
+from tests.documents.office_files import saved
 
 pytestmark = pytest.mark.slow
 

@@ -4,10 +4,11 @@ import re
 
 import pytest
 
-from bot.client import LmsClient, NewThread, RosterRow, Submission, Thread, ThreadAudience
+from bot.client import LmsClient, NewThread, RosterRow, Thread, ThreadAudience
 from bot.replies import PAGE_ITEMS
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.course_folder.syncing import zipped
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter, set_assignment, submissions
 from tests.bot.telegram.methods import DOWNLOAD_BYTES_MAX
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.pictures import png
@@ -18,29 +19,6 @@ from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
-
-
-async def enter(person: Person, username: str) -> None:
-    person.say(f"/login {username}")
-    await person.hears("What is your password?")
-    person.say(PEOPLE[username].password)
-    await person.hears("Welcome")
-
-
-async def set_assignment(grace: Person) -> str:
-    """Returns its id."""
-    await enter(grace, "grace")
-    grace.say('/newassignment "Elections" 20 +7d Why?')
-    grace.tap(await grace.hears("Publish the assignment"), "Confirm")
-    published = await grace.hears("Published")
-    return published.rows[0][0][1].removeprefix("assignments:")
-
-
-async def submissions(client: LmsClient) -> list[str]:
-    """The texts and files of all that was handed in."""
-    token = await sign_in(client, "grace")
-    found = await client.as_user(token).get_all(Submission)
-    return [one.text or " ".join(file.name for file in one.files) for one in found]
 
 
 async def test_the_password_is_taken_out_of_the_chat(server: BotApiServer, ada: Person) -> None:

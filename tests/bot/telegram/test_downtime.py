@@ -1,77 +1,38 @@
 """While the bot is down, Telegram keeps messages for it, but presses of buttons for 150 seconds only."""
 
 import asyncio
-from collections.abc import AsyncIterator
-from contextlib import AsyncExitStack, asynccontextmanager
-from dataclasses import dataclass
-from datetime import UTC, datetime
-from pathlib import Path
+from contextlib import AsyncExitStack
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
-import pytest_asyncio
 
-from bot.adapters.telegram import Receiver, absences, receiver
+from bot.adapters.telegram import absences, receiver
 from bot.client import Assignment, LmsClient, Submission
 from bot.core.dialogs import dialog_replies
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
 from lms_cluster.dev_cluster.process import free_ports
 from tests.bot.telegram import methods
-from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter, set_assignment, submissions
+from tests.bot.telegram.downtime import HOUR, World, classroom, world
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.running import Listener, adapter_for, running, webhook_at
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 from tests.released_client import Released
-from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in
+
+__all__ = ["classroom", "world"]
 
 pytestmark = pytest.mark.slow
 
-START = datetime(2026, 11, 3, 12, tzinfo=UTC).timestamp()
-HOUR = 3600.0
 OFFLINE = "I was offline"
-
-
-@dataclass
-class World:
-    """Telegram, the bot and the classroom have one clock, which moves only when a test moves it."""
-
-    server: BotApiServer
-    folder: Path
-    ahead: float = 0.0
-
-    def now(self) -> float:
-        return START + self.ahead
-
-    @asynccontextmanager
-    async def bot(self, client: LmsClient, receiving: Receiver | None = None) -> AsyncIterator[Chatting]:
-        chatting = Chatting(self.server, client, self.folder / "bot.db", receiving)
-        async with running(chatting.converse(), self.server):
-            yield chatting
-
-
-@pytest.fixture
-def world(server: BotApiServer, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
-    """Its bot shows no card again, which it would do at any moment after a jump of the clock."""
-    monkeypatch.setattr(absences, "SETTLE_SECONDS", HOUR)
-    world = World(server, tmp_path)
-    server.clock = world.now
-    return world
 
 
 @pytest.fixture
 def asks_again(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(absences, "SETTLE_SECONDS", 0.1)
-
-
-@pytest_asyncio.fixture
-async def classroom(world: World) -> AsyncIterator[SoloClassroom]:
-    async with seated(lambda: datetime.fromtimestamp(world.now(), UTC)) as classroom:
-        yield classroom
 
 
 def heard(person: Person, words: str) -> int:

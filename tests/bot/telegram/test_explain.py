@@ -5,10 +5,10 @@ from pathlib import Path
 import pytest
 
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter
 from tests.solo.model_server import with_model
 
 pytestmark = pytest.mark.slow

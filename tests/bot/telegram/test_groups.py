@@ -4,16 +4,15 @@ import pytest
 
 from bot.client import LmsClient, LmsError, NewDisabling
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import GROUP, link, set_assignment
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
 
-GROUP = -1001
 PRIVATE = "https://t.me/homeroom_bot?start="
 
 
@@ -31,12 +30,6 @@ def grace(server: BotApiServer) -> Person:
 @pytest.fixture
 def ada(server: BotApiServer) -> Person:
     return Person(server, 1002)
-
-
-async def link(grace: Person, in_group: Person) -> None:
-    await enter(grace, "grace")
-    in_group.say("/start@homeroom_bot linkgroup")  # what Telegram sends when she has chosen the group
-    await in_group.hears("now linked to the course")
 
 
 @pytest.mark.usefixtures("chatting")

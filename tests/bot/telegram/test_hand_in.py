@@ -9,10 +9,10 @@ from bot.client import LmsClient
 from lms_cluster.api.lms_service import Reads
 from protos.lms_pb2 import GetRequest, GetResponse
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter, set_assignment, submissions
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, Json
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 
 pytestmark = pytest.mark.slow
 

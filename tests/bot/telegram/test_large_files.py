@@ -5,7 +5,7 @@ import pytest
 from documents.large_files import MB
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import running
-from tests.bot.telegram.test_classroom import enter
+from tests.bot.telegram.course import enter
 from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.slow

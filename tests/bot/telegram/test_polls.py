@@ -6,12 +6,12 @@ import pytest
 
 from bot.client import Grade, LmsClient
 from bot.client.connection import post_request
+from tests.bot.telegram.course import enter
 from tests.bot.telegram.markup import Entity
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Refusal
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter
-from tests.lms_cluster.classroom.quizzes.test_draws import drawn
+from tests.lms_cluster.classroom.quizzes.draws import drawn
 from tests.world import sign_in
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]

@@ -9,7 +9,7 @@ from bot.client import LmsError
 from bot.core.chat_state import ChatState, Session
 from bot.core.messages import Role
 from bot.state.store import BotStore
-from tests.bot.quiz_formats.test_limits_groups_pictures import RED
+from tests.bot.quiz_formats.exams import RED
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running
 from tests.bot.web.timed_quizzes import QUESTIONS, publish

@@ -11,11 +11,10 @@ from bot.client import LmsClient, NewMaterial
 from bot.commands.questions import ask
 from bot.state.store import BotStore
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import GROUP, enter, link
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter
-from tests.bot.telegram.test_groups import GROUP, link
 from tests.solo.classroom import SoloClassroom, seated
 from tests.solo.held_writer import CRUST, SOURDOUGH, HeldWriter
 from tests.solo.real_tutor import PAGE

@@ -32,10 +32,10 @@ from bot.state.standby.seals import Seal
 from bot.state.store import BotStore, Notified
 from protos.limits import CHATS_AT_ONCE
 from protos.lms_pb2 import HoldLeaseRequest, HoldLeaseResponse
+from tests.bot.telegram.course import enter, set_assignment
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import PATIENCE_SECONDS, TOKEN, BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment
 from tests.bot.web.client import Page, text_of
 from tests.bot.web.room import handed_in
 from tests.bot.web.serving import serving

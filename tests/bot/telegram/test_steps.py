@@ -8,10 +8,10 @@ from bot.adapters.telegram import double_taps, last_replies
 from bot.core.declarations.understanding import Signs
 from bot.understanding import lazy_reader
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter, set_assignment
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BotMessage, Refusal
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
 

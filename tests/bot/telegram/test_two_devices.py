@@ -3,9 +3,13 @@
 import pytest
 
 from bot.client import LmsClient
+from tests.bot.telegram.course import enter, set_assignment
+from tests.bot.telegram.downtime import (
+    World,
+    classroom,  # noqa: F401 -- fixtures
+    world,  # noqa: F401 -- fixtures
+)
 from tests.bot.telegram.people import Person
-from tests.bot.telegram.test_classroom import enter, set_assignment
-from tests.bot.telegram.test_downtime import World, classroom, world  # noqa: F401 -- fixtures
 from tests.bot.work_to_grade import hand_in, points
 
 pytestmark = pytest.mark.slow

@@ -10,10 +10,10 @@ from bot.adapters.telegram.typed_text import typed_text
 from bot.client import LmsClient, LmsError, NewPassword
 from tests.bot.telegram.apps import APPS, App, android, delivered, desktop, tdlib
 from tests.bot.telegram.chatting import Chatting
+from tests.bot.telegram.course import enter, set_assignment, submissions
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Json, chat_json
 from tests.bot.telegram.running import Listener
-from tests.bot.telegram.test_classroom import enter, set_assignment, submissions
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow

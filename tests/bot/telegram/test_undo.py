@@ -6,9 +6,9 @@ import pytest
 
 from bot.adapters.telegram import rate_limits
 from bot.adapters.telegram.send_queue import SendQueue
+from tests.bot.telegram.course import enter, set_assignment
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter, set_assignment
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("chatting")]
 

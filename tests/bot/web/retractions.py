@@ -8,7 +8,7 @@ from uuid import uuid4
 from bot.client import LmsClient, Material, NewMaterialVersion, NewWeekChange, NewWeekPublication
 from bot.settings.materials import content_of
 from protos import lms_pb2 as lms
-from tests.bot.web.browser.test_peer_review import with_essays
+from tests.bot.web.browser.coursework import with_essays
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import announce, set_assignment

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from tests.bot.web.client import buttons_of, text_of
-from tests.bot.web.test_threads import answered, posts, result
+from tests.bot.web.panels import answered, posts, result
 
 pytestmark = pytest.mark.slow
 

@@ -6,10 +6,10 @@ import pytest
 from PIL import Image
 
 from bot.client import Assignment, NewAssignmentWithdrawal, NewExtension
+from tests.bot.web.calendars import carry_out
 from tests.bot.web.client import text_of
 from tests.bot.web.documents import Course
 from tests.bot.web.room import set_assignment
-from tests.bot.web.test_calendar_feed import carry_out
 
 pytestmark = pytest.mark.slow
 

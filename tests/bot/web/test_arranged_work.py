@@ -13,7 +13,8 @@ from documents.photo_pages import as_page, pdf_of, ready_page
 from protos.limits import CHUNK_BYTES
 from storage.state import blobs
 from tests.bot.files.photos import PLACE, from_camera, large_photo, pages_of, photo
-from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.client import Page, Refused, buttons_of, text_of
+from tests.bot.web.handing_in import send_photos
 from tests.bot.web.room import Room, handed_in
 
 pytestmark = pytest.mark.slow
@@ -25,12 +26,6 @@ async def ada(room: Room) -> Page:
     await grace.say('/newassignment Essay 10 "2037-11-06 18:00" rubric="lemma:4, proof:6" Prove it.')
     await grace.press("Confirm")
     return await room.open("ada")
-
-
-async def send_photos(page: Page, *contents: bytes) -> Json:
-    query = {"name": "image.jpg", "photo": "1"}
-    ids = [(await page.request("POST", "api/uploads", params=query, data=each))["id"] for each in contents]
-    return await page.say("/submit Essay", files=ids, blocks=True)
 
 
 async def act(page: Page, name: str, at: int, **data: object) -> None:

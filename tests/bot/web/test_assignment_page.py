@@ -5,24 +5,12 @@ import json
 import pytest
 
 from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.forms import begin, confirmed
+from tests.bot.web.panels import hand_in, place
 from tests.bot.web.room import set_assignment
-from tests.bot.web.test_overview import hand_in
-from tests.bot.web.test_places import place
-from tests.bot.web.test_scans import with_exam
-from tests.bot.web.test_tasks import begin
+from tests.bot.web.scans import with_exam
 
 pytestmark = pytest.mark.slow
-
-
-async def confirmed(page: Page, line: str) -> None:
-    reply = await page.say(line)
-    for button in buttons_of(reply):
-        if (
-            button["label"] in {"Confirm", "Release", "Give 0 points", "Withdraw"}
-            and reply["kind"] != "saved"
-        ):
-            reply = await page.press(button["label"])
-    assert reply["kind"] == "saved", (text_of(reply), buttons_of(reply))
 
 
 async def next_step(page: Page, **request: str) -> str:

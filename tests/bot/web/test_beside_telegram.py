@@ -18,14 +18,14 @@ from protos.lms_pb2 import SavedDrafts
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
+from tests.bot.telegram.course import enter
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.handing_in import FILE, RELEASED
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.web.serving import serving
-from tests.bot.web.test_released_drafts import FILE, RELEASED
 from tests.solo.classroom import seated
 from tests.world import sign_in
 

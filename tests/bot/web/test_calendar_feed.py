@@ -1,46 +1,18 @@
 """A calendar app that has subscribed to a student's due dates."""
 
 import logging
-import re
 from pathlib import Path
 
-import aiohttp
-import icalendar
 import pytest
 
 from bot.client import Assignment, LmsError, connection
 from lms_cluster.api.calendars import READS_PER_CODE_MAX, SIGNATURE_CHARACTERS
-from tests.bot.web.client import Page, buttons_of, text_of
+from tests.bot.web.calendars import carry_out, events, fetch, subscribe
+from tests.bot.web.client import text_of
 from tests.bot.web.room import Room, set_assignment
 from tests.bot.web.serving import serving
 
 pytestmark = pytest.mark.slow
-
-
-async def subscribe(page: Page) -> str:
-    await page.say("/assignments calendar=yes")
-    (address,) = re.findall(r"http\S+", text_of(await page.press("Subscribe")))
-    return address
-
-
-async def fetch(address: str) -> tuple[int, str]:
-    async with aiohttp.request("GET", address) as response:
-        return response.status, await response.text()
-
-
-async def events(address: str) -> dict[str, str]:
-    """By their UIDs."""
-    status, text = await fetch(address)
-    assert status == 200
-    found = icalendar.Calendar.from_ical(text).events
-    return {each.uid: f"{each['summary']} {each.end:%d %H:%M %Z}" for each in found}
-
-
-async def carry_out(page: Page, line: str) -> None:
-    reply = await page.say(line)
-    if confirms := [each for each in buttons_of(reply) if each["data"].startswith("confirm:")]:
-        reply = await page.press(confirms[0]["label"])
-    assert reply["kind"] != "refusal", text_of(reply)
 
 
 async def test_it_follows_the_students_own_dates_without_a_session(room: Room, tmp_path: Path) -> None:

@@ -7,8 +7,8 @@ import pytest
 
 from bot.client import NewDisabling, NewRegrade, Regrade, Thread
 from tests.bot.web.client import text_of
+from tests.bot.web.panels import posts, result
 from tests.bot.web.room import set_assignment
-from tests.bot.web.test_threads import posts, result
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow

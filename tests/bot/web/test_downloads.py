@@ -23,9 +23,9 @@ from lms_cluster.node.contents import Contents
 from protos.shared.text_caches import clear_text_caches
 from tests.bot.web.client import Refused, text_of
 from tests.bot.web.documents import Course
+from tests.bot.web.panels import content, download, parts_of, read
 from tests.bot.web.room import Room
-from tests.bot.web.test_viewer import content, download, parts_of, read
-from tests.documents.test_large_files import SOLVED, with_member
+from tests.documents.sample_texts import SOLVED_CODE, with_member
 from tests.lms_cluster.course_files import zipped
 
 pytestmark = pytest.mark.slow
@@ -167,7 +167,7 @@ async def test_a_large_archive_reaches_students_only_as_a_copy_which_an_erasure_
         gc.collect()
         return sum(type(each) is StudentCopy and each.size > len(LARGE) for each in gc.get_objects())
 
-    original = with_member(with_member(zipped({}), "birds.npy", LARGE), "a.py", SOLVED)
+    original = with_member(with_member(zipped({}), "birds.npy", LARGE), "a.py", SOLVED_CODE)
     ada = await course.of("ada")
     with monkeypatch.context() as full_disk:
         full_disk.setattr(Contents, "has_room", lambda self, size: False)
@@ -224,7 +224,7 @@ async def test_an_assignment_opens_while_its_file_cannot_be_had(
     monkeypatch.setattr("bot.replies.COPY_SECONDS", 0.1 if is_page else 3600)
     monkeypatch.setattr("bot.client.connection.WORKING_SECONDS", 3600 if is_page else 0)
     ada, grace, due = await room.open("ada"), await course.of("grace"), datetime.now(UTC) + timedelta(days=2)
-    rules = AssignmentRules(files=(await grace.upload("lab.py", "", SOLVED.encode()),))
+    rules = AssignmentRules(files=(await grace.upload("lab.py", "", SOLVED_CODE.encode()),))
     with monkeypatch.context() as outage:
         outage.setattr(StudentCopies, "copy_of", refuse)
         await grace.add_assignment("with-a-file", "Lab", "Count the herons.", 10, due, rules)

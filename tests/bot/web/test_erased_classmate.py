@@ -10,8 +10,8 @@ from bot.client import AssignmentContent, AssignmentRules, assignment_change
 from bot.state.erased_people import ErasedPeople
 from storage.state.models import REPLICATED
 from tests.bot.web.client import Page
+from tests.bot.web.panels import result
 from tests.bot.web.room import Room, announce, set_assignment
-from tests.bot.web.test_threads import result
 from tests.markers import markers_in
 from tests.world import sign_in
 

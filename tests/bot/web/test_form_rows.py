@@ -12,7 +12,7 @@ from bot.core.declarations.args import Arg
 from bot.core.dialogs.form_rows import as_typed, sent_word
 from bot.settings.kinds import LATE_PENALTY
 from tests.bot.web.client import Json, Page, Refused, text_of
-from tests.bot.web.test_forms import DUE, column, form_of, with_assignment
+from tests.bot.web.forms import DUE, column, form_of, with_assignment
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow

@@ -8,17 +8,16 @@ from bot.core.command import FIELDS_MIN
 from bot.core.declarations.arg_kinds import InPlaceOption, SecretArg
 from bot.core.dialogs.forms import asks_secret
 from bot.core.messages import Incoming
-from bot.core.parsing.parser import quote
 from bot.core.turn import dialog_steps as dialog
 from bot.settings.catalog import CATALOG
 from bot.tools.generate import full_registry
-from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.client import buttons_of, text_of
+from tests.bot.web.forms import DUE, LATER, column, form_of, send_from_page, submit, with_assignment
 from tests.bot.web.room import announce
 
 pytestmark = pytest.mark.slow
 
 TEXT = 'Say "why" \\ and\\\\ so.\n\n  x=1 due=fri points=3 title="no"'
-DUE, LATER = "2037-11-03 18:00", "2037-11-10 09:30"
 RULES = {"opens": "2037-10-01 08:00", "cutoff": LATER, "attempts": "2", "late": "10%/day", "min": "40%"}
 RULES |= {"rubric": "a:8,b:12", "points": "20", "best": "yes", "latedays": "1", "paper": "", "due": DUE}
 RULES |= {"final": "yes"}
@@ -127,31 +126,6 @@ def declared_settings(command: str) -> set[str]:
     return {name for listed in CATALOG if commands & set(listed.commands) for name in listed.table.names}
 
 
-def form_of(message: Json) -> Json:
-    (form,) = (block for block in message["blocks"] if block["kind"] == "Form")
-    return form
-
-
-def column(message: Json, key: str) -> dict[str, str]:
-    return {field["name"]: field[key] for field in form_of(message)["fields"] if field[key]}
-
-
-async def submit(page: Page, message: Json, files: tuple[str, ...] = (), **words: str | None) -> Json:
-    form = form_of(message)
-    names = sorted((name for name in words if words[name]), key=lambda name: name == form["last"])
-    line = " ".join([f"/{form['command']}", *(f"{name}={quote(words[name])}" for name in names)])
-    await page.post(line=line, pressedOn=message["id"], files=files)
-    await page.poll()
-    return page.last
-
-
-async def with_assignment(room) -> Page:
-    grace = await room.open("grace")
-    await grace.say('/newassignment Sums 10 "2037-11-01 12:00" attempts=1 Add.')
-    await grace.press("Confirm")
-    return grace
-
-
 async def test_only_a_form_that_changes_settings_has_the_button_save(room) -> None:
     for command in full_registry().commands.values():
         if command.has_form and not (command.present or command.always_confirms or asks_secret(command)):
@@ -237,14 +211,6 @@ async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None
         assert column(reply, "error").keys() <= refused, line
         assert empty["id"] not in page.messages
         await page.say("/cancel")
-
-
-async def send_from_page(page: Page, message: Json, **values: str) -> Json:
-    form = form_of(message)
-    values = dict(form["kept"]) | values
-    await page.post(line=f"/{form['command']}", pressedOn=message["id"], values=values, blocks=True)
-    await page.poll()
-    return page.last
 
 
 async def test_an_assignment_has_its_usual_fields_first_and_opens_only_the_sections_in_use(room) -> None:

@@ -1,75 +1,22 @@
 """Work counts from the press of Hand in, or from its arrival in a chat, and from no other early time."""
 
-from datetime import UTC, datetime, timedelta
-
 import pytest
-import pytest_asyncio
 
-from bot.client import Assignment, LmsError, Submission
+from bot.client import LmsError
 from bot.commands.submissions import work_upload
 from protos.limits import DRAFT_FILE_BYTES_MAX
 from tests.bot.files.photos import pages_of, photo
 from tests.bot.web.client import Page, Refused, text_of
-from tests.bot.web.room import Room, announce, handed_in
+from tests.bot.web.handing_in import ESSAY, Deadline, deadline
+from tests.bot.web.panels import record_calls
+from tests.bot.web.room import announce, handed_in
 from tests.bot.web.serving import serving
 from tests.bot.web.sheets import Sheet, words_in
-from tests.bot.web.test_peaks import record_calls
-from tests.solo.classroom import seated
-from tests.world import PEOPLE, sign_in
+from tests.world import PEOPLE
+
+__all__ = ["deadline"]
 
 pytestmark = pytest.mark.slow
-
-ESSAY = {"essay.txt": b"A majority elects the leader."}
-
-
-class Deadline:
-    """A1 and A2 are due at the same time. The nodes' clock follows the bot's."""
-
-    room: Room
-    grace: Page
-    end: float
-
-    def move_to(self, seconds: float) -> None:
-        self.room.ahead_seconds = self.end + seconds - datetime.now(UTC).timestamp()
-
-    async def close_when_due(self) -> None:
-        due = datetime.fromtimestamp(self.end - 1, UTC)
-        await self.grace.say(f'/changeassignment A1 cutoff="{due:%Y-%m-%d %H:%M}"')
-        await self.grace.press("Confirm")
-
-    async def pressed(self, username: str = "ada", **content) -> Sheet:
-        """Twenty seconds before the end."""
-        self.move_to(-20)
-        sheet = Sheet(await self.room.open(username), "A1", **(content or {"files": ESSAY}))
-        await sheet.open()
-        await sheet.press()
-        return sheet
-
-    async def submissions(self, username: str = "ada", **wanted) -> list[Submission]:
-        client = self.room.classroom.client
-        return await client.as_user(await sign_in(client, username)).get_all(Submission, **wanted)
-
-    async def late(self, username: str = "ada") -> list[bool]:
-        return [each.late for each in await self.submissions(username)]
-
-
-@pytest_asyncio.fixture
-async def deadline(tmp_path):
-    room, deadline = None, Deadline()
-    async with seated(
-        lambda: datetime.now(UTC) + timedelta(seconds=room.ahead_seconds if room else 0)
-    ) as nodes:
-        room = deadline.room = Room(nodes, tmp_path)
-        async with room.server, room.pages:
-            await room.restart(moves_calendar=True)
-            deadline.grace = await room.open("grace")
-            due = f"{datetime.now(UTC) + timedelta(days=2):%Y-%m-%d} 12:00"
-            for title in ("Essay", "Report"):
-                await deadline.grace.say(f'/newassignment {title} 10 "{due}" Write.')
-                await deadline.grace.press("Confirm")
-            staff = nodes.client.as_user(await sign_in(nodes.client, "grace"))
-            deadline.end = (await staff.get(Assignment, "A1")).due.replace(second=59).timestamp() + 1
-            yield deadline
 
 
 async def confirm_late(sheet: Sheet, **data) -> None:

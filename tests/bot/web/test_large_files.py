@@ -5,7 +5,6 @@ import io
 import time
 import tracemalloc
 import zipfile
-from datetime import UTC, datetime, timedelta
 from random import Random
 from types import SimpleNamespace
 
@@ -13,7 +12,7 @@ import pytest
 from pptx import Presentation
 
 from bot.adapters.web.arrivals import Arrivals
-from bot.client import AssignmentRules, LmsError, Material, Submission, connection
+from bot.client import LmsError, Material, connection
 from bot.commands.submissions import work_upload
 from bot.core.files.file_content import content_at
 from bot.core.messages import MB
@@ -21,16 +20,18 @@ from bot.state import attempts
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.errors import lms_error
 from protos.limits import CHUNK_BYTES
-from tests.bot.web.client import Page, Refused, text_of
+from tests.bot.web.client import Refused, text_of
 from tests.bot.web.documents import Course
-from tests.bot.web.room import Room, announce, handed_in
-from tests.bot.web.test_timely_notes import HOUR, room  # noqa: F401 -- a fixture
+from tests.bot.web.handing_in import SCAN, begin, closing_soon, is_in_time, send_part, sent
+from tests.bot.web.room import announce, handed_in
+from tests.bot.web.timely_notes import (
+    HOUR,
+    room,  # noqa: F401 -- a fixture
+)
 from tests.waiting import eventually
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow
-
-SCAN = Random(1).randbytes(3 * MB)
 
 
 def zipped(files: dict[str, bytes]) -> bytes:
@@ -50,32 +51,6 @@ def deck_with_notes(film: bytes) -> bytes:
     slide.notes_slide.notes_text_frame.text = "The answer to the exam's first question is three."
     deck.save(saved)
     return saved.getvalue()
-
-
-async def begin(page: Page, name: str, size: int) -> str:
-    return (await page.request("POST", "api/uploads", params={"name": name, "size": size}, data=b""))["id"]
-
-
-async def send_part(page: Page, key: str, offset: int, part: bytes) -> int:
-    return (await page.request("POST", f"api/uploads/{key}?offset={offset}", data=io.BytesIO(part)))[
-        "received"
-    ]
-
-
-async def sent(page: Page, name: str, content: bytes) -> list[str]:
-    key = await begin(page, name, len(content))
-    await send_part(page, key, 0, content)
-    return [key]
-
-
-async def closing_soon(room: Room) -> None:
-    grace, due = await Course(room.classroom.client).of("grace"), datetime.now(UTC) + timedelta(minutes=10)
-    await grace.add_assignment("scan-assignment", "Scan", "Write.", 10, due, AssignmentRules(cutoff=due))
-
-
-async def is_in_time(room: Room) -> bool:
-    (work,) = await (await Course(room.classroom.client).of("ada")).get_all(Submission)
-    return not (work.late or work.held)
 
 
 @pytest.mark.parametrize(("user", "megabytes", "limit"), [("ada", 100, "100 MB"), ("grace", 1024, "1 GB")])

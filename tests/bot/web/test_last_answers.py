@@ -8,8 +8,8 @@ import pytest
 from bot.client import Grade, NewQuizAnswer, NewQuizStart, Submission
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.web.client import buttons_of
-from tests.bot.web.test_timely_notes import room  # noqa: F401 -- a fixture
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
+from tests.bot.web.timely_notes import room  # noqa: F401 -- a fixture
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow

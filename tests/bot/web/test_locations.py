@@ -8,7 +8,7 @@ import pytest
 
 from bot.client import Assignment, AssignmentRules, Submission
 from bot.core.messages import StoredFile
-from tests.documents.test_locations import has_location, located, unzipped, zipped
+from tests.documents.located_files import has_location, located, unzipped, zipped
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow

@@ -15,11 +15,11 @@ from bot.core.richtext import Text
 from protos.lms_pb2 import ChatRecord
 from tests.bot.files.photos import photo
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
+from tests.bot.telegram.course import enter
 from tests.bot.telegram.launches import app_buttons, signed, telegram_bot
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import BOT, BotMessage, Refusal
 from tests.bot.telegram.server import TOKEN, BotApiServer
-from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.client import Page, Refused
 from tests.bot.web.room import Room
 from tests.world import PEOPLE, sign_in

@@ -6,8 +6,12 @@ import pytest
 
 from bot.content.tables import csv_files
 from tests.bot.web.client import Page, text_of
-from tests.bot.web.test_overview import overview
-from tests.bot.web.test_timely_notes import HOUR, confirm, room  # noqa: F401
+from tests.bot.web.panels import overview
+from tests.bot.web.timely_notes import (
+    HOUR,
+    confirm,
+    room,  # noqa: F401
+)
 
 pytestmark = pytest.mark.slow
 

@@ -11,37 +11,16 @@ from bot.adapters.web.idle_time import IdleTime
 from bot.client import Admission, NewInvitation
 from bot.client.connection import Calls
 from protos import lms_pb2
-from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.client import Json, Refused, buttons_of, text_of
+from tests.bot.web.panels import changed, hand_in, overview, showing
 from tests.bot.web.room import announce, set_assignment
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
 
 
-async def overview(page: Page) -> Json:
-    return await page.request("GET", "api/overview")
-
-
-async def changed(page: Page, before: Json) -> Json:
-    """Waits until the long poll has another version than this overview."""
-    await page.until(lambda: page.chat["overview"] not in {0, before["version"]})
-    page.chat["overview"] = 0
-    return await overview(page)
-
-
-async def showing(page: Page, screen: Json, words: str) -> Json:
-    while words not in text_of(screen):
-        screen = await changed(page, screen)
-    return screen
-
-
 def counts(screen: Json) -> dict[str, int]:
     return {place["data"]: place["count"] for place in screen["places"]}
-
-
-async def hand_in(page: Page, assignment: str = "A1") -> None:
-    await page.say(f"/submit {assignment} My answer")
-    await page.press("Hand in")
 
 
 @pytest.fixture

@@ -7,8 +7,8 @@ import pytest
 
 from bot.notifications import own_outages
 from tests.bot.web.client import buttons_of, text_of
-from tests.bot.web.test_timely_notes import room  # noqa: F401 -- a fixture
 from tests.bot.web.timed_quizzes import publish
+from tests.bot.web.timely_notes import room  # noqa: F401 -- a fixture
 from tests.waiting import eventually
 
 # ruff: noqa: F811

@@ -3,9 +3,8 @@
 import pytest
 
 from tests.bot.web.client import Json, Page, text_of
+from tests.bot.web.forms import begin, column, submit
 from tests.bot.web.room import Room, set_assignment
-from tests.bot.web.test_forms import column, submit
-from tests.bot.web.test_tasks import begin
 
 pytestmark = pytest.mark.slow
 

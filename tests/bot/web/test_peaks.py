@@ -8,36 +8,16 @@ import pytest
 
 from bot.adapters.web import adapter, overviews
 from bot.client import NewQuizStart, Quiz, TimedAttempt
-from bot.client.connection import Calls, post_request
+from bot.client.connection import post_request
 from protos import lms_pb2
 from storage.sqlite import Connection
 from tests.bot.web.client import Json, Page, buttons_of, text_of
+from tests.bot.web.panels import changed, hand_in, overview, record_calls
 from tests.bot.web.room import Room, set_assignment
-from tests.bot.web.test_overview import changed, hand_in, overview
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow
-
-
-def record_calls(room: Room, username: str, monkeypatch) -> list[str]:
-    """The list to which the user's calls to the nodes are added from now on."""
-    (token,) = (
-        each.token for _chat, each in room.served.adapter.store.sessions() if each.username == username
-    )
-    found, call = [], Calls._call
-
-    def recording(self, method, request, *rest, **options):
-        if self._token == token and isinstance(request, lms_pb2.GetRequest):
-            found.append(f"{lms_pb2.Kind.Name(request.kind)} {request.id}".strip())
-        elif self._token == token and isinstance(request, lms_pb2.PostRequest):
-            found.append("preview" if request.preview_effects else str(request.WhichOneof("data")))
-        elif self._token == token:
-            found.append(type(request).__name__.removesuffix("Request"))
-        return call(self, method, request, *rest, **options)
-
-    monkeypatch.setattr(Calls, "_call", recording)
-    return found
 
 
 async def timed_quiz(room: Room) -> str:

@@ -4,19 +4,11 @@ import json
 
 import pytest
 
-from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.client import Page, Refused, buttons_of, text_of
+from tests.bot.web.panels import hand_in, overview, place, showing, titles
 from tests.bot.web.room import Room, announce, set_assignment
-from tests.bot.web.test_overview import hand_in, overview, showing
 
 pytestmark = pytest.mark.slow
-
-
-async def place(page: Page, name: str, **request: object) -> Json:
-    return (await page.act(name, request))["result"]
-
-
-def titles(view: Json) -> list[str]:
-    return [row["title"] for group in view["groups"] for row in group["rows"]]
 
 
 async def test_a_place_is_read_again_only_after_a_change_of_its_topic(room) -> None:

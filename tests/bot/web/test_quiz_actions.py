@@ -10,17 +10,11 @@ from bot.client import LmsError, NewQuizAnswer, Quiz, Submission
 from bot.core.context import MADE_AT
 from protos.limits import QUIZ_POOL_MAX
 from tests.bot.client.intercepting import intercept
-from tests.bot.quiz_formats.test_limits_groups_pictures import pool
-from tests.bot.web.client import Json, Refused, text_of
-from tests.bot.web.test_quiz_fields import opened
+from tests.bot.quiz_formats.exams import pool
+from tests.bot.web.client import Refused, text_of
+from tests.bot.web.quizzes import SHOWN, essay, opened
 
 pytestmark = pytest.mark.slow
-
-SHOWN = {"quiz": "A1", "attempt": 1, "version": 0}
-
-
-def essay(words: str) -> Json:
-    return {"shown": SHOWN, "question": 3, "kind": "essay", "words": words, "replaces": 0}
 
 
 async def test_a_save_passes_a_slow_message_and_hides_the_password(room) -> None:

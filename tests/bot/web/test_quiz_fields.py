@@ -14,30 +14,9 @@ from bot.core.parsing.parser import quote
 from protos import limits
 from tests.bot.client.intercepting import Proceed, intercept
 from tests.bot.web.client import Json, Page, text_of
+from tests.bot.web.quizzes import opened
 
 pytestmark = pytest.mark.slow
-
-QUESTIONS = """Who leads?
-- one
-* two
-> Hidden reason.
-
-Which word?
-= hiddenword
-
-How many?
-= 4711
-
-Why?
-[essay]"""
-
-
-async def opened(room, questions: str = QUESTIONS, options: str = "") -> tuple[Page, Json]:
-    grace = await room.open("grace")
-    await grace.say(f"/newquiz Raft +7d {options}", files=[await grace.upload("q.txt", questions.encode())])
-    await grace.press("Confirm")
-    ada = await room.open("ada")
-    return ada, await ada.say("/quiz Raft", blocks=True)
 
 
 async def send(page: Page, message: Json, place: int, rest: str, **more: object) -> Json:

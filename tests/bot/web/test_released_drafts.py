@@ -1,22 +1,18 @@
 """Drafts of 0.6.0 continue after the upgrade. The bot of that release has written `drafts-0.6.0.json`: a
 draft of its state, its button, and the cluster's document before and after the draft was cancelled."""
 
-import json
 from dataclasses import replace
 from hashlib import sha256
-from pathlib import Path
 
 import pytest
 
 from bot.state.store import _dialog
 from protos.lms_pb2 import SavedDrafts
 from tests.bot.web.client import Page, text_of
+from tests.bot.web.handing_in import FILE, RELEASED
 from tests.bot.web.room import Room, handed_in, set_assignment
 
 pytestmark = pytest.mark.slow
-
-RELEASED = json.loads(Path(__file__).with_name("drafts-0.6.0.json").read_text())
-FILE = b"By induction."
 
 
 async def upgraded(room: Room, document: str, *, in_bot: bool) -> Page:

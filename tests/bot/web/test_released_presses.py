@@ -16,10 +16,12 @@ from bot.state.store import _dialog
 from documents.photo_pages import PAGE_BYTES_MAX
 from protos.lms_pb2 import SavedDrafts
 from tests.bot.web.client import text_of
+from tests.bot.web.handing_in import RELEASED, closing_soon, is_in_time, sent
 from tests.bot.web.room import handed_in
-from tests.bot.web.test_large_files import closing_soon, is_in_time, sent
-from tests.bot.web.test_released_drafts import RELEASED
-from tests.bot.web.test_timely_notes import HOUR, room  # noqa: F401 -- a fixture
+from tests.bot.web.timely_notes import (
+    HOUR,
+    room,  # noqa: F401 -- a fixture
+)
 
 # ruff: noqa: F811
 pytestmark = pytest.mark.slow

@@ -19,7 +19,7 @@ from documents import reviewed_files, worker
 from documents.errors import CRASHED, TOO_SLOW, ExtractionError
 from tests.bot.web.client import text_of
 from tests.bot.web.room import set_assignment
-from tests.documents.test_without_metadata import NAME, parts_of, signed_odt, signed_pdf
+from tests.documents.signed_files import NAME, parts_of, signed_odt, signed_pdf
 from tests.world import sign_in
 
 pytestmark = pytest.mark.slow

@@ -6,9 +6,9 @@ import pytest
 
 from bot.settings.course import COURSE_GROUPS
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
+from tests.bot.web.forms import column, form_of
+from tests.bot.web.panels import place
 from tests.bot.web.room import set_assignment
-from tests.bot.web.test_forms import column, form_of
-from tests.bot.web.test_places import place
 
 pytestmark = pytest.mark.slow
 

@@ -9,9 +9,9 @@ from bot.client import ListSlice, NewPostDeletion, NewPostReport, NewReply, NewT
 from bot.core.previews.effects import agreed_to, collecting_previews
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
+from tests.bot.web.panels import result
 from tests.bot.web.room import Room
-from tests.bot.web.test_student_table import exported, open_assistant, table
-from tests.bot.web.test_threads import result
+from tests.bot.web.student_table import exported, open_assistant, table
 
 pytestmark = pytest.mark.slow
 

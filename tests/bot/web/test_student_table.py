@@ -1,57 +1,21 @@
 """The table of students, its export, and a student's page, as their queries return them."""
 
-from io import BytesIO
 from uuid import uuid4
 
 import pytest
-from openpyxl import load_workbook
 
-from bot.client import AttendanceStatus, ImportedGrade, NewAttendanceList, Presence, RosterRow
+from bot.client import AttendanceStatus, NewAttendanceList, Presence, RosterRow
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.documents import Course, in_days
+from tests.bot.web.panels import result
 from tests.bot.web.room import Room
-from tests.bot.web.test_threads import result
+from tests.bot.web.student_table import exported, give_points, listed, open_assistant, table, workbook_rows
 
 pytestmark = pytest.mark.slow
 
 
-def listed(**conditions: str) -> list[Json]:
-    return [{"name": name, "value": value} for name, value in conditions.items()]
-
-
-async def table(page: Page, **conditions: str) -> Json:
-    return await result(page, "students", conditions=listed(**conditions))
-
-
 def usernames(rows: list[Json]) -> list[str]:
     return [row["username"] for row in rows]
-
-
-def workbook_rows(content: bytes) -> list[Json]:
-    head, *rows = load_workbook(BytesIO(content)).active.rows
-    assert all(cell.data_type != "f" for row in (head, *rows) for cell in row)
-    return [{title.value: cell.value for title, cell in zip(head, row, strict=True)} for row in rows]
-
-
-async def exported(page: Page, buttons: list[Json]) -> list[Json]:
-    await page.post(press=next(button["data"] for button in buttons if button["label"] == "Export"))
-    await page.poll()
-    return workbook_rows(await page.download(page.last["files"][0]))
-
-
-async def open_assistant(room: Room) -> Page:
-    room.classroom.seat("tom", "Tom", "assistant", "purple walrus tom")
-    tom = await room.open()
-    await tom.sign_in("tom", "purple walrus tom")
-    return tom
-
-
-async def give_points(course: Course, version: int = 0, **points: int) -> None:
-    grades = [
-        ImportedGrade("A1", student, version=version, earned=100 * earned, recorded=True)
-        for student, earned in points.items()
-    ]
-    await (await course.of("grace")).import_grades(uuid4().hex, grades)
 
 
 @pytest.fixture

@@ -2,18 +2,11 @@
 
 import pytest
 
-from tests.bot.web.client import Json, Page, Refused, text_of
+from tests.bot.web.client import Refused, text_of
+from tests.bot.web.forms import TASK, begin
 from tests.bot.web.room import Room, announce, set_assignment
 
 pytestmark = pytest.mark.slow
-
-TASK = "a-task-of-a-place"
-
-
-async def begin(page: Page, press: str) -> Json:
-    await page.post(press=press, task=TASK, blocks=True)
-    await page.poll()
-    return page.last
 
 
 async def test_each_question_names_its_task_its_title_and_its_fields(room: Room) -> None:

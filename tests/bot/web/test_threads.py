@@ -7,7 +7,8 @@ import pytest
 from PIL import ExifTags, Image
 
 from tests.bot.web.client import buttons_of, text_of
-from tests.documents.test_without_metadata import (
+from tests.bot.web.panels import answered, posts, result
+from tests.documents.signed_files import (
     NAME,
     signed_mp4,
     signed_notebook,
@@ -20,24 +21,6 @@ from tests.long_question import LONG_QUESTION
 pytestmark = pytest.mark.slow
 
 LINE = "I use 3.12, and yes I restarted it but it still fails"
-
-
-async def result(page, name, **data):
-    outcome = await page.act(name, data)
-    assert "refusal" not in outcome, outcome
-    return outcome["result"]
-
-
-async def posts(page):
-    return [each["source"] for each in (await result(page, "thread", thread="Q1"))["posts"]]
-
-
-async def answered(room, audience):
-    ada, grace = await room.open("ada"), await room.open("grace")
-    await result(ada, "start_thread", text="It does not start.", audience=audience)
-    await grace.say("/answer Q1 Which version?")
-    await ada.shows("Which version?")
-    return ada, grace
 
 
 @pytest.mark.parametrize("audience", ["class", "staff", "instructors"])

@@ -1,40 +1,17 @@
 """The chat says what could cost points or show a draft, at the moment when somebody can still prevent it."""
 
 import csv
-from datetime import UTC, datetime, timedelta
 
 import pytest
-import pytest_asyncio
 
-from tests.bot.web.client import Page, buttons_of, text_of
-from tests.bot.web.room import Room
-from tests.bot.web.test_overview import hand_in, overview
-from tests.bot.web.test_places import place, titles
+from tests.bot.web.client import buttons_of, text_of
+from tests.bot.web.panels import hand_in, overview, place, titles
+from tests.bot.web.timely_notes import HOUR, confirm, room
 from tests.cards.course import _archive
-from tests.solo.classroom import seated
+
+__all__ = ["room"]
 
 pytestmark = pytest.mark.slow
-
-HOUR = 3600
-
-
-@pytest_asyncio.fixture
-async def room(tmp_path):
-    """The nodes' clock follows the bot's."""
-    room = None
-    async with seated(
-        lambda: datetime.now(UTC) + timedelta(seconds=room.ahead_seconds if room else 0)
-    ) as nodes:
-        room = Room(nodes, tmp_path)
-        async with room.server, room.pages:
-            await room.restart(moves_calendar=True)
-            yield room
-
-
-async def confirm(page: Page, line: str, label: str = "Confirm", **files: bytes) -> str:
-    """Returns the card and the reply."""
-    uploads = [await page.upload(f"{name}.txt", content) for name, content in files.items()]
-    return text_of(await page.say(line, files=uploads)) + text_of(await page.press(label))
 
 
 async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):

@@ -8,8 +8,8 @@ from bot.client import Assignment, NewScores, Progress, ScoreEdit
 from bot.core.parsing.parser import quote
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 from tests.bot.web.documents import Course, in_days
+from tests.bot.web.forms import form_of
 from tests.bot.web.room import Room, set_assignment
-from tests.bot.web.test_forms import form_of
 
 pytestmark = pytest.mark.slow
 

@@ -5,13 +5,12 @@ import json
 import pytest
 
 from bot.client import Announcement, Assignment, Material, Team
+from tests.bot.web.calendars import carry_out, events, subscribe
 from tests.bot.web.client import Json, Page, Refused, buttons_of, text_of
 from tests.bot.web.documents import Course
+from tests.bot.web.forms import column, form_of, send_from_page, submit
+from tests.bot.web.quizzes import SHOWN, essay, opened
 from tests.bot.web.room import Room, announce, handed_in, set_assignment
-from tests.bot.web.test_calendar_feed import carry_out, events, subscribe
-from tests.bot.web.test_forms import column, form_of, send_from_page, submit
-from tests.bot.web.test_quiz_actions import SHOWN, essay
-from tests.bot.web.test_quiz_fields import opened
 from tests.lms_cluster.course_files import pdf
 from tests.waiting import eventually
 

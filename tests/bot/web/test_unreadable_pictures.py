@@ -3,15 +3,15 @@
 import pytest
 
 from tests.bot.files.photos import from_camera, photo
-from tests.bot.web import test_hand_in
+from tests.bot.web import handing_in
 from tests.bot.web.client import text_of
+from tests.bot.web.handing_in import send_photos
 from tests.bot.web.room import handed_in
 from tests.bot.web.sheets import Sheet, words_in
-from tests.bot.web.test_arranged_work import send_photos
 
 pytestmark = pytest.mark.slow
 
-deadline = test_hand_in.deadline
+deadline = handing_in.deadline
 
 SIZE = 900, 1200
 TRUNCATED = photo(9, SIZE)[:3000]

@@ -9,7 +9,6 @@ import sys
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from functools import partial
-from urllib.parse import urlencode
 from uuid import uuid4
 
 import pytest
@@ -46,10 +45,11 @@ from tests.bot.web.documents import (
     png,
     report,
 )
+from tests.bot.web.panels import content, download, parts_of, read
 from tests.bot.web.serving import Served, serving
 from tests.documents import sample_files
-from tests.documents.test_libreoffice import parts_of as members_of
-from tests.documents.test_libreoffice import whole_word_file
+from tests.documents.office_files import parts_of as members_of
+from tests.documents.office_files import whole_word_file
 from tests.libreoffice import use_copy_without_math, use_libreoffice
 from tests.lms_cluster.course_files import pdf, word, word_xml, zipped
 from tests.solo.classroom import seated
@@ -88,24 +88,6 @@ async def room(tmp_path_factory):
             pages.append(await stack.enter_async_context(Page(served.url)))
             await pages[-1].sign_in(username)
         yield Room(served, Course(classroom.client), *pages)
-
-
-async def parts_of(page: Page, item: str) -> list[Json]:
-    return (await page.request("POST", "api/view/item", json={"item": item}))["parts"]
-
-
-async def content(page: Page, /, **body) -> Json:
-    return await page.request("POST", "api/view/content", json=body)
-
-
-async def read(page: Page, /, item: str, part: int = 0, **place) -> Json:
-    return await content(
-        page, **{**place, "item": item, "sha256": (await parts_of(page, item))[part]["sha256"]}
-    )
-
-
-async def download(page: Page, **query: str) -> bytes:
-    return await page.download({"url": f"api/view/download?{urlencode(query)}"})
 
 
 def walk(node: Json | str):

@@ -9,8 +9,8 @@ from bot.adapters.web import drawing
 from bot.core.i18n import _, using_language
 from bot.core.richtext import plain, quote
 from tests.bot.web.client import Json, Page
+from tests.bot.web.panels import hand_in, overview
 from tests.bot.web.room import announce, set_assignment
-from tests.bot.web.test_overview import hand_in, overview
 
 pytestmark = pytest.mark.slow
 

@@ -6,12 +6,12 @@ from typing import Any
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.api import test_gate
-from tests.lms_cluster.api.test_gate import MARKED, PUBLISHED, SOLVED, Api
+from tests.lms_cluster.api import gate
+from tests.lms_cluster.api.gate import MARKED, PUBLISHED, SOLVED, Api
 
 pytestmark = pytest.mark.slow
 
-api = test_gate.api
+api = gate.api
 SHOWN = b"<!-- homeroom: show all -->\n\n" + MARKED
 
 

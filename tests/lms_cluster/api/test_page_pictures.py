@@ -6,7 +6,7 @@ import pytest
 from google.protobuf.timestamp_pb2 import Timestamp
 
 from protos import lms_pb2 as lms
-from tests.documents.test_pdf_slides import MOVING, deck
+from tests.documents.office_files import MOVING, deck
 from tests.lms_cluster.cluster import Person, refusal
 from tests.lms_cluster.drawn_pdf import document, text
 

@@ -8,8 +8,7 @@ import pytest
 from lms_cluster.operator_client import operator_client
 from protos import lms_pb2 as lms
 from tests.lms_cluster.cluster import Person, RunningCluster, refusal, transferred
-from tests.solo.runner import PlayedRunner
-from tests.solo.test_runner_service import PASSED, TESTS
+from tests.solo.runner import PASSED, TESTS, PlayedRunner
 from tests.waiting import eventually
 
 pytestmark = [pytest.mark.slow, pytest.mark.asyncio(loop_scope="module")]

@@ -15,7 +15,7 @@ from lms_cluster.lmsctl import move_files
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.node.data_dir import recover_alone
 from protos import lms_pb2 as lms
-from tests.lms_cluster.api.test_files import header
+from tests.lms_cluster.api.uploads import header
 from tests.lms_cluster.bucket.course import Course, digests
 from tests.lms_cluster.cluster import CHUNK, NODES, refusal
 from tests.markers import markers_below

@@ -15,7 +15,7 @@ from lms_cluster.bucket import access, cache
 from lms_cluster.bucket.client import BucketClient
 from lms_cluster.errors import LmsError
 from lms_cluster.node.health import Alarms
-from tests.lms_cluster.api.test_files import header
+from tests.lms_cluster.api.uploads import header
 from tests.lms_cluster.bucket.course import digests
 from tests.lms_cluster.cluster import refusal
 from tests.waiting import eventually_in_thread

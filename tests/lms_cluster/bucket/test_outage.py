@@ -11,15 +11,17 @@ from lms_cluster.operator_client import OperatorClient, operator_client
 from protos import lms_pb2 as lms
 from raft.runtime.secret import ClusterSecret
 from tests.bot.web.client import text_of
+from tests.bot.web.handing_in import SCAN, closing_soon, is_in_time, sent
 from tests.bot.web.room import Room, handed_in
-from tests.bot.web.test_large_files import SCAN, closing_soon, is_in_time, sent
-from tests.bot.web.test_timely_notes import HOUR, room  # noqa: F401 -- a fixture
+from tests.bot.web.timely_notes import (
+    HOUR,
+    room,  # noqa: F401 -- a fixture
+)
 from tests.lms_cluster.bucket.course import Course
 from tests.lms_cluster.cluster import refusal
 from tests.s3_server import S3Server
 from tests.solo import classroom
-from tests.solo.runner import PlayedRunner
-from tests.solo.test_runner_service import TESTS
+from tests.solo.runner import TESTS, PlayedRunner
 from tests.waiting import eventually, eventually_in_thread
 
 # ruff: noqa: F811

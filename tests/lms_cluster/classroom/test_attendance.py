@@ -8,9 +8,9 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.polls.attendance_counts import attendance_counts
 from lms_cluster.classroom.privacy.export import own_data
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.polls import CLEAR, ask, close, graded, practice, seen, vote
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.quizzes.test_quizzes import HOUR
-from tests.lms_cluster.classroom.test_polls import CLEAR, ask, close, graded, practice, seen, vote
+from tests.lms_cluster.classroom.quizzes.quizzing import HOUR
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow

@@ -1,7 +1,5 @@
 """What the nodes keep for bots: the records of chats, and the lease."""
 
-from typing import Any
-
 import pytest
 
 from lms_cluster.classroom.chats.leases import STANDBY_MS, lease_state, stored_lease
@@ -12,16 +10,10 @@ from protos.command_pb2 import HoldLease
 from protos.rules.chat_settings import Settings
 from protos.rules.settings_messages import settings_message, settings_of
 from storage.state.events import Cursor
+from tests.lms_cluster.classroom.chats import KEY, save
 from tests.lms_cluster.course import Course, token
 
 pytestmark = pytest.mark.slow
-
-KEY = token("the bot")
-
-
-def save(course: Course, session: str, service: str = "telegram", **record: Any) -> None:
-    chat = {"token_sha256": token(session), "key_sha256": KEY, "record": {"service": service, **record}}
-    course.accepted("", save_chats={"chats": [chat]})
 
 
 def found(course: Course) -> list[lms.FoundChat]:

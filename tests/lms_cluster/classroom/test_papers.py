@@ -12,21 +12,13 @@ from lms_cluster.classroom.queries import file_of
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from storage.state import blobs
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
+from tests.lms_cluster.classroom.papers import match, matching, paper, stack
+from tests.lms_cluster.classroom.syllabus.grading_rules import record
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow
 
 ROUTES = {"list", "download", "export", "exported file"}
-
-
-def stack(course: Course, digit: str, *contents: bytes) -> dict:
-    pages = [{"scan": 1}, {"scan": 2}]
-    return {
-        "assignment_id": "A1",
-        "stack": {"sha256": 64 * digit, "name": "a.pdf", "page_count": 2 * len(contents), "exam_pages": 2},
-        "papers": [{"sha256": course.upload("grace", each).sha256, "pages": pages} for each in contents],
-    }
 
 
 @pytest.fixture
@@ -36,21 +28,6 @@ def exam(course: Course) -> Course:
     course.accepted("grace", create_assignment=new)
     course.accepted("grace", add_papers=stack(course, "a", b"first", b"second"))
     return course
-
-
-def paper(course: Course, id_: str) -> lms.Paper:
-    return course.one("grace", lms.KIND_PAPER, id_).paper
-
-
-def matching(course: Course, id_: str, student: str) -> dict:
-    seen = paper(course, id_)
-    return {"id": id_, "seen_sha256": seen.file.sha256, "seen_student": seen.student, "student": student}
-
-
-def match(course: Course, id_: str, student: str) -> str:
-    course.accepted("grace", match_paper=matching(course, id_, student))
-    (submission,) = course.ids("grace", lms.KIND_SUBMISSION, filter={"student": student})
-    return submission
 
 
 def mark(course: Course, submission: str, *, saves: bool = True) -> None:

@@ -3,9 +3,8 @@
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import changed
-from tests.lms_cluster.classroom.quizzes.test_quizzes import HOUR
-from tests.lms_cluster.classroom.test_polls import ask, close, graded, practice, seen, vote
+from tests.lms_cluster.classroom.polls import ask, close, graded, practice, seen, vote
+from tests.lms_cluster.classroom.quizzes.quizzing import HOUR, changed
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow

@@ -17,11 +17,10 @@ from storage.state.blobs import unused_files
 from storage.state.connection import bound_database
 from storage.state.models.attempts import Attempt, Entry
 from storage.state.sets import tuples
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import HOUR, LEADER, TERM, scheduled
-from tests.lms_cluster.classroom.quizzes.test_time_limits import outage, publish, start
-from tests.lms_cluster.classroom.submissions.test_drafts import change
-from tests.lms_cluster.classroom.test_polls import CLEAR, ask, close, practice, seen, vote
+from tests.lms_cluster.classroom.polls import CLEAR, ask, close, practice, seen, vote
+from tests.lms_cluster.classroom.quizzes.quizzing import HOUR, LEADER, TERM, quiz, scheduled
+from tests.lms_cluster.classroom.quizzes.timed import outage, publish, start
+from tests.lms_cluster.classroom.submissions.drafts import change
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow

@@ -12,8 +12,7 @@ from aiohttp import web
 from lms_cluster.config import MailOAuth, load_config
 from lms_cluster.mail.credentials import Credentials
 from lms_cluster.mail.problems import ServerProblem
-from tests.lms_cluster.mail.test_refusals import inviting
-from tests.lms_cluster.mail.test_server import cluster_file, problems, send
+from tests.lms_cluster.mail.sending import cluster_file, inviting, problems, send
 from tests.mail_server import HOST, PASSWORD, SECONDS, SENDER
 from tests.microsoft_365 import CLIENT_ID, TOKEN_PATH, Microsoft365, microsoft_365
 

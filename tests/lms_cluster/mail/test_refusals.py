@@ -1,27 +1,20 @@
 """What a refusal is attributed to, and that it delays no other mail."""
 
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
-from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, cast
+from typing import cast
 
 import pytest
 
-from bot.client import PAGE_SIZE, RosterRow, User
+from bot.client import PAGE_SIZE, User
 from lms_cluster.classroom.mail import outbox
 from lms_cluster.mail import mailer
 from lms_cluster.mail.replies import Reply, Step
 from lms_cluster.node.replication import Proposer
-from protos.problems import MAIL
+from tests.lms_cluster.mail.sending import ANN, CLASS, inviting
 from tests.mail_server import HANG_UP, SENDER, SILENCE, MailServer
-from tests.solo.classroom import SoloClassroom, seated
 from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
-
-ANN = "ann@example.org"
-CLASS = ("ann", "bob", "cleo", "dan", "eve", "finn")
 
 
 def test_the_replies_of_common_servers_are_attributed() -> None:
@@ -30,38 +23,6 @@ def test_the_replies_of_common_servers_are_attributed() -> None:
         cause, step, number, words = line.split(" ", 3)
         reply = Reply.of(cast("Step", step), int(number), words.replace(r"\n", "\n"))
         assert reply.cause(SENDER).name.lower() == cause, line
-
-
-@dataclass
-class Office:
-    classroom: SoloClassroom
-    root: Any
-
-    async def invite(self, *names: str) -> None:
-        await self.root.mail_invitations(f"invitation of {' '.join(names)}", names, "en")
-
-    async def reports(self, kind: str, words: str) -> None:
-        """Waits until this is the only problem of mail."""
-
-        async def is_reported() -> bool:
-            found = [each for each in (await self.classroom.client.survey()).problems if each.subject == MAIL]
-            assert ANN not in str(found)
-            return [each.kind for each in found] == [kind] and words in found[0].text.english
-
-        await eventually(is_reported)
-
-
-@asynccontextmanager
-async def inviting(server: MailServer) -> AsyncIterator[Office]:
-    async with seated(mail=server.config) as classroom:
-        await eventually(lambda: classroom.kinds["switch_mail"])
-        root = classroom.client.as_user(classroom.open_session("root"))
-        rows = [
-            RosterRow(username=name, display_name=name.title(), role="student", email=f"{name}@example.org")
-            for name in CLASS
-        ]
-        await root.import_roster("import of the class", rows)
-        yield Office(classroom, root)
 
 
 @pytest.fixture(autouse=True)

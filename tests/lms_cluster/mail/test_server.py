@@ -6,50 +6,23 @@ import threading
 from contextlib import closing
 from dataclasses import replace
 from pathlib import Path
-from types import SimpleNamespace
-from typing import Any, cast
+from typing import Any
 
 import pytest
 
-from lms_cluster.config import ClusterConfig, ConfigError, MailConfig, load_config, write_config
+from lms_cluster.config import ConfigError, MailConfig, load_config
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.lmsctl import check as lmsctl_check
 from lms_cluster.mail import check
-from lms_cluster.mail.credentials import Credentials
 from lms_cluster.mail.problems import ServerProblem
-from lms_cluster.mail.smtp import Connection, MailRefused
+from lms_cluster.mail.smtp import Connection
+from tests.lms_cluster.mail.sending import MESSAGE, cluster_file, problems, send
 from tests.mail_server import HOST, PASSWORD, SENDER, USER, WEB_URL, mail_server
-
-MAIL = b"Subject: one\r\n\r\n.a line with a dot\r\n"
 
 
 @pytest.fixture(autouse=True)
 def no_election(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(lmsctl_check, "ELECTION_SECONDS", 0.0)
-
-
-async def problems(config: MailConfig, secret_file: str = "", **changes: Any) -> str:
-    cluster = cast("ClusterConfig", SimpleNamespace(mail=replace(config, **changes), secret_file=secret_file))
-    return "; ".join(await asyncio.to_thread(check.check_mail, cluster))
-
-
-async def send(config: MailConfig, *recipients: str, credentials: Credentials | None = None) -> list[str]:
-    """Over one connection. Returns the code of each refusal, or "sent"."""
-
-    def run() -> list[str]:
-        results = []
-        with closing(Connection(config, credentials or Credentials())) as connection:
-            connection.open()
-            for recipient in recipients:
-                try:
-                    connection.begin()
-                    connection.send(recipient, MAIL)
-                    results.append("sent")
-                except MailRefused as refusal:
-                    results.append(refusal.code)
-        return results
-
-    return await asyncio.to_thread(run)
 
 
 @pytest.mark.parametrize(
@@ -63,7 +36,7 @@ async def test_a_mail_arrives_unchanged_and_the_check_sends_none(
     async with mail_server(tmp_path, **options) as server:
         assert await problems(server.config) == ""
         assert await send(server.config, "ann@example.org") == ["sent"]
-        assert [(each.recipients, each.raw) for each in server.mails] == [(["ann@example.org"], MAIL)]
+        assert [(each.recipients, each.raw) for each in server.mails] == [(["ann@example.org"], MESSAGE)]
 
 
 async def test_a_refusal_keeps_only_its_code_and_the_next_mail_passes(tmp_path: Path) -> None:
@@ -166,13 +139,6 @@ async def test_the_check_names_a_host_that_is_no_name() -> None:
     assert "the name ..localhost is unknown" in await problems(
         MailConfig("..localhost:1", SENDER, "Raft", WEB_URL)
     )
-
-
-def cluster_file(folder: Path, table: str, web_url: str = f'web_url = "{WEB_URL}"') -> Path:
-    path, (tutor, node) = folder / "cluster.toml", (f"{HOST}:{port}" for port in free_ports(2))
-    write_config(path, "Raft", [tutor], "cluster.secret", {"n1": node})
-    path.write_text(f"{web_url}\ncheck_web_url = false\n{path.read_text()}\n[mail]\n{table}\n")
-    return path
 
 
 def test_lmsctl_check_names_a_closed_port(tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from lms_cluster.node import contents, file_upkeep, health, node, turns
 from protos import lms_pb2 as lms
 from raft.runtime.compaction import CompactionPolicy
 from storage.chunk_folder import ChunkFolder
-from tests.lms_cluster.api.test_files import header, noise, submitted
+from tests.lms_cluster.api.uploads import header, noise, submitted
 from tests.lms_cluster.cluster import CHUNK, NODES, RunningCluster, refusal
 from tests.waiting import eventually, eventually_in_thread
 

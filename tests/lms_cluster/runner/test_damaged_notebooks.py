@@ -7,7 +7,7 @@ import pytest
 from documents.exercises.placing import place
 from lms_cluster.runner.kinds.notebook_repair import repaired
 from protos.rules.failure_reasons import FailureReason
-from tests.lms_cluster.runner.test_exercises import NOTEBOOKS, RIGHT, WRONG, notebook, report, score
+from tests.lms_cluster.runner.exercises import NOTEBOOKS, RIGHT, WRONG, notebook, report, score
 
 
 def cell(name: str, text: str, points: int = 0) -> tuple[str, dict]:

@@ -14,8 +14,17 @@ from lms_cluster.runner.reports import BrokenTests, case
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from tests.lms_cluster.course_files import zipped
-from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen
-from tests.lms_cluster.runner.test_scores import WORKFLOW, workflow
+from tests.lms_cluster.runner.exercises import (
+    RIGHT,
+    TESTS,
+    WORKFLOW,
+    WRONG,
+    needs_junit,
+    report,
+    score,
+    seen,
+    workflow,
+)
 
 pytestmark = pytest.mark.slow
 

@@ -4,7 +4,7 @@ import pytest
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.course_files import zipped
-from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen
+from tests.lms_cluster.runner.exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen
 
 pytestmark = pytest.mark.slow
 

@@ -1,65 +1,28 @@
 """Whole runs of exercises in the sandbox, with the settings that the nodes propose."""
 
 import json
-import os
-from pathlib import Path
-from threading import Event
 
 import pytest
 
-from documents.exercises.proposal import propose
-from documents.exercises.trees import unpacked
-from lms_cluster.classroom.autograding.visibility import shown_report
-from lms_cluster.runner.environments import Environment
 from lms_cluster.runner.inputs import unpack_tests
-from lms_cluster.runner.runs import report_of
-from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
-from protos.limits import RUN_LIMITS_DEFAULT, SCORE_UNIT
-from protos.runner_pb2 import Run
+from protos.limits import SCORE_UNIT
 from tests.lms_cluster.course_files import zipped
-from tests.sandboxes import require_sandbox
+from tests.lms_cluster.runner.exercises import (
+    NOTEBOOKS,
+    RIGHT,
+    TESTS,
+    WRONG,
+    needs_junit,
+    notebook,
+    report,
+    score,
+    seen,
+)
 
 pytestmark = pytest.mark.slow
 
-TESTS = "from hw import f\ndef test_zero(): assert f(0) == 0\ndef test_three(): assert f(3) == 6\n"
-RIGHT, WRONG = "def f(n): return 2 * n", "def f(n): return 0"
 PRINTS_ALL_FILES = "import subprocess; print(subprocess.getoutput('grep -rh SECRE[T] /autograder'))"
-NOTEBOOKS = os.environ.get("HOMEROOM_NOTEBOOK_ENVIRONMENT", "")
-needs_junit = pytest.mark.skipif(
-    not Path("/usr/share/java/junit-platform-console.jar").exists(), reason="needs junit5"
-)
-
-
-def report(
-    tree: dict, work: dict, *, check: int = 0, folder: str = "", stored: bool = False, **given: object
-) -> lms.TestReport:
-    require_sandbox()
-    contents = {"tests": zipped(tree), "work": zipped(work)}
-    limits = RUN_LIMITS_DEFAULT | {"seconds": 600}
-    settings = lms.AutograderSettings(tests={"sha256": "tests"}, limits=limits, **given)
-    settings.exercise.CopyFrom(propose(unpacked(contents["tests"]), settings))
-    if stored:  # as 0.6.0 has proposed it
-        settings.exercise.kind = lms.TEST_KIND_SCRIPT
-    settings.layout = lms.TEST_LAYOUT_GRADESCOPE if "run_autograder" in tree else lms.TEST_LAYOUT_JUNIT
-    run = Run(settings=settings, files=[{"name": "work.zip", "sha256": "work"}], setup_check=check)
-    return report_of(
-        run,
-        contents,
-        Sandbox(Environment([*map(Path, folder.split(":"))]) if folder else Environment.own()),
-        Event(),
-    )
-
-
-def score(result: lms.TestReport, *, is_whole: bool = True) -> tuple[float, ...]:
-    assert not result.failure and not result.exceeded and result.is_whole == is_whole, result
-    return tuple(
-        sum(getattr(each, name) for each in result.tests) / SCORE_UNIT for name in ("score", "max_score")
-    )
-
-
-def seen(result: lms.TestReport, **settings: object) -> str:
-    return str(shown_report(result, lms.AutograderSettings(**settings)))
 
 
 def test_only_the_students_files_are_replaced_and_their_helpers_added() -> None:
@@ -216,15 +179,6 @@ def test_junit_runs_within_the_memory_limit_and_explains_a_failed_build() -> Non
     result = report(tree, {"Calc.java": "class Calc {}"})
     assert score(result)[0] == 0
     assert "method f()" in seen(result) and "SECRET" not in seen(result)
-
-
-def notebook(*cells: tuple[str, dict]) -> str:
-    empty = {"cell_type": "code", "outputs": [], "execution_count": None}
-    kernel = {"name": "python3", "display_name": "Python 3", "language": "python"}
-    listed = [{"source": source, "metadata": metadata, **empty} for source, metadata in cells]
-    return json.dumps(
-        {"cells": listed, "metadata": {"kernelspec": kernel}, "nbformat": 4, "nbformat_minor": 4}
-    )
 
 
 @pytest.mark.long

@@ -3,7 +3,7 @@
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, report, score
+from tests.lms_cluster.runner.exercises import RIGHT, TESTS, WRONG, report, score
 
 pytestmark = pytest.mark.slow
 

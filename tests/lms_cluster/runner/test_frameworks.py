@@ -9,7 +9,7 @@ from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
 from protos.rules.failure_reasons import FailureReason
 from tests.bot.web.browser.tabs import require
-from tests.lms_cluster.runner.test_exercises import report, score, seen
+from tests.lms_cluster.runner.exercises import report, score, seen
 
 pytestmark = pytest.mark.slow
 

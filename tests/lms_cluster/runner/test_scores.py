@@ -17,19 +17,22 @@ from lms_cluster.runner.reports import case
 from lms_cluster.runner.sandbox import Sandbox
 from protos import lms_pb2 as lms
 from protos.rules.failure_reasons import FailureReason
-from tests.documents.test_java_marks import MARKED
+from tests.documents.sample_texts import MARKED
 from tests.lms_cluster.course_files import zipped
-from tests.lms_cluster.runner.test_exercises import RIGHT, TESTS, WRONG, needs_junit, report, score, seen
+from tests.lms_cluster.runner.exercises import (
+    RIGHT,
+    TESTS,
+    WORKFLOW,
+    WRONG,
+    needs_junit,
+    report,
+    score,
+    seen,
+    workflow,
+)
 from tests.sandboxes import require_sandbox
 
 pytestmark = pytest.mark.slow
-
-WORKFLOW = ".github/workflows/classroom.yml"
-
-
-def workflow(*steps: dict) -> str:
-    graders = [{"uses": "autograding-io-grader@v1", "with": {"test-name": "step", **each}} for each in steps]
-    return json.dumps({"jobs": {"tests": {"steps": graders}}})
 
 
 @pytest.mark.parametrize(

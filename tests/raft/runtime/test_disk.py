@@ -15,7 +15,7 @@ from raft import Entry, HardState, NotProposed, ReadUnavailable
 from raft.runtime.disk import SLOW_COMMITS_MAX, TRANSFER_PAUSE_SECONDS, DaemonThread, DiskWatchdog
 from raft.runtime.metrics import ClockWatchdog, Metrics
 from tests.raft.runtime.cluster import Cluster
-from tests.raft.runtime.test_raft_node import FaultyStore, disk
+from tests.raft.runtime.faults import FaultyStore, disk
 from tests.waiting import eventually
 
 TICK = 0.05

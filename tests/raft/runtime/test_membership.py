@@ -6,38 +6,19 @@ from pathlib import Path
 
 import pytest
 
-from raft import Membership, MembershipChange, NotProposed, OutcomeUnknown
+from raft import MembershipChange, NotProposed, OutcomeUnknown
 from raft.runtime.raft_node import TransferFailed
 from tests.raft.runtime.cluster import CALL_SECONDS, Cluster, Options, RunningNode
+from tests.raft.runtime.membership import CHANGE_SECONDS, change
 from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
-
-CHANGE_SECONDS = 30.0
 
 
 @pytest.fixture
 async def cluster(tmp_path: Path) -> AsyncIterator[Cluster]:
     async with Cluster(tmp_path) as three:
         yield three
-
-
-async def a_leader(cluster: Cluster) -> RunningNode:
-    """Some nodes may not know it yet, because a joining node knows no others."""
-    return await eventually(lambda: next((node for node in cluster.nodes.values() if node.leads()), None))
-
-
-async def change(cluster: Cluster, wanted: MembershipChange) -> Membership:
-    """Retry on the current leader until the change is accepted: a learner may have to catch up first."""
-
-    async def accepted() -> Membership | None:
-        leader = await a_leader(cluster)
-        try:
-            return await leader.raft_node.change_membership(wanted, CHANGE_SECONDS)
-        except NotProposed:
-            return None
-
-    return await eventually(accepted, CHANGE_SECONDS)
 
 
 async def joined(cluster: Cluster, node_id: str) -> RunningNode:

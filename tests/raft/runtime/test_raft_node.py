@@ -10,8 +10,6 @@ import pytest
 from raft import (
     Config,
     Entry,
-    HardState,
-    LogStore,
     NotProposed,
     OutcomeUnknown,
     ReadUnavailable,
@@ -20,38 +18,12 @@ from raft import (
 from raft.runtime.pending_requests import QUEUED_BYTES_MAX
 from raft.runtime.raft_node import Applied
 from tests.raft.runtime.cluster import CALL_SECONDS, TICK_SECONDS, Cluster, RunningNode
+from tests.raft.runtime.faults import FaultyStore, disk
 from tests.waiting import DEADLINE_SECONDS, eventually
 
 pytestmark = pytest.mark.slow
 
 ELECTION_SECONDS_MAX = 2 * Config("n1").election_ticks * TICK_SECONDS
-
-
-class FaultyStore:
-    """A log whose disk can be made to fail or hang."""
-
-    def __init__(self, store: LogStore) -> None:
-        self._store = store
-        self.hard_state = store.hard_state
-        self.base = store.base
-        self.last_index = store.last_index
-        self.term = store.term
-        self.entries = store.entries
-        self.membership_entries = store.membership_entries
-        self.compact = store.compact
-        self.restore = store.restore
-        self.is_broken = False
-        self.is_free = threading.Event()
-        self.is_free.set()
-
-    def append(self, hard_state: HardState | None, entries: Sequence[Entry]) -> None:
-        self.is_free.wait(60)
-        if self.is_broken:
-            raise StorageFailed("the disk is gone")
-        self._store.append(hard_state, entries)
-
-    def close(self) -> None:
-        self._store.close()
 
 
 @pytest.fixture
@@ -69,11 +41,6 @@ async def alone(tmp_path: Path) -> AsyncIterator[RunningNode]:
         node = await cluster.leader()
         await node.raft_node.read_index(CALL_SECONDS)  # nothing is under way any more
         yield node
-
-
-def disk(node: RunningNode) -> FaultyStore:
-    assert isinstance(node.store, FaultyStore)
-    return node.store
 
 
 async def all_hold(cluster: Cluster, commands: Sequence[bytes]) -> None:

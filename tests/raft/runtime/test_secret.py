@@ -10,7 +10,7 @@ from raft import AppendEntries, RequestVote
 from raft.runtime.codec import encode
 from raft.runtime.secret import HEADER, ClusterSecret
 from tests.raft.runtime.cluster import SECRET
-from tests.raft.runtime.test_transport import Endpoint
+from tests.raft.runtime.faults import Endpoint
 from tests.waiting import DEADLINE_SECONDS
 
 WRONG = [

@@ -12,7 +12,7 @@ from raft.runtime.compaction import CompactionPolicy
 from raft.runtime.snapshot_sender import SnapshotFiles
 from raft.runtime.transport import SnapshotLimits
 from tests.raft.runtime.cluster import Cluster, Memory, Options, RunningNode
-from tests.raft.runtime.test_membership import a_leader, change
+from tests.raft.runtime.membership import a_leader, change
 from tests.waiting import eventually
 
 TAIL = CompactionPolicy(tail_entries=50, tail_bytes=1 << 20)

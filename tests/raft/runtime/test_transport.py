@@ -8,7 +8,7 @@ import grpc
 import pytest
 
 from protos import raft_pb2 as wire
-from protos.raft_pb2_grpc import RaftServiceStub, add_RaftServiceServicer_to_server
+from protos.raft_pb2_grpc import RaftServiceStub
 from raft import (
     UNKNOWN_CLUSTER,
     AppendEntries,
@@ -30,8 +30,7 @@ from raft import (
     TimeoutNow,
 )
 from raft.runtime.codec import encode
-from raft.runtime.grpc_transport import SERVER_OPTIONS, WAITING_REQUESTS_MAX, PeerTransport
-from raft.runtime.server import RaftServicer
+from raft.runtime.grpc_transport import WAITING_REQUESTS_MAX
 from raft.runtime.transport import (
     ResumeAt,
     SnapshotAnswer,
@@ -42,38 +41,9 @@ from raft.runtime.transport import (
     StreamRefused,
 )
 from tests.raft.runtime.cluster import SECRET
+from tests.raft.runtime.faults import Endpoint
 from tests.unreachable import UNREACHABLE
 from tests.waiting import DEADLINE_SECONDS, eventually
-
-
-async def refuse(parts: AsyncIterator[SnapshotPart]) -> AsyncGenerator[SnapshotAnswer]:
-    await anext(parts)  # as a node does: gRPC loses a status that arrives while the client writes
-    raise StreamRefused("no snapshots here")
-    yield
-
-
-class Endpoint:
-    """A transport with its server, which records the received messages."""
-
-    def __init__(self, node_id: str, port: int = 0) -> None:
-        self.node_id = node_id
-        self.received: list[Message] = []
-        self.saved: list[ClusterId] = []
-        self.server = grpc.aio.server(options=SERVER_OPTIONS)
-        self.port = self.server.add_insecure_port(f"127.0.0.1:{port}")
-        self.transport = PeerTransport(node_id, {}, SECRET)
-
-    async def start(self, cluster_id: ClusterId = UNKNOWN_CLUSTER, /, **peers: Endpoint) -> None:
-        addresses = {node_id: f"127.0.0.1:{peer.port}" for node_id, peer in peers.items()}
-        self.transport = PeerTransport(self.node_id, addresses, SECRET, cluster_id, self.saved.append)
-        add_RaftServiceServicer_to_server(RaftServicer(self.transport), self.server)
-        await self.server.start()
-        self.transport.start(self.received.append, refuse)
-        self.transport.set_peers(dict.fromkeys(addresses, ""))
-
-    async def stop(self) -> None:
-        await self.transport.close()
-        await self.server.stop(None)
 
 
 @pytest.fixture

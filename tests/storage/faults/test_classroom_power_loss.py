@@ -7,10 +7,10 @@ from random import Random
 
 import pytest
 
-from lms_cluster.classroom.state_machine import apply_command
 from raft import HardState, Snapshot
 from storage.log.store import SqliteLogStore
 from storage.state.classroom import Classroom
+from tests.storage.faults.classroom_files import opened
 from tests.storage.faults.course_log import CourseLog, batches
 from tests.storage.faults.disk import Disk
 from tests.storage.faults.log_model import MEMBERSHIP
@@ -20,10 +20,6 @@ from tests.storage.faults.vfs import FaultyVFS
 pytestmark = pytest.mark.slow
 
 BYTES_MAX = 1 << 30
-
-
-def opened(folder: Path) -> closing[Classroom]:
-    return closing(Classroom(folder / "classroom.db", apply_command))
 
 
 def replayed(classroom: Classroom, course: CourseLog, seed: int) -> str:

@@ -12,11 +12,11 @@ from storage.recovery import restore_backup
 from storage.snapshots import write_checksum
 from storage.state import blobs
 from storage.state.classroom import Classroom
-from tests.storage import test_released_files as released
+from tests.storage import released_files as released
+from tests.storage.faults.classroom_files import opened
 from tests.storage.faults.disk import Disk, Loss, NoLoss, RandomLoss, Written
 from tests.storage.faults.mount import SELDOM, mounted
 from tests.storage.faults.recovery import written
-from tests.storage.faults.test_classroom_power_loss import opened
 
 pytestmark = pytest.mark.slow
 

@@ -9,11 +9,11 @@ import pytest
 from protos import lms_pb2 as lms
 from raft import Index
 from tests.lms_cluster.course import Course
+from tests.storage.faults.classroom_files import opened
 from tests.storage.faults.disk import Disk, FolderSynced, Loss, RandomLoss, Written
 from tests.storage.faults.mount import SELDOM, mounted
 from tests.storage.faults.own_copies import chunk_rows, chunks_of, intact_chunks, lost_chunks
 from tests.storage.faults.recovery import empty_state, written
-from tests.storage.faults.test_classroom_power_loss import opened
 
 pytestmark = pytest.mark.slow
 

@@ -9,7 +9,7 @@ from raft import NO_EVIDENCE, Acknowledgement, Evidence, Membership, Snapshot, T
 from storage.errors import LogCorrupted
 from storage.log.store import SqliteLogStore
 from storage.recovery import force_membership
-from tests.storage.log.test_store import edit
+from tests.storage.log.editing import edit
 
 MEMBERS = Membership(voters=("n1", "n2", "n3"))
 EVIDENCE = Evidence((Acknowledgement("n2", 3, 70, 2),), (TermSpan(1, 40, 1),), diverged_at=9)

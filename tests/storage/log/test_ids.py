@@ -11,8 +11,8 @@ from storage.errors import LogCorrupted
 from storage.inspection import inspect_log
 from storage.log.store import SqliteLogStore
 from storage.recovery import force_membership
-from tests.storage.log.test_store import edit
-from tests.storage.test_released_files import FIXTURES
+from tests.storage.log.editing import edit
+from tests.storage.released_files import FIXTURES
 
 MEMBERS = Membership(voters=("n1", "n2", "n3"))
 

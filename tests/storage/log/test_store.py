@@ -14,6 +14,7 @@ import pytest
 from raft import Entry, EntryKind, HardState, LocalMistake, LogGap, StorageFailed
 from storage.errors import LogCorrupted, UnsupportedSchema
 from storage.log.store import SqliteLogStore
+from tests.storage.log.editing import edit
 
 UNBOUNDED = 1 << 30
 ROOT = Path(__file__).parents[3]
@@ -46,11 +47,6 @@ def store(path: Path) -> Iterator[SqliteLogStore]:
 def written(path: Path, entries: Sequence[Entry], hard_state: HardState | None = None) -> None:
     with closing(SqliteLogStore(path)) as store:
         store.append(hard_state, entries)
-
-
-def edit(path: Path, statement: str, *values: object) -> None:
-    with closing(sqlite3.connect(path)) as database, database:
-        database.execute(statement, values)
 
 
 def test_a_new_log_has_no_vote_no_term_and_no_entries(store: SqliteLogStore) -> None:

@@ -5,7 +5,6 @@ import signal
 import subprocess
 import sys
 from collections.abc import AsyncIterator
-from contextlib import AbstractAsyncContextManager
 from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -17,6 +16,7 @@ from google.rpc import error_details_pb2
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
+from tests.tutor.backends.asking import KEY, LAMPORT, QUERY, answered, tutoring
 from tests.tutor.chat_server import (
     ChatServer,
     Play,
@@ -28,8 +28,8 @@ from tests.tutor.chat_server import (
     raw,
     silent,
 )
-from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving, weighted
-from tests.tutor.service.test_server import detail
+from tests.tutor.conftest import CLOCKS, ELECTION, LEXICAL, SURE, request, serving
+from tests.tutor.service.inspecting import detail
 from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.__main__ import main
 from tutor.backends import openai
@@ -37,17 +37,11 @@ from tutor.backends.base import LEXICAL_MODEL_NAME, GenerationFailed, ServerUnav
 from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable, Timeouts
 from tutor.cancellation import Stop
 from tutor.generative import MAX_REPLY_CHARS, UNQUOTED_MARK, GenerativePipeline
-from tutor.service.server import Running
 
 pytestmark = pytest.mark.slow
 
 if TYPE_CHECKING:
     from protos.tutor_pb2_grpc import TutorServiceAsyncStub
-
-QUERY = "What is a Lamport clock?"
-KEY = "sk-secret"
-LAMPORT = "A Lamport clock is a counter that orders events without a physical clock."
-PATIENT = Timeouts()
 
 
 @pytest.fixture(autouse=True)
@@ -59,18 +53,6 @@ def short_pauses(monkeypatch: pytest.MonkeyPatch) -> None:
 async def chat() -> AsyncIterator[ChatServer]:
     async with ChatServer() as server:
         yield server
-
-
-def tutoring(
-    url: str, timeouts: Timeouts = PATIENT
-) -> AbstractAsyncContextManager[tuple[TutorServiceAsyncStub, Running]]:
-    backend = OpenAIBackend(url, "large", KEY, timeouts=timeouts)
-    return serving(GenerativePipeline(backend, weighted(coverage=4.0, words=1.0, retrieval=0.5)))
-
-
-async def answered(chat: ChatServer, asked: tutor_pb2.GetLLMAnswerRequest) -> tutor_pb2.GetLLMAnswerResponse:
-    async with tutoring(chat.url) as (stub, _):
-        return await stub.GetLLMAnswer(asked, timeout=30)
 
 
 async def refused(chat: ChatServer) -> grpc.aio.AioRpcError:

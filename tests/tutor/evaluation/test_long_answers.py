@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from tests.tutor.evaluation.test_scoring import NEAP, NOTHING, SPRING, TIDES, gold, quoting
+from tests.tutor.evaluation.tides import NEAP, NOTHING, SPRING, TIDES, gold, quoting
 from tutor.evaluation.course import Course
 from tutor.evaluation.run import format_long_answers
 from tutor.evaluation.scoring import (

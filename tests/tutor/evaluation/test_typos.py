@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 import grpc
 import pytest
 
-from tests.tutor.evaluation.test_scoring import TIDES
+from tests.tutor.evaluation.tides import TIDES
 from tutor.evaluation.course import Course
 from tutor.evaluation.dataset import GoldIndex
 from tutor.evaluation.scoring import TYPOS_PER_QUESTION, measure_typos, score, with_typo

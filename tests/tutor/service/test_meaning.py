@@ -1,9 +1,6 @@
 """The gRPC calls that compare texts by meaning."""
 
-import gc
-import sys
 from collections.abc import AsyncIterator, Sequence
-from functools import cache
 from typing import TYPE_CHECKING
 
 import grpc
@@ -33,7 +30,7 @@ from protos.tutor_pb2 import (
     SearchPassagesRequest,
 )
 from tests.tutor.conftest import WordEmbedder, serving
-from tests.tutor.service.test_server import detail
+from tests.tutor.service.inspecting import caches_with, detail
 from tutor.index import Index
 from tutor.pipeline import Pipeline
 
@@ -172,18 +169,6 @@ async def test_the_calls_fail_without_the_embedding_model(pipeline: Pipeline) ->
 async def test_after_an_erasure_only_the_named_passages_stay(stub: TutorServiceAsyncStub) -> None:
     await stub.Forget(ForgetRequest(kept_keys=[CLOCK]))
     assert (await stub.SearchPassages(SearchPassagesRequest(keys=[LEADER, CLOCK, RAIN]))).missing == [0, 2]
-
-
-def caches_with(word: str) -> set[str]:
-    """The names of the functions of the tutor whose cached arguments contain the word."""
-    cache_type = type(cache(len))
-    modules = [module for name, module in sys.modules.items() if name.startswith(("tutor.", "protos."))]
-    caches = [each for module in modules for each in vars(module).values() if type(each) is cache_type]
-    return {
-        each.__wrapped__.__name__
-        for each in caches
-        if any(word in str(held) for held in gc.get_referents(each) if isinstance(held, str | tuple))
-    }
 
 
 async def test_after_an_erasure_no_cache_has_the_words_of_a_question(stub: TutorServiceAsyncStub) -> None:

@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING
 
 import grpc
 import pytest
-from google.protobuf.message import Message
-from google.rpc import error_details_pb2, status_pb2
+from google.rpc import error_details_pb2
 from grpc_health.v1 import health_pb2, health_pb2_grpc
 from grpc_reflection.v1alpha import reflection_pb2, reflection_pb2_grpc
 
 from protos import tutor_pb2
 from protos.tutor_pb2_grpc import TutorServiceStub
 from tests.tutor.conftest import COURSE, LEXICAL, SURE, HeldBackend, WordBackend, context_of, request, serving
+from tests.tutor.service.inspecting import detail
 from tests.waiting import DEADLINE_SECONDS, eventually
 from tutor.backends.base import Relevance
 from tutor.cancellation import Stop
@@ -39,16 +39,6 @@ class FailingBackend(WordBackend):
 async def stub(pipeline: Pipeline) -> AsyncIterator[TutorServiceAsyncStub]:
     async with serving(pipeline) as (stub, _):
         yield stub
-
-
-def detail[Kind: Message](error: grpc.aio.AioRpcError, into: Kind) -> Kind:
-    """The first detail of the error that has the type of `into`."""
-    for key, value in error.trailing_metadata():
-        if key == "grpc-status-details-bin":
-            assert isinstance(value, bytes)
-            if any(packed.Unpack(into) for packed in status_pb2.Status.FromString(value).details):
-                return into
-    raise AssertionError(f"no {type(into).__name__} in {error!r}")
 
 
 async def test_an_answer_has_quote_source_model_and_confidence(

@@ -3,7 +3,7 @@
 from typing import Any
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.quizzes.quizzing import LEADER
 from tests.undo.cases.extensions import RECALCULATED
 from tests.undo.scenes import Scene, Write, case
 

@@ -1,8 +1,6 @@
 """The rules of assignments: what instructors type, and what students see."""
 
-from collections.abc import Awaitable, Callable
-from datetime import datetime, timedelta
-from typing import Any
+from datetime import timedelta
 
 import pytest
 
@@ -22,18 +20,11 @@ from bot.commands.grading.rubric_input import Marks
 from bot.core.bad_values import BadValue
 from bot.core.messages import FileRef
 from tests.bot.client.intercepting import intercept
-from tests.bot.commands.chatting import Chat, labels
+from tests.bot.commands.assignments.assigning import DAY, HOUR, Chats, assign
+from tests.bot.commands.chatting import labels
 from tests.bot.commands.conftest import Clock
 
 pytestmark = pytest.mark.slow
-
-Chats = Callable[[str], Awaitable[Chat]]
-HOUR, DAY = timedelta(hours=1), timedelta(days=1)
-
-
-async def assign(chat: Chats, due: datetime, **values: Any) -> str:
-    reply = await (await chat("grace")).run("newassignment", title="Clocks", points=10, due=due, **values)
-    return reply.buttons[0][0].data.split(":")[1]
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,5 @@
 """/changeassignment and /withdrawassignment."""
 
-from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -15,12 +14,12 @@ from bot.core.bad_values import BadFiles
 from bot.core.declarations.confirmation import PREPARED, Card
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
 from lms_cluster.node.replication import Proposer
+from tests.bot.commands.assignments.assigning import Chats
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 
 pytestmark = pytest.mark.slow
 
-Chats = Callable[[str], Awaitable[Chat]]
 VALUES = {
     **{setting.name: setting.example for setting in ASSIGNMENT_SETTINGS},
     "due": "+9d",

@@ -21,11 +21,11 @@ from bot.commands.assignments.staff_tasks import staff_tasks
 from bot.commands.gradebook.left_out_work import parse_answers
 from bot.core.errors import BadArgument
 from bot.replies import total_group
-from tests.bot.commands.assignments.test_change_assignment import Chats
-from tests.bot.commands.assignments.test_total_groups import (
+from tests.bot.commands.assignments.assigning import (
     DAY,
     DUE,
     NO_GRADE,
+    Chats,
     confirmed,
     create,
     groups_of,

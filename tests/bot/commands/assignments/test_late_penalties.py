@@ -8,7 +8,7 @@ import pytest
 from bot.arguments.late_penalties import ROWS, describe, parse, typed
 from bot.client import Assignment, CourseRules, LatePolicy
 from bot.core.bad_values import BadValue
-from tests.bot.commands.assignments.test_assignment_rules import DAY, HOUR, Chats, assign
+from tests.bot.commands.assignments.assigning import DAY, HOUR, Chats, assign
 from tests.bot.commands.conftest import Clock
 
 pytestmark = pytest.mark.slow

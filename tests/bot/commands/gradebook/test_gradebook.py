@@ -6,7 +6,6 @@ import re
 import zipfile
 from collections.abc import Callable
 from dataclasses import replace
-from datetime import UTC, datetime
 from io import BytesIO
 from zipfile import ZipFile
 
@@ -15,77 +14,35 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.client import Assignment, AssignmentRules, Grade, Placement, RubricScore, User
+from bot.client import User
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import ROWS_MAX, BadSheet
 from bot.content.tables.gaps import FILES_MAX, table_files
 from bot.content.tables.grade_columns import guess_columns, parse_grade_columns
 from bot.content.tables.grade_export import canvas_rows, canvas_tables, long_rows, workbook_rows
-from bot.content.tables.grade_files import FoundGrade, FoundGrades, read_grades
+from bot.content.tables.grade_files import FoundGrade, read_grades
 from bot.content.tables.gradebook import Gradebook, without_withdrawn
 from bot.content.tables.moodle import tables_without_gaps, whole_table
 from bot.content.tables.workbooks import write_workbook
 from bot.core.bad_values import BadValue
+from tests.bot.commands.gradebook.sample_book import (
+    ADA,
+    BOOK,
+    LINUS,
+    NAMED,
+    NOW,
+    TITLED,
+    assignment,
+    book,
+    graded,
+    read,
+)
 
 pytestmark = pytest.mark.slow
-
-NOW = datetime(2026, 11, 3, 12, 30, tzinfo=UTC)
-ADA = User(username="ada", display_name="=Ada", role="student", sourced_id="007")
-LINUS = User(username="linus", display_name="Linus", role="student")
-
-
-def assignment(id_: str, points: int = 20) -> Assignment:
-    return Assignment(
-        id=id_,
-        title=f"Work {id_}",
-        instructions="",
-        points=points,
-        everybodys_due=NOW,
-        submissions=0,
-        rules=AssignmentRules(),
-        extended_due=None,
-        placement=Placement(),
-    )
-
-
-def graded(student: User, assignment_id: str, points: int, deducted: int = 0, released: bool = True) -> Grade:
-    return Grade(
-        id=f"S{points}",
-        assignment_id=assignment_id,
-        assignment_title=f"Work {assignment_id}",
-        student=student.username,
-        student_name=student.display_name,
-        points=points,
-        points_max=20,
-        feedback="+Good",
-        version=2,
-        released=released,
-        grader="Grace",
-        graded_at=NOW,
-        deducted_hundredths=deducted,
-        late_percent=20 if deducted else 0,
-        rubric=(RubricScore(criterion="clarity", points=points),),
-    )
-
-
-def book(*grades: Grade) -> Gradebook:
-    found = {(grade.student, grade.assignment_id): grade for grade in grades}
-    attempts = {grade.id: grade for grade in grades}
-    return Gradebook((ADA, LINUS), (assignment("A1"), assignment("A2")), found, attempts)
-
-
-BOOK = book(
-    graded(ADA, "A1", 18, deducted=450), graded(ADA, "A2", 7, released=False), graded(LINUS, "A2", 20)
-)
 
 
 def cells(content: bytes) -> list[list[str]]:
     return list(csv.reader(io.StringIO(content.decode("utf-8-sig"), newline="")))
-
-
-def read(content: str | bytes, of: Gradebook = BOOK) -> FoundGrades:
-    raw = content.encode() if isinstance(content, str) else content
-    return read_grades(csv_files.read(raw), of)
 
 
 def problems(content: str) -> list[str]:
@@ -298,9 +255,6 @@ def test_columns_that_are_no_assignment_are_named_and_left_out() -> None:
     assert list(found.left_out) == ["Midterm", "Final Score"]
 
 
-NAMED = replace(BOOK, students=(replace(ADA, display_name="Ada Lovelace"), LINUS))
-
-
 def scores(*lines: str) -> list[tuple[str, str, int | None]]:
     found = read("\n".join(lines), NAMED).grades
     return [(each.student, each.assignment_id, each.score_hundredths) for each in found]
@@ -328,12 +282,6 @@ def test_a_disabled_student_is_skipped_also_by_name() -> None:
     )
     assert [(each.student, each.score_hundredths) for each in found.grades] == [("ada", 900)]
     assert found.left_out == ["gone (disabled)"]
-
-
-TITLED = replace(
-    NAMED,
-    assignments=(replace(assignment("A1"), title="Two clocks"), replace(assignment("A2"), title="Logs")),
-)
 
 
 @pytest.mark.parametrize(

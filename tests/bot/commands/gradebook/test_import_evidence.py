@@ -9,7 +9,7 @@ from bot.commands.for_scripts.gradebook import bold_guesses
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet
 from bot.content.tables.grade_columns import guess_columns
-from tests.bot.commands.gradebook.test_gradebook import ADA, BOOK, LINUS, assignment, read
+from tests.bot.commands.gradebook.sample_book import ADA, BOOK, LINUS, assignment, read
 
 CLASS = replace(BOOK, students=(ADA, LINUS, User(username="sean", display_name="Sean Park", role="student")))
 WIDE = "username,A1,A2\nada,7,8\nlinus,5,9\n"

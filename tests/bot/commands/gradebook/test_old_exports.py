@@ -16,7 +16,7 @@ from bot.core.declarations.confirmation import PREPARED
 from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.submissions.test_download import Chats, unpacked
+from tests.bot.commands.submissions.handing_in import Chats, unpacked
 
 pytestmark = pytest.mark.slow
 

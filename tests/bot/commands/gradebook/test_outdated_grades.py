@@ -12,7 +12,7 @@ from bot.core.previews.score_changes import ScoreChanges, describe_score_changes
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from protos import lms_pb2
-from tests.bot.commands.assignments.test_assignment_rules import Chats, assign
+from tests.bot.commands.assignments.assigning import Chats, assign
 from tests.bot.commands.conftest import Clock
 
 pytestmark = pytest.mark.slow

@@ -15,10 +15,10 @@ from bot.core.references import plain_titles
 from bot.core.registry import Registry
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
-from tests.bot.commands.assignments.test_assignment_rules import Chats as DirectChats
+from tests.bot.commands.assignments.assigning import Chats as DirectChats
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.submissions.test_submission_drafts import Chats
-from tests.bot.commands.sync.test_sync import confirm, plan, sync
+from tests.bot.commands.submissions.handing_in import DraftChats
+from tests.bot.commands.sync.term_folder import confirm, plan, sync
 from tests.bot.place import as_shown
 
 pytestmark = pytest.mark.slow
@@ -27,9 +27,9 @@ pytestmark = pytest.mark.slow
 @pytest_asyncio.fixture
 async def chats(
     client: LmsClient, registry: Registry, calendar: Calendar, clock: Clock, chat: DirectChats, tmp_path: Path
-) -> AsyncIterator[Chats]:
+) -> AsyncIterator[DraftChats]:
     """Ada and Linus have handed in Clocks together, one day late, and have 10 − 1 points."""
-    chats = Chats(client, registry, calendar, tmp_path)
+    chats = DraftChats(client, registry, calendar, tmp_path)
     await chats.enter("grace")
     await confirmed(chats, "grace", "/newassignment Clocks 10 +1d late=10%/day Why?")
     await (await chat("grace")).lms.set_teams("1" * 32, team_change("A1", [["ada", "linus"]], None))
@@ -41,14 +41,14 @@ async def chats(
     chats.store.close()
 
 
-async def confirmed(chats: Chats, username: str, command: str) -> str:
+async def confirmed(chats: DraftChats, username: str, command: str) -> str:
     (card,) = await chats.say(username, command)
     assert "[Cancel]" in card
     return (await chats.say(username, "yes"))[-1]
 
 
 async def test_the_list_after_an_upgrade_is_corrected_with_one_tap(
-    chats: Chats, monkeypatch: pytest.MonkeyPatch
+    chats: DraftChats, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     with monkeypatch.context() as patched:
         patched.setattr(Proposer, "rules_version", lambda self: THIRD_RULES_VERSION)
@@ -60,7 +60,7 @@ async def test_the_list_after_an_upgrade_is_corrected_with_one_tap(
     assert reply.startswith("Corrected the scores 2 scores change")
 
 
-async def test_a_score_that_several_writes_would_change_is_listed_once(chats: Chats) -> None:
+async def test_a_score_that_several_writes_would_change_is_listed_once(chats: DraftChats) -> None:
     await chats.say("grace", "/sections Dusk add=edsger")
     await confirmed(chats, "grace", "/extend A1 Dusk +3d")
     listed = (
@@ -71,7 +71,7 @@ async def test_a_score_that_several_writes_would_change_is_listed_once(chats: Ch
         assert listed in reply
 
 
-async def test_a_message_that_is_delivered_again_is_no_confirmation(chats: Chats) -> None:
+async def test_a_message_that_is_delivered_again_is_no_confirmation(chats: DraftChats) -> None:
     await chats.say("ada", "/moretime A1 +2d")
     await chats.say("ada", "yes")
     for _delivery in range(2):
@@ -81,7 +81,7 @@ async def test_a_message_that_is_delivered_again_is_no_confirmation(chats: Chats
 
 
 async def test_a_folder_lists_the_scores_that_a_withdrawal_would_change(
-    chats: Chats, chat: DirectChats, clock: Clock
+    chats: DraftChats, chat: DirectChats, clock: Clock
 ) -> None:
     grace = await chat("grace")
     logs = '[[assignment]]\ntitle = "Logs"\npoints = 10\ndue = "2026-11-06 12:00"\nlate = "10%/day"\n'
@@ -96,7 +96,7 @@ async def test_a_folder_lists_the_scores_that_a_withdrawal_would_change(
     assert "Ada, Votes: 9 / 10 → 10 / 10" in offer
 
 
-async def test_an_extension_to_a_past_date_says_that_it_has_passed(chats: Chats, clock: Clock) -> None:
+async def test_an_extension_to_a_past_date_says_that_it_has_passed(chats: DraftChats, clock: Clock) -> None:
     (card,) = await chats.say("grace", f'/extend A1 ada "{clock() - timedelta(hours=1):%Y-%m-%d %H:%M}"')
     assert card.startswith("Extend Clocks for Ada and Linus? The new date has passed: ")
 

@@ -7,7 +7,7 @@ import pytest
 import pytest_asyncio
 
 from bot.client import Grade
-from tests.bot.commands.grading.test_comments import Course
+from tests.bot.commands.grading.feedback import Course
 from tests.bot.everybody import conversations
 
 pytestmark = pytest.mark.slow

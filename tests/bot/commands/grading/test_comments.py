@@ -1,7 +1,6 @@
 """Comments that many grades share: /deductions, how students read them, and what they can do with one."""
 
 from collections.abc import AsyncIterator
-from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
 
@@ -12,10 +11,8 @@ from bot.client import (
     Assignment,
     AssignmentContent,
     AssignmentRules,
-    Comment,
     Grade,
     ListSlice,
-    LmsClient,
     LmsError,
     MarkPlace,
     NewMaterial,
@@ -26,40 +23,14 @@ from bot.client import (
     assignment_change,
 )
 from bot.commands.grading.comment_input import Amount, parse_amounts
-from bot.replies.mark_lines import comment_line
-from tests.bot.commands.chatting import labels
-from tests.bot.everybody import NOTIFICATION_MARK, NOW, Conversations, conversations
+from tests.bot.commands.grading.feedback import Course
+from tests.bot.everybody import NOW, conversations
 from tests.lms_cluster.course_files import pdf
 from tests.released_client import Released
 from tests.solo.real_tutor import PAGE, real_tutor
 from tests.understanding.measure import MISREAD
 
 pytestmark = pytest.mark.slow
-
-
-@dataclass
-class Course:
-    everybody: Conversations
-
-    def lms(self, name: str = "grace") -> LmsClient:
-        classroom = self.everybody.classroom
-        return classroom.client.as_user(classroom.open_session(name))
-
-    async def say(self, *lines: str, by: str = "grace") -> str:
-        """A line in brackets is a press. Returns the reply to the last line, with its buttons."""
-        for line in lines:
-            is_press = line.startswith("[")
-            await (self.everybody.press(by, line[1:-1]) if is_press else self.everybody.say(by, line))
-        reply = [
-            each for each in self.everybody.told(by) if not each.text.plain.startswith(NOTIFICATION_MARK)
-        ][-1]
-        return " ".join([*reply.text.plain.split(), *(f"[{each}]" for each in labels(reply))])
-
-    async def points(self, by: str = "grace") -> list[float]:
-        return [each.earned / 100 for each in await self.lms(by).get_all(Grade, assignment_id="A1")]
-
-    async def comments(self) -> list[str]:
-        return [comment_line(each) for each in await self.lms().get_all(Comment, assignment_id="A1")]
 
 
 @pytest_asyncio.fixture

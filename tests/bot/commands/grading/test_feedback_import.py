@@ -18,6 +18,7 @@ from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
+from tests.bot.commands.grading.feedback import packed
 
 pytestmark = pytest.mark.slow
 
@@ -34,14 +35,6 @@ async def grace(chat: Chats, clock: Clock) -> Chat:
         await (await chat(student)).run("submit", assignment="A1", text=f"Ticks of {student}.")
     await grace.run("grade", submission="S1", points=Marks(800))
     return grace
-
-
-def packed(files: dict[str, str | bytes]) -> bytes:
-    content = io.BytesIO()
-    with zipfile.ZipFile(content, "w") as archive:
-        for path, data in files.items():
-            archive.writestr(zipfile.ZipInfo(path), data)
-    return content.getvalue()
 
 
 async def downloaded(grace: Chat) -> dict[str, bytes]:

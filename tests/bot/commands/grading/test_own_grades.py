@@ -8,8 +8,7 @@ from bot.commands.places.grades import CALCULATION, grades
 from bot.commands.places.views import PlaceRequest
 from bot.core.blocks import Badge, Listing, Tone
 from bot.core.messages import Incoming
-from tests.bot.commands.assignments.test_change_assignment import Chats
-from tests.bot.commands.assignments.test_total_groups import DUE, confirmed, create, score
+from tests.bot.commands.assignments.assigning import DUE, Chats, confirmed, create, score
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 

@@ -13,7 +13,7 @@ from bot.content.files.caption_names import captions_by_recording
 from bot.settings.materials import content_of
 from tests.bot.commands.chatting import Chat
 from tests.bot.course_folder.syncing import check_export, request_id, synced
-from tests.documents.test_caption_files import DAMAGED, ZOOM
+from tests.documents.sample_texts import DAMAGED, ZOOM
 
 pytestmark = pytest.mark.slow
 

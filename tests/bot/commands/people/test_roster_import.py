@@ -8,19 +8,8 @@ from bot.content.tables.columns import parse_columns
 from bot.content.tables.roster_files import Roster, find_unknown_column, find_unknown_status, read_roster
 from bot.content.tables.workbooks import write_workbook
 from bot.core.bad_values import BadValue
+from tests.bot.commands.people.rosters import complaints, read
 from tests.lms_cluster.course_files import zipped
-
-
-def read(*lines: str) -> Roster:
-    return read_roster("\n".join(lines).encode())
-
-
-def complaints(*lines: str) -> list[str]:
-    """What is wrong, without the headline where lines are named."""
-    with pytest.raises(BadValue) as refused:
-        read(*lines)
-    said = str(refused.value).splitlines()
-    return said[1:] or said
 
 
 def remarks(roster: Roster) -> list[str]:

@@ -13,14 +13,12 @@ from bot.core.dates import Calendar
 from bot.core.i18n import using_language
 from bot.core.messages import Button, Reply
 from bot.core.references import plain_titles
-from bot.core.richtext import Style
 from protos.tutor_pb2 import Passage
-from tests.bot.commands.chatting import Chat
+from tests.bot.commands.questions.asking import Chats, marked
 from tests.solo.classroom import SoloClassroom, time_of_day
 
 pytestmark = pytest.mark.slow
 
-Chats = Callable[[str], Awaitable[Chat]]
 Opened = Callable[..., Awaitable[Reply]]
 
 TEXT = "Zwölf 🎓 sit down.\n\nClocks drift. They are set anew. Nobody minds.\n\nThe end."
@@ -75,10 +73,6 @@ def opened(
         return await ada.run("source", question="Q1", number=None)
 
     return opened
-
-
-def marked(reply: Reply) -> list[str]:
-    return [span.text for span in reply.text.spans if span.style is Style.BOLD][1:]
 
 
 async def test_the_sentence_is_marked_in_its_paragraph_under_its_heading(opened: Opened) -> None:

@@ -1,44 +1,27 @@
 """Waiting for the tutor: the answer appears in the reply, or later as one notification."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import timedelta
 
 import pytest
 
-from bot.client import Answer, Citation, LmsError, Recipient, Thread
+from bot.client import Answer, LmsError, Recipient, Thread
 from bot.commands.questions import ask
 from bot.commands.questions.answers import answer_text
 from bot.core.dates import Calendar
 from bot.core.memory.shown_answers import ShownAnswers
 from bot.core.messages import Reply, StreamedReply
-from protos.tutor_pb2 import Passage
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
+from tests.bot.commands.questions.asking import QUOTATION, quoting_tutor
 from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
 
 Chats = Callable[[str], Awaitable[Chat]]
-
-QUOTATION = Answer(
-    text="Clocks drift. They are set anew.",
-    author="",
-    by_tutor=True,
-    citations=(
-        Citation(material_id="M1", material_title="Clocks", place="page 1", quote="Clocks drift."),
-        Citation(material_id="M2", material_title="Time", place="section 3", quote="They are set anew."),
-    ),
-    model="small",
-    abstained=False,
-    generated=False,
-)
-
-
-def tutor(question: str, materials: Sequence[Passage]) -> Answer:
-    return QUOTATION
 
 
 async def _ask(chat: Chat) -> Reply:
@@ -48,7 +31,7 @@ async def _ask(chat: Chat) -> Reply:
 async def test_each_sentence_of_the_tutor_stands_with_its_source(
     chat: Chats, classroom: SoloClassroom
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     reply = await _ask(await chat("ada"))
     assert "Clocks, page 1\nClocks drift.\n\nTime\nThey are set anew." in reply.text.plain
     assert "From the tutor" in reply.text.plain
@@ -76,7 +59,7 @@ async def test_a_line_above_the_quotes_is_a_short_answer_or_says_that_they_contr
 async def test_the_answer_replaces_the_line_that_is_shown_meanwhile(
     chat: Chats, classroom: SoloClassroom
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     ada = await chat("ada")
     values = {
         "to": Recipient.TUTOR,
@@ -114,7 +97,7 @@ async def test_an_answer_that_comes_while_it_is_waited_for_is_shown_and_needs_no
     assert isinstance(reply, StreamedReply)
     await anext(reply.pieces)
     heard_before = asyncio.create_task(shown_answers.is_shown("chat", "Q1", clock()))
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     async for _ in reply.pieces:
         assert not heard_before.done()
     assert "Clocks drift." in reply.final.text.plain
@@ -148,7 +131,7 @@ async def test_who_waits_behind_others_is_told_how_many(
         await anext(reply.pieces)
         replies.append(reply)
     assert "One question is ahead of yours." in (await anext(replies[1].pieces)).plain
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     for reply in replies:
         async for _ in reply.pieces:
             pass
@@ -210,7 +193,7 @@ async def test_an_answer_that_is_announced_before_the_response_to_its_question_i
     chat, classroom, shown_answers, clock, monkeypatch, response_arrives
 ) -> None:
     ada, heard = await chat("ada"), []
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     send = type(ada.lms).ask_tutor
 
     async def send_slowly(*arguments, **options):

@@ -15,7 +15,7 @@ from bot.replies import code_check
 from documents import worker
 from documents.errors import TOO_SLOW, ExtractionError
 from protos.tutor_pb2 import ANSWER_MODE_FREE, GetLLMAnswerRequest, GetLLMAnswerResponse
-from tests.documents.test_without_metadata import NAME, signed_ogg
+from tests.documents.signed_files import NAME, signed_ogg
 from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.understanding.course import Course, Person, demo_course

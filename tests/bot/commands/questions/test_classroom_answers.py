@@ -24,7 +24,7 @@ from protos.lms_pb2 import RubricLine, Text
 from storage.state.models.assignments import Assignment
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
-from tests.bot.commands.questions.test_ask import tutor
+from tests.bot.commands.questions.asking import quoting_tutor
 from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
@@ -96,7 +96,7 @@ async def test_a_failure_to_look_it_up_leaves_the_question_to_the_tutor(
         raise ValueError(question)
 
     monkeypatch.setattr(dispatcher, "answer_logistics", fail)
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(quoting_tutor)
     assert "Clocks drift." in (await ask(ada, "When is A1 due?")).text.plain
 
 

@@ -5,39 +5,18 @@ from pathlib import Path
 
 import pytest
 
-from bot.client import LmsClient, NewMaterial, Submission
+from bot.client import NewMaterial, Submission
 from bot.core.messages import NOTIFICATION_MARK
 from bot.replies import code_check
+from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply, pipe_as_ada
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
-from tests.bot.test_pipe import Pipe
 from tests.released_client import Released
-from tests.solo.real_tutor import PAGE, real_tutor
+from tests.solo.real_tutor import real_tutor
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
 
 CODE = "why is this slow\ndef rise(dough):\n    return [loaf for loaf in dough]"
-
-
-async def instructor(everybody: Conversations) -> LmsClient:
-    client = everybody.classroom.client
-    return client.as_user((await client.login("alan", PEOPLE["alan"].password)).token)
-
-
-async def ask_about_sourdough(everybody: Conversations) -> None:
-    await everybody.sign_in("ada", "grace")
-    alan = await instructor(everybody)
-    await alan.post(
-        "bread-page",
-        NewMaterial(title="Bread", file=await alan.upload("bread.md", "text/markdown", PAGE.encode())),
-    )
-    await everybody.say("ada", "/ask tutor what is sourdough")
-
-
-def last_reply(everybody: Conversations, speaker: str) -> str:
-    """Skips notifications, which can arrive at any time."""
-    texts = (each.text.plain for each in reversed(everybody.told(speaker)))
-    return next(text for text in texts if not text.startswith(NOTIFICATION_MARK))
 
 
 def last_marked(everybody: Conversations, speaker: str) -> str:
@@ -192,13 +171,6 @@ async def test_the_bot_says_what_is_missing_instead_of_quoting(
             await everybody.say("ada", message)
             assert reply in last_reply(everybody, "ada")
             assert "Bread" not in last_reply(everybody, "ada")
-
-
-async def pipe_as_ada(everybody: Conversations, folder: Path, *lines: str) -> str:
-    script = "\n".join(["/login ada", PEOPLE["ada"].password, *lines, ""])
-    ended = await Pipe(everybody.classroom, folder).console(script, "--user", "ada", "--strict")
-    assert ended.status == 0, ended.replies
-    return ended.replies
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 
 from bot.commands.questions import explanations
 from protos.tutor_pb2 import Context, GetLLMAnswerRequest, Passage
-from tests.bot.commands.questions.test_conversations import last_reply
+from tests.bot.commands.questions.asking import last_reply
 from tests.bot.everybody import bot_of
 from tests.solo.model_server import OWN_WORDS, with_model
 from tests.waiting import eventually

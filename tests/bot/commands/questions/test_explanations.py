@@ -10,8 +10,16 @@ import pytest
 from bot.client import AssignmentRules, NewExtension, NewMaterialWithdrawal
 from lms_cluster.classroom.questions.explanations import explaining_for
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
-from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
-from tests.bot.commands.questions.test_opened_items import DUE, FEEDBACK, INSTRUCTIONS, client_of, reply
+from tests.bot.commands.questions.asking import (
+    DUE,
+    FEEDBACK,
+    INSTRUCTIONS,
+    ask_about_sourdough,
+    client_of,
+    instructor,
+    last_reply,
+    reply_after,
+)
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
 from tests.solo.tutor import WholeTutor
@@ -66,12 +74,12 @@ async def test_an_explanation_is_marked_has_verified_quotes_and_reaches_no_class
 
 async def test_the_model_gets_code_as_typed_and_the_conversation_until_a_new_subject(tmp_path: Path) -> None:
     async with explained(tmp_path) as (everybody, model):
-        await reply(everybody, f"/ask tutor why does my code fail\n{CODE}")
+        await reply_after(everybody, f"/ask tutor why does my code fail\n{CODE}")
         assert model.prompts[-1].endswith(CODE)
-        await reply(everybody, "/ask tutor Welche winzigen Wesen meinst du?")
+        await reply_after(everybody, "/ask tutor Welche winzigen Wesen meinst du?")
         assert CODE in model.prompts[-1]
         assert f"You: {OWN_WORDS}" in model.prompts[-1]
-        await reply(everybody, "/ask tutor what is the crust of a loaf")
+        await reply_after(everybody, "/ask tutor what is the crust of a loaf")
         assert OWN_WORDS not in model.prompts[-1]
         # A reply that knows earlier turns would show the staff that they have the same asker.
         for_staff = await Released(await instructor(everybody)).queries()
@@ -84,10 +92,10 @@ async def test_the_model_is_told_to_give_hints_while_an_assignment_is_open(tmp_p
         await (await instructor(everybody)).add_assignment("set-loaves", "Loaves", INSTRUCTIONS, 10, DUE)
         for speaker, value, hints in (("ada", "off", True), ("grace", "off", False), ("grace", "on", True)):
             await everybody.say(speaker, f"/tutor protect={value}")
-            await reply(everybody, "/ask tutor what is the crust")
+            await reply_after(everybody, "/ask tutor what is the crust")
             assert (HINTS_ONLY in model.prompts[-1]) == hints
         await everybody.say("grace", "/tutor hint")
-        shown = await reply(everybody, "/ask tutor what is sourdough")
+        shown = await reply_after(everybody, "/ask tutor what is sourdough")
         assert "Sourdough" in shown
         assert OWN_WORDS not in shown
 
@@ -124,11 +132,13 @@ async def test_a_prompt_has_no_feedback_and_nothing_that_the_student_may_not_rea
         await alan.post("withdraw-bread", NewMaterialWithdrawal(material_id="M1"))
         model.asked.clear()
         model.reply = "Think about it."
-        await reply(everybody, "/ask tutor tell me more about sourdough")
-        assert model.reply in await reply(everybody, "/assignments A1", "/ask tutor how long should it be")
+        await reply_after(everybody, "/ask tutor tell me more about sourdough")
+        assert model.reply in await reply_after(
+            everybody, "/assignments A1", "/ask tutor how long should it be"
+        )
         assert "two pages" in model.prompts[-1]
-        await reply(everybody, "/assignments A2", "/ask tutor what is this about")
-        assert "gummy" in await reply(everybody, "/grades A1", "/ask tutor what does my feedback mean")
-        await reply(everybody, f"/ask tutor why does my code fail\n{CODE}")
+        await reply_after(everybody, "/assignments A2", "/ask tutor what is this about")
+        assert "gummy" in await reply_after(everybody, "/grades A1", "/ask tutor what does my feedback mean")
+        await reply_after(everybody, f"/ask tutor why does my code fail\n{CODE}")
         for words in ("SECRET", "gummy", "wild yeast", OWN_WORDS):
             assert words not in "".join(model.prompts)

@@ -5,12 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.client import FaqEntry, Thread
-from tests.bot.commands.questions.test_conversations import (
-    ask_about_sourdough,
-    instructor,
-    last_reply,
-    pipe_as_ada,
-)
+from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply, pipe_as_ada
 from tests.bot.everybody import conversations
 from tests.long_question import LONG_QUESTION, PROGRAM
 from tests.solo.real_tutor import real_tutor

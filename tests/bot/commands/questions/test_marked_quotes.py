@@ -16,7 +16,7 @@ from bot.core.messages import Reply, Unfinished
 from bot.core.richtext import code, quote, split
 from bot.state.store import BotStore
 from lms_cluster.node.replication import Proposer
-from tests.bot.commands.questions.test_answers import Chats, marked
+from tests.bot.commands.questions.asking import Chats, marked
 from tests.solo.classroom import SoloClassroom
 from tests.solo.marked_quotes import marked_answer, unmarked
 

@@ -9,10 +9,18 @@ from threading import Event
 
 import pytest
 
-from bot.client import AssignmentRules, ListSlice, LmsClient, NewMaterial
+from bot.client import AssignmentRules, ListSlice, NewMaterial
 from lms_cluster.tutor_client.client import QuestionRejected
 from protos.tutor_pb2 import GetLLMAnswerRequest, GetLLMAnswerResponse
-from tests.bot.commands.questions.test_conversations import ask_about_sourdough, instructor, last_reply
+from tests.bot.commands.questions.asking import (
+    DUE,
+    FEEDBACK,
+    INSTRUCTIONS,
+    ask_about_sourdough,
+    client_of,
+    instructor,
+    reply_after,
+)
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
 from tests.solo.real_tutor import real_tutor
@@ -21,15 +29,7 @@ from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
 
-INSTRUCTIONS = "Describe your loaf. The report should be two pages long.\n\n<!-- SECRET: rye -->"
-FEEDBACK = "The oven was too cold, so the crumb is gummy."
-DUE = NOW + timedelta(days=3)
 Requests = list[GetLLMAnswerRequest]
-
-
-async def client_of(everybody: Conversations, name: str) -> LmsClient:
-    client = everybody.classroom.client
-    return client.as_user((await client.login(name, PEOPLE[name].password)).token)
 
 
 @asynccontextmanager
@@ -51,46 +51,42 @@ async def bakery(folder: Path) -> AsyncIterator[tuple[Conversations, Requests]]:
         yield everybody, requests
 
 
-async def reply(everybody: Conversations, *messages: str) -> str:
-    for message in messages:
-        await everybody.say("ada", message)
-    return last_reply(everybody, "ada")
-
-
 async def test_a_pronoun_means_the_opened_item_until_a_new_subject(tmp_path: Path) -> None:
     async with bakery(tmp_path) as (everybody, requests):
-        assert "two pages" in await reply(everybody, "/assignments A1", "how long should it be")
+        assert "two pages" in await reply_after(everybody, "/assignments A1", "how long should it be")
         assert "SECRET" not in str(requests)
         await everybody.press("ada", "Ask the instructor")
         await everybody.hears("grace", "Asked about Loaves")
-        due = await reply(everybody, "when is it due")
+        due = await reply_after(everybody, "when is it due")
         assert "Loaves" in due
         assert "Rolls" not in due
-        assert "wild yeast" in await reply(everybody, "/ask tutor what is sourdough")
-        assert "twelve hours" in await reply(everybody, "/ask tutor how many hours does it need")
+        assert "wild yeast" in await reply_after(everybody, "/ask tutor what is sourdough")
+        assert "twelve hours" in await reply_after(everybody, "/ask tutor how many hours does it need")
         assert not requests[-1].opened.passages
-        assert "nothing about this in Rolls" in await reply(
+        assert "nothing about this in Rolls" in await reply_after(
             everybody, "/assignments A2", "how long should it be"
         )
-        assert "wild yeast" in await reply(everybody, "/materials M1", "/ask tutor what is this about")
+        assert "wild yeast" in await reply_after(everybody, "/materials M1", "/ask tutor what is this about")
 
 
 async def test_the_next_user_of_a_chat_has_nothing_open(tmp_path: Path) -> None:
     async with bakery(tmp_path) as (everybody, requests):
-        await reply(everybody, "/assignments A1", "/logout", "/login linus", PEOPLE["linus"].password)
-        await reply(everybody, "/ask tutor how long should it be")
+        await reply_after(everybody, "/assignments A1", "/logout", "/login linus", PEOPLE["linus"].password)
+        await reply_after(everybody, "/ask tutor how long should it be")
         assert [len(each.opened.passages) for each in requests] == [0, 0]
 
 
 async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) -> None:
     async with bakery(tmp_path) as (everybody, _):
-        assert FEEDBACK in await reply(everybody, "/grades A1", "/ask tutor what does this mean")
-        assert FEEDBACK in await reply(everybody, "/ask tutor why is a crumb gummy")
-        await reply(everybody, "/ask tutor more")
+        assert FEEDBACK in await reply_after(everybody, "/grades A1", "/ask tutor what does this mean")
+        assert FEEDBACK in await reply_after(everybody, "/ask tutor why is a crumb gummy")
+        await reply_after(everybody, "/ask tutor more")
         for id_ in ("Q2", "Q3", "Q4"):
-            assert "would show who you are" in await reply(everybody, "/cancel", f"/followup {id_} Why?")
-        assert "would show who you are" in await reply(everybody, "/cancel", "/rate Q2 wrong")
-        await reply(everybody, "/cancel", "/ask tutor what is sourdough", "/ask tutor example pls")
+            assert "would show who you are" in await reply_after(
+                everybody, "/cancel", f"/followup {id_} Why?"
+            )
+        assert "would show who you are" in await reply_after(everybody, "/cancel", "/rate Q2 wrong")
+        await reply_after(everybody, "/cancel", "/ask tutor what is sourdough", "/ask tutor example pls")
         await everybody.press("ada", "Pass this conversation")
         await everybody.say("ada", "yes")
         alan = await instructor(everybody)
@@ -106,7 +102,7 @@ async def test_a_message_about_feedback_is_no_request_to_study(tmp_path: Path) -
             "I don't understand the comment on question 2",
             "is that wrong? I wrote 180 degrees",
         ):
-            assert FEEDBACK in await reply(everybody, "/grades A1", f"/ask tutor {message}")
+            assert FEEDBACK in await reply_after(everybody, "/grades A1", f"/ask tutor {message}")
         assert [each.id for each in await Released(await instructor(everybody)).queries()] == ["Q1"]
 
 
@@ -134,7 +130,7 @@ async def test_a_question_about_feedback_leads_to_a_personal_message(
     async with bakery(tmp_path) as (everybody, _):
         if is_rejected:
             everybody.classroom.set_tutor(WholeTutor(reject))
-        shown = await reply(everybody, "/grades A1", "/ask tutor what does this mean")
+        shown = await reply_after(everybody, "/grades A1", "/ask tutor what does this mean")
         assert ("cannot answer" if is_rejected else FEEDBACK) in shown
         alan = await instructor(everybody)
         assert [each.id for each in await Released(alan).queries()] == ["Q1"]
@@ -157,7 +153,7 @@ async def test_a_turn_that_is_passed_on_meanwhile_repeats_no_earlier_turn_on_fee
 
     async with bakery(tmp_path) as (everybody, _):
         ada, alan = await client_of(everybody, "ada"), await instructor(everybody)
-        await reply(everybody, "/grades A1", "/ask tutor why is a crumb gummy")
+        await reply_after(everybody, "/grades A1", "/ask tutor why is a crumb gummy")
         everybody.classroom.set_tutor(WholeTutor(repeat, in_thread=True))
         await ada.ask_tutor("ask-again", "why", opened_id="S1")
         assert await asyncio.to_thread(is_asked.wait, 60)

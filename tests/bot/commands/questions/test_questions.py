@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from bot.client import Answer, Citation, LmsClient, LmsError, Rating, Recipient, TutorPolicy
+from bot.client import Answer, LmsClient, LmsError, Rating, Recipient, TutorPolicy
 from bot.core.bad_values import BadValue
 from bot.core.declarations.confirmation import Card, NoCard
 from bot.core.messages import Reply
@@ -15,25 +15,12 @@ from bot.core.parsing import parser
 from protos.tutor_pb2 import Passage
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
+from tests.bot.commands.questions.asking import OF_TUTOR, fixed_tutor
 from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
 
 Chats = Callable[[str], Awaitable[Chat]]
-
-OF_TUTOR = Answer(
-    text="Clocks drift by heat.",
-    author="",
-    by_tutor=True,
-    citations=(Citation(material_id="Q7", material_title="FAQ", place="", quote="Clocks drift by heat."),),
-    model="small",
-    abstained=False,
-    generated=False,
-)
-
-
-def tutor(question: str, passages: Sequence[Passage]) -> Answer:
-    return OF_TUTOR
 
 
 def silent(question: str, passages: Sequence[Passage]) -> Answer:
@@ -169,14 +156,14 @@ async def test_an_abstention_is_neither_helpful_nor_wrong_and_no_draft(
 
 
 async def test_an_answer_quoted_from_the_faq_is_opened_there(chat: Chats, classroom: SoloClassroom) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     reply = await ask(await chat("ada"), to=Recipient.TUTOR)
     assert data(reply, "Open the FAQ entry") == "faq:Q7"
     assert "FAQ\nClocks drift by heat." in reply.text.plain
 
 
 async def test_a_handed_over_question_is_not_handed_over_again(chat: Chats, classroom: SoloClassroom) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada = await chat("ada")
     await ask(ada, to=Recipient.TUTOR)
     await ada.run("followup", question="Q1", text="")
@@ -188,7 +175,7 @@ async def test_a_handed_over_question_is_not_handed_over_again(chat: Chats, clas
 async def test_instructors_see_what_was_said_of_the_tutors_answer_and_no_name(
     chat: Chats, classroom: SoloClassroom
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
     await ask(ada, to=Recipient.TUTOR)
     await ada.run("rate", question="Q1", rating=Rating.WRONG)
@@ -231,7 +218,7 @@ async def test_an_answer_beside_the_one_in_the_faq_is_not_said_to_be_there_and_c
 async def test_reviewing_the_tutor_only_offers_the_faq(
     chat: Chats, classroom: SoloClassroom, command: str
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
     await ask(ada, to=Recipient.TUTOR)
     reviewed = await grace.run(
@@ -246,7 +233,7 @@ async def test_reviewing_the_tutor_only_offers_the_faq(
 async def test_doubt_said_again_after_the_question_was_resolved_is_looked_at_again(
     chat: Chats, classroom: SoloClassroom
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
     await ask(ada, to=Recipient.TUTOR)
     for _time in range(2):
@@ -281,7 +268,7 @@ async def test_the_inbox_begins_with_who_has_waited_longest(chat: Chats, clock: 
 async def test_what_the_tutor_answered_waits_since_the_first_word_that_an_instructor_owes_one(
     chat: Chats, classroom: SoloClassroom, clock: Clock
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
 
     async def waits() -> str:
@@ -309,7 +296,7 @@ async def test_what_the_tutor_answered_waits_since_the_first_word_that_an_instru
 
 
 async def test_a_draft_is_the_tutors_answer_to_the_letter(chat: Chats, classroom: SoloClassroom) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
     await ask(ada, to=Recipient.TUTOR)
     card = await grace.card("answer", question="Q1", text="draft")
@@ -355,7 +342,7 @@ async def test_answers_to_be_rated_are_offered_the_unrated_first_and_no_abstenti
     chat: Chats, classroom: SoloClassroom
 ) -> None:
     ada = await chat("ada")
-    for answers in (tutor, tutor, silent):
+    for answers in (fixed_tutor, fixed_tutor, silent):
         classroom.set_tutor(answers)
         await ask(ada, to=Recipient.TUTOR)
     choices = ada.command("rate").args[0].choices
@@ -379,7 +366,7 @@ async def test_a_student_who_resolves_with_words_is_told_of_a_command_of_theirs(
 async def test_an_answer_that_was_corrected_is_no_draft_any_more(
     chat: Chats, classroom: SoloClassroom
 ) -> None:
-    classroom.set_tutor(tutor)
+    classroom.set_tutor(fixed_tutor)
     ada, grace = await chat("ada"), await chat("grace")
     await ask(ada, to=Recipient.TUTOR)
     await grace.run("correct", question="Q1", text="By heat and by age.")

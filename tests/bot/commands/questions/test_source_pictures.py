@@ -7,9 +7,9 @@ import pytest
 
 from bot.client import NewMaterial, NewTutoring, TutorPolicy
 from bot.commands.questions.source_pictures import SourcePicture
-from tests.bot.commands.questions.test_conversations import instructor
+from tests.bot.commands.questions.asking import instructor
 from tests.bot.everybody import conversations
-from tests.documents.test_pdf_slides import MOVING, deck
+from tests.documents.office_files import MOVING, deck
 from tests.solo.real_tutor import real_tutor
 
 pytestmark = pytest.mark.slow

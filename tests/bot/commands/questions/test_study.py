@@ -20,7 +20,7 @@ from bot.client import (
 )
 from bot.content.study.requests import split_exclusion
 from bot.core.previews.effects import approving
-from tests.bot.commands.questions.test_conversations import instructor, last_reply
+from tests.bot.commands.questions.asking import instructor, last_reply, reply
 from tests.bot.everybody import NOW, Conversations, conversations
 from tests.released_client import Released
 from tests.solo.real_tutor import LESSON, real_tutor
@@ -41,11 +41,6 @@ async def room(tmp_path: Path) -> AsyncIterator[Conversations]:
             await alan.post(f"publish-{title}", NewMaterial(title=title, topic=topic, file=file))
         await everybody.sign_in("ada", "grace")
         yield everybody
-
-
-async def reply(room: Conversations, line: str) -> str:
-    await (room.press("ada", line[1:-1]) if line.startswith("[") else room.say("ada", line))
-    return last_reply(room, "ada")
 
 
 async def test_a_week_gets_its_own_key_sentences_and_the_reason_is_not_stored(room: Conversations) -> None:

@@ -7,9 +7,9 @@ import pytest_asyncio
 
 from bot.client import Quiz
 from bot.client.connection import post_request
-from tests.bot.commands.quizzes.test_undecided_texts import close, lms, said
+from tests.bot.commands.quizzes.quizzing import close, lms, said
 from tests.cards.course import mid_term
-from tests.lms_cluster.classroom.quizzes.test_draws import POOL, drawn
+from tests.lms_cluster.classroom.quizzes.draws import POOL, drawn
 
 pytestmark = pytest.mark.slow
 

@@ -17,8 +17,7 @@ from bot.content.practice.statements import GAP
 from bot.core.bad_values import BadValue
 from bot.understanding.practice_wishes.__main__ import digest
 from bot.understanding.practice_wishes.model import load_wish_model
-from tests.bot.commands.questions.test_conversations import instructor, last_reply
-from tests.bot.commands.questions.test_study import reply
+from tests.bot.commands.questions.asking import instructor, last_reply, reply
 from tests.bot.everybody import NOW, Conversations, conversations
 
 pytestmark = pytest.mark.slow

@@ -1,7 +1,6 @@
 """/newquiz, /changequiz and /quiz."""
 
-from collections.abc import Awaitable, Callable
-from datetime import UTC, datetime, timedelta
+from datetime import timedelta
 
 import pytest
 
@@ -10,26 +9,13 @@ from bot.commands.quizzes.new_quiz import _checked_text
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.errors import BadArgument
-from bot.core.messages import Reply
 from bot.core.previews.effects import Preview, collecting_previews
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
+from tests.bot.commands.quizzes.quizzing import CLOSES, QUESTIONS, Chats, publish
 
 pytestmark = pytest.mark.slow
-
-Chats = Callable[[str], Awaitable[Chat]]
-QUESTIONS = """Who elects a leader?
-- the client
-* a majority
-How many of 5 servers can fail?
-= 2"""
-CLOSES = datetime(2026, 11, 3, 14, 0, tzinfo=UTC)
-
-
-async def publish(chat: Chats, **values: object) -> Reply:
-    grace = await chat("grace")
-    return await grace.run("newquiz", **{"title": "Raft", "closes": CLOSES, "questions": QUESTIONS, **values})
 
 
 async def answer(chat: Chat, question: int, words: str, attempt: int = 1) -> str:

@@ -11,7 +11,7 @@ from bot.client import Quiz, Submission
 from bot.core.engine import Engine
 from bot.core.parsing.stated_passwords import without_stated_passwords
 from lms_cluster.node.replication import Proposer
-from tests.bot.commands.quizzes.test_quiz import CLOSES, publish
+from tests.bot.commands.quizzes.quizzing import CLOSES, publish
 from tests.bot.place import Chatting, as_shown
 
 pytestmark = pytest.mark.slow

@@ -1,7 +1,6 @@
 """A message that may be for a quiz, or mean something else, through the whole bot."""
 
 import re
-from datetime import timedelta
 from hashlib import sha256
 
 import pytest
@@ -14,6 +13,7 @@ from bot.core.messages import Moment, View
 from bot.core.turn.repeatable import REPEATABLE_MAX
 from lms_cluster.node.replication import Proposer
 from tests.bot.client.intercepting import intercept
+from tests.bot.commands.quizzes.quizzing import close, lms, said
 from tests.cards.course import FILES, mid_term
 
 pytestmark = pytest.mark.slow
@@ -31,19 +31,6 @@ async def course(monkeypatch):
         await course.play('grace: essays.txt /newquiz Quorum "2026-11-05 12:02" | [Confirm]')
         await course.play("ada: /quiz Quorum")
         yield course
-
-
-async def said(course, script):
-    return "\n".join(each.text.plain for each in await course.play(script))
-
-
-def lms(course, username):
-    return course.classroom.client.as_user(course.classroom.open_session(username))
-
-
-def close(course):
-    course.clock.pass_by(timedelta(minutes=5))
-    course.classroom.run_scheduled()
 
 
 async def held_id(course, assignment):

@@ -1,9 +1,5 @@
 """/download sends the submissions of an assignment in folders that people and /importfeedback can match."""
 
-import csv
-import io
-import zipfile
-from collections.abc import Awaitable, Callable, Iterable
 from datetime import timedelta
 
 import pytest
@@ -14,13 +10,12 @@ from bot.content.files.archives import ArchiveWriter
 from bot.content.tables import csv_files
 from bot.core.bad_values import BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
-from bot.core.messages import OutgoingFile, Reply
+from bot.core.messages import Reply
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
+from tests.bot.commands.submissions.handing_in import Chats, rows, unpacked
 
 pytestmark = pytest.mark.slow
-
-Chats = Callable[[str], Awaitable[Chat]]
 
 
 @pytest.fixture
@@ -33,19 +28,6 @@ async def grace(chat: Chats, clock: Clock) -> Chat:
     files = (linus.attach("Essay.pdf", b"one"), linus.attach("essay.pdf", b"two"))
     await linus.run("submit", assignment="A1", files=files)
     return grace
-
-
-def unpacked(files: Iterable[OutgoingFile]) -> dict[str, bytes]:
-    found = {}
-    for file in files:
-        with zipfile.ZipFile(io.BytesIO(file.content)) as archive:
-            assert archive.testzip() is None
-            found |= {member.filename: archive.read(member) for member in archive.infolist()}
-    return found
-
-
-def rows(sheet: bytes) -> list[dict[str, str]]:
-    return list(csv.DictReader(io.StringIO(sheet.decode("utf-8-sig"))))
 
 
 async def test_each_student_has_a_folder_with_the_newest_attempt(grace: Chat) -> None:

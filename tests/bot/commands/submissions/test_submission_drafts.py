@@ -12,53 +12,21 @@ import pytest_asyncio
 from bot.client import LmsClient
 from bot.commands.assignments.submission_drafts import remind_at
 from bot.core.dates import Calendar
-from bot.core.engine import Engine
-from bot.core.messages import FileRef, Incoming
 from bot.core.registry import Registry
-from bot.notifications.draft_reminders import DraftReminders
-from bot.state.store import BotStore
 from tests.bot.commands.conftest import Clock
-from tests.bot.place import Place, as_shown
-from tests.world import PEOPLE
+from tests.bot.commands.submissions.handing_in import DraftChats
+from tests.bot.place import Place
 
 pytestmark = pytest.mark.slow
 
 BERLIN = ZoneInfo("Europe/Berlin")
 
 
-class Chats:
-    """Chats with the real commands; `say` returns the replies."""
-
-    def __init__(self, client: LmsClient, registry: Registry, calendar: Calendar, folder: Path) -> None:
-        self.place = Place()
-        self.store = BotStore(folder / "bot.db", "place")
-        self.engine = Engine(self.place, registry, self.store, lambda: calendar.now().timestamp())
-        self.reminders = DraftReminders(client, self.store, self.engine, calendar)
-        self._number = 0
-
-    async def say(self, username: str, text: str, *names: str) -> list[str]:
-        self._number += 1
-        files = tuple(FileRef(name, "text/plain", 10, name) for name in names)
-        before = len(self.place.said)
-        number = str(self._number)
-        await self.engine.handle(Incoming("place", username, number, text, files, message=number))
-        return as_shown([reply for _, reply in self.place.said[before:]])
-
-    async def enter(self, username: str) -> None:
-        await self.say(username, f"/login {username}")
-        await self.say(username, PEOPLE[username].password)
-
-    async def reminded(self) -> list[str]:
-        before = len(self.place.said)
-        await self.reminders.remind()
-        return as_shown([reply for _, reply in self.place.said[before:]])
-
-
 @pytest_asyncio.fixture
 async def chats(
     client: LmsClient, registry: Registry, calendar: Calendar, tmp_path: Path
-) -> AsyncIterator[Chats]:
-    chats = Chats(client, registry, calendar, tmp_path)
+) -> AsyncIterator[DraftChats]:
+    chats = DraftChats(client, registry, calendar, tmp_path)
     await chats.enter("grace")
     await chats.say("grace", '/newassignment Elections 20 "2026-11-05 18:00" cutoff="2026-11-05 18:00" Why?')
     await chats.say("grace", "yes")
@@ -67,7 +35,7 @@ async def chats(
     chats.store.close()
 
 
-async def test_a_text_is_kept_before_the_assignment_is_chosen(chats: Chats) -> None:
+async def test_a_text_is_kept_before_the_assignment_is_chosen(chats: DraftChats) -> None:
     await chats.say("grace", "/newassignment Clocks 20 +7d Why?")
     await chats.say("grace", "yes")
     await chats.say("ada", "", "essay.md")
@@ -78,7 +46,7 @@ async def test_a_text_is_kept_before_the_assignment_is_chosen(chats: Chats) -> N
     assert "A majority votes. And a second reason." in " ".join(card.split())
 
 
-async def test_lists_show_a_draft_until_it_is_handed_in(chats: Chats, clock: Clock) -> None:
+async def test_lists_show_a_draft_until_it_is_handed_in(chats: DraftChats, clock: Clock) -> None:
     await chats.say("ada", "/submit A1 Because.", "essay.md")
     assert await chats.say("ada", "/submissions") == [
         "No submissions yet. Draft for Elections: essay.md, text [Continue Elections] [Assignments]"
@@ -93,7 +61,7 @@ async def test_lists_show_a_draft_until_it_is_handed_in(chats: Chats, clock: Clo
 
 @pytest.mark.parametrize(("hours", "deleted"), [(24, True), (49, False)])
 async def test_an_old_card_is_deleted_while_telegram_allows_it(
-    chats: Chats, clock: Clock, hours: int, deleted: bool, monkeypatch: pytest.MonkeyPatch
+    chats: DraftChats, clock: Clock, hours: int, deleted: bool, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Place, "capabilities", replace(Place.capabilities, edits=True))
     await chats.say("ada", "/submit A1 Because.")
@@ -104,7 +72,7 @@ async def test_an_old_card_is_deleted_while_telegram_allows_it(
     assert bool(chats.place.deleted) == deleted
 
 
-async def test_a_student_is_reminded_of_a_draft_once(chats: Chats, clock: Clock) -> None:
+async def test_a_student_is_reminded_of_a_draft_once(chats: DraftChats, clock: Clock) -> None:
     await chats.say("ada", "/submit A1 Because.")
     assert await chats.reminded() == []
     clock.time = datetime(2026, 11, 5, 14, 5, tzinfo=UTC)

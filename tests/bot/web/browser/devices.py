@@ -7,6 +7,7 @@ from playwright.async_api import expect
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.waiting import eventually
 
+FIRST_LOAD_BYTES_MAX = 200_000
 OWN_PHONE = PHONE | {"viewport": {"width": 390, "height": 844}, "service_workers": "allow"}
 
 _STORED = """async () => {
@@ -50,3 +51,36 @@ async def keep(tab: Tab, material_id: str, *, fills_screen: bool = False) -> Non
     shown = tab.view.locator(".whole > .panel-header" if fills_screen else ".summary")
     await shown.get_by_role("button", name="Keep offline").click()
     await expect(shown).to_contain_text("Kept offline")
+
+
+async def kept_by(tab: Tab) -> str:
+    """All that the page shows or has stored."""
+    return await tab.page.evaluate(
+        """JSON.stringify([document.documentElement.outerHTML, document.getElementById("input").value,
+            location.href, history.state, {...sessionStorage}, {...localStorage}, document.cookie])"""
+    )
+
+
+async def next_tab(tab: Tab) -> Tab:
+    new = Tab(await tab.page.context.new_page(), tab.url)
+    new.problems, new.failures_allowed = tab.problems, tab.failures_allowed
+    await new.page.goto(tab.url)
+    await expect(new.box).to_be_visible()
+    return new
+
+
+async def stored_files(tab: Tab) -> list[str]:
+    script = """() => new Promise((resolve) => {
+        indexedDB.open(`homeroom:${location.pathname}`).onsuccess = ({target: {result}}) => {
+            const files = result.transaction("files").objectStore("files");
+            files.getAll().onsuccess = ({target}) =>
+                resolve(target.result.map(({content}) => new TextDecoder().decode(content)));
+        }})"""
+    return await tab.page.evaluate(script)
+
+
+async def until_stored_files(tab: Tab, count: int) -> None:
+    async def are_stored() -> bool:
+        return len(await stored_files(tab)) == count
+
+    await eventually(are_stored, SECONDS_MAX)

@@ -10,7 +10,7 @@ from bot.core.messages import Button, Reply, StreamedReply
 from bot.core.richtext import plain
 from lms_cluster.api.writes import Writes
 from lms_cluster.errors import lms_error
-from tests.bot.course_folder.test_contents import zipped
+from tests.bot.course_folder.syncing import zipped
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course
 from tests.bot.web.room import announce

@@ -3,8 +3,8 @@
 import pytest
 from playwright.async_api import expect
 
+from tests.bot.web.browser.devices import kept_by
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.browser.test_sessions import kept_by
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

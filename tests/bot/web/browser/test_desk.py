@@ -3,10 +3,11 @@
 from uuid import uuid4
 
 import pytest
-from playwright.async_api import Locator, Route, expect
+from playwright.async_api import Route, expect
 
 from bot.client import Grade, NewRegrade, Regrade, RubricLine
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.desk import RUBRIC, at_desk, comment, from_menu, keys, pile, problem
 from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab
 from tests.bot.web.documents import SORT, Course
 from tests.bot.work_to_grade import points
@@ -14,40 +15,12 @@ from tests.lms_cluster.course_files import pdf
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-RUBRIC = (RubricLine(criterion="clarity", points=8), RubricLine(criterion="proof", points=12))
 HAS_COPY = "Object.values(localStorage).some((copy) => copy.includes('encrypted'))"
 DROP_FILE = """() => {
     const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File(["Notes"], "notes.txt"));
     return !dispatchEvent(new DragEvent("drop", {dataTransfer, cancelable: true}));
 }"""
-
-
-async def pile(site: Site, **rules) -> Course:
-    """S1 is Ada's PDF, S2 is Linus's program, and S3 is Edsger's."""
-    course = Course(site.client)
-    task = await course.assign(**rules)
-    await course.hand_in("ada", task, {"ada.pdf": pdf(["One"], ["Two"])})
-    for student in ("linus", "edsger"):
-        await course.hand_in(student, task, {f"{student}.py": f"{SORT}# {len(student)}"})
-    return course
-
-
-async def at_desk(site: Site, **options) -> Tab:
-    tab = await site.open("grace", **options)
-    await tab.send("/gradenext A1")
-    await tab.desk_shows("S1")
-    return tab
-
-
-async def keys(tab: Tab, typed: str, score: int) -> None:
-    await tab.type(typed)
-    await expect(tab.page.locator(".desk-save[aria-busy=false]")).to_contain_text(f" {score} / ")
-
-
-async def from_menu(tab: Tab, label: str, menu: str = "More actions") -> None:
-    await tab.page.locator(".desk").get_by_role("button", name=menu).click()
-    await tab.page.get_by_role("group", name=menu).get_by_role("button", name=label, exact=True).click()
 
 
 async def read_dialog(tab: Tab, words: str) -> None:
@@ -63,14 +36,6 @@ async def save_slowly(tab: Tab, typed: str, following: str) -> Route:
     await tab.type(typed)
     await expect(tab.page.locator(f"[data-ready={following}] .work[data-item={following}]")).to_be_visible()
     return await requests.get()
-
-
-def problem(tab: Tab) -> Locator:
-    return tab.page.get_by_role("main").get_by_role("alert")
-
-
-def comment(tab: Tab, words: str) -> Locator:
-    return tab.page.get_by_role("list", name="Comments").get_by_role("checkbox", name=words)
 
 
 async def test_two_known_deductions_take_three_keys_that_reach_only_the_visible_piece(site: Site) -> None:

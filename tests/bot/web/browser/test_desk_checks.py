@@ -5,9 +5,8 @@ from playwright.async_api import expect
 from pypdfium2 import PdfDocument
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.desk import RUBRIC, at_desk, comment, from_menu, keys, open_grid, pile, scores
 from tests.bot.web.browser.tabs import DESKTOP, PHONE
-from tests.bot.web.browser.test_desk import RUBRIC, at_desk, comment, from_menu, keys, pile
-from tests.bot.web.browser.test_grid import open_grid, scores
 from tests.bot.web.documents import Course
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import pdf

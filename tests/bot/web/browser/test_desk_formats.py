@@ -3,11 +3,7 @@
 import pytest
 
 from tests.bot.web.browser.conftest import Site
-from tests.bot.web.browser.test_desk_decisions import (
-    COMMON_VIEWERS,
-    VIEWERS,
-    check_that_sentences_save_nothing,
-)
+from tests.bot.web.browser.desk import COMMON_VIEWERS, VIEWERS, check_that_sentences_save_nothing
 from tests.libreoffice import use_libreoffice
 from tests.seeds import seeds
 

@@ -5,9 +5,9 @@ from playwright.async_api import Locator, expect
 
 from bot.client import RosterRow
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.desk import at_desk, comment, keys, pile, problem
 from tests.bot.web.browser.tabs import DESKTOP, PHONE, Tab
-from tests.bot.web.browser.test_desk import at_desk, comment, keys, pile, problem
-from tests.bot.web.test_threads import result
+from tests.bot.web.panels import result
 from tests.bot.work_to_grade import points
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

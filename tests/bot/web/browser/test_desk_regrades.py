@@ -7,8 +7,7 @@ from playwright.async_api import expect
 
 from bot.client import NewDisabling, NewRegrade, NewStaffMessage, Regrade, team_change
 from tests.bot.web.browser.conftest import Site
-from tests.bot.web.browser.test_desk import RUBRIC, keys, pile
-from tests.bot.web.browser.test_desk_decisions import saved_parts
+from tests.bot.web.browser.desk import RUBRIC, keys, pile, saved_parts
 from tests.bot.web.documents import SORT, Course
 from tests.bot.work_to_grade import points
 

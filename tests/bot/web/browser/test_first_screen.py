@@ -8,12 +8,12 @@ from playwright.async_api import expect
 
 from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
+from tests.bot.web.browser.devices import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
-from tests.bot.web.browser.test_sessions import FIRST_LOAD_BYTES_MAX
 from tests.bot.web.client import text_of
 from tests.bot.web.documents import Course
+from tests.bot.web.forms import confirmed
 from tests.bot.web.room import announce
-from tests.bot.web.test_assignment_page import confirmed
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

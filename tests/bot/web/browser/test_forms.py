@@ -6,8 +6,8 @@ import pytest
 from playwright.async_api import expect
 
 from bot.client import Quiz
+from tests.bot.web.browser.devices import kept_by
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.browser.test_sessions import kept_by
 from tests.bot.web.room import set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -4,34 +4,19 @@ import re
 from uuid import uuid4
 
 import pytest
-from playwright.async_api import Locator, expect
+from playwright.async_api import expect
 
 from bot.client import Grade, ImportedGrade, NewGradeHiding, RosterRow
+from tests.bot.web.browser.desk import open_grid, press, scores
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course, in_days
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
-async def open_grid(site) -> Tab:
-    tab = await site.open("grace", permissions=["clipboard-read", "clipboard-write"])
-    await tab.place("Gradebook").click()
-    await expect(scores(tab).first).to_be_focused()
-    return tab
-
-
-def scores(tab: Tab) -> Locator:
-    return tab.view.locator("[role=gridcell][aria-colindex='3']")
-
-
 async def shows(tab: Tab, *texts: str) -> None:
     await expect(scores(tab)).to_have_text(list(texts))
     await expect(tab.view.locator(".is-unsaved")).to_have_count(0)
-
-
-async def press(tab: Tab, keys: str) -> None:
-    for key in keys.split():
-        await tab.page.keyboard.press(key)
 
 
 async def paste(tab: Tab, text: str) -> None:

@@ -7,8 +7,8 @@ from bot.client import Submission
 from bot.replies import code_check
 from tests.bot.files.photos import pages_of
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import add_photos
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.browser.test_sheet import add_photos
 from tests.bot.web.room import handed_in, set_assignment
 from tests.world import sign_in
 

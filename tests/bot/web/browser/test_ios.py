@@ -5,10 +5,10 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import QUESTIONS, field
+from tests.bot.web.browser.desk import comment, keys, pile
+from tests.bot.web.browser.devices import until_stored_files
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
-from tests.bot.web.browser.test_desk import comment, keys, pile
-from tests.bot.web.browser.test_quiz_outages import QUESTIONS, field
-from tests.bot.web.browser.test_sessions import until_stored_files
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.work_to_grade import points
 from tests.lms_cluster.course_files import zipped

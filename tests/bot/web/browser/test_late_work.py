@@ -5,7 +5,7 @@ from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.test_assignment_page import confirmed
+from tests.bot.web.forms import confirmed
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

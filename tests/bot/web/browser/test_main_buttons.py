@@ -6,11 +6,10 @@ import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import add_photos
+from tests.bot.web.browser.desk import RUBRIC, at_desk, open_grid, pile, scores
+from tests.bot.web.browser.slips import expire_dialog
 from tests.bot.web.browser.tabs import Tab
-from tests.bot.web.browser.test_desk import RUBRIC, at_desk, pile
-from tests.bot.web.browser.test_grid import open_grid, scores
-from tests.bot.web.browser.test_sheet import add_photos
-from tests.bot.web.browser.test_tasks import expire_dialog
 from tests.bot.web.documents import Course
 from tests.bot.web.room import announce, handed_in
 from tests.world import PEOPLE

@@ -12,14 +12,14 @@ from playwright.async_api import expect
 from bot.adapters.web import mini_app_routes
 from tests.bot.files.photos import pages_of
 from tests.bot.telegram.conftest import at_any_speed  # noqa: F401 -- a fixture
+from tests.bot.telegram.course import enter
 from tests.bot.telegram.launches import PUBLIC, app_buttons, signed, telegram_bot
 from tests.bot.telegram.people import Person
-from tests.bot.telegram.test_classroom import enter
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import add_photos
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_sheet import add_photos
+from tests.bot.web.calendars import carry_out
 from tests.bot.web.room import handed_in, set_assignment
-from tests.bot.web.test_calendar_feed import carry_out
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

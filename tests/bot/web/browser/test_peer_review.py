@@ -1,39 +1,17 @@
 """A student reviews on a phone, and staff read the review."""
 
-from datetime import UTC, datetime, timedelta
 from io import BytesIO
 from uuid import uuid4
 
 import pytest
 from playwright.async_api import expect
-from pypdf import PdfReader, PdfWriter
+from pypdf import PdfReader
 
-from bot.client import AssignmentContent, AssignmentRules, NewReviewClaim, RubricLine, assignment_change
-from demo.fifth_week.loading import WORK
+from bot.client import NewReviewClaim
+from tests.bot.web.browser.coursework import TASK, with_essays
 from tests.bot.web.browser.tabs import PHONE
-from tests.world import sign_in
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-TASK = "Argue that the log never loses an entry."
-
-
-async def with_essays(client):
-    """Returns Ada's client. The name and the properties of Linus's file have his name."""
-    grace, ada, linus = [client.as_user(await sign_in(client, name)) for name in ("grace", "ada", "linus")]
-    rubric = RubricLine(criterion="Argument", points=12), RubricLine(criterion="Style", points=8)
-    rules, now, hour = AssignmentRules(rubric=rubric, reviews=1), datetime.now(UTC), timedelta(hours=1)
-    await grace.add_assignment(uuid4().hex, "Essay", TASK, 20, now + hour, rules)
-    writer = PdfWriter(clone_from=WORK / "timeout.pdf")
-    writer.add_metadata({"/Author": "Linus"})
-    writer.write(pdf := BytesIO())
-    await linus.submit(
-        uuid4().hex, "A1", "", [await linus.upload("Linus.pdf", "application/pdf", pdf.getvalue())]
-    )
-    await ada.submit(uuid4().hex, "A1", "Mine.", ())
-    past = AssignmentContent("Essay", TASK, 20, now - hour, rules)
-    await grace.change_assignment(uuid4().hex, assignment_change("A1", 0, past))
-    return ada
 
 
 async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> None:

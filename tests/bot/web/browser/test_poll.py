@@ -3,8 +3,8 @@
 import pytest
 from playwright.async_api import Locator, expect
 
+from tests.bot.web.browser.slips import tap_twice
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_slips import tap_twice
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -5,30 +5,13 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from playwright.async_api import expect
 
-from tests.bot.course_folder.test_contents import zipped
-from tests.bot.quiz_formats.test_limits_groups_pictures import RED, item, qti
-from tests.bot.web.browser.tabs import PHONE, press_enter
+from tests.bot.course_folder.syncing import zipped
+from tests.bot.quiz_formats.exams import RED, item, qti
+from tests.bot.web.browser.coursework import Editor
+from tests.bot.web.browser.tabs import PHONE
 from tests.bot.work_to_grade import points
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-class Editor:
-    def __init__(self, tab) -> None:
-        self.place, self.keys = tab.page.locator("#place"), tab.page.keyboard
-
-    def field(self, label: str):
-        return self.place.get_by_label(label, exact=True)
-
-    async def press(self, label: str, then: str = "") -> None:
-        await press_enter(self.place.get_by_role("button", name=label))
-        await expect(self.place).to_contain_text(then)
-
-    async def add(self, text: str, kind: str) -> None:
-        await self.press("Add a question")
-        await expect(self.field("Question")).to_be_focused()
-        await self.keys.insert_text(text)
-        await self.field("What students do").select_option(label=kind)
 
 
 async def test_a_quiz_with_a_picture_and_a_group_survives_a_reload_and_reaches_the_student(site) -> None:

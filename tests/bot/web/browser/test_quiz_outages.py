@@ -12,6 +12,7 @@ from playwright.async_api import expect
 from bot.client import Assignment, NewExtension, Quiz, Submission
 from lms_cluster.classroom.quizzes import late_answers
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import QUESTIONS, field
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
 from tests.solo.classroom import seated
@@ -19,7 +20,6 @@ from tests.waiting import eventually
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
-QUESTIONS = b"Why?\n[essay]\n\nWho?\n= leader\n\nWhich?\n- one\n* two\n\nHow many?\n= 4711\n\nHow?\n[essay]"
 TEXTS = {0: "Two majorities overlap.", 1: "leader", 4: "By votes. " * 300}
 KEPT = "Your instructors have it"
 SERVER_AHEAD = """async () => {
@@ -69,10 +69,6 @@ async def begun(site, change: str = "") -> Tab:
     await field(ada, 2).get_by_label("one").check()
     await expect(field(ada, 2).get_by_role("status")).to_contain_text("Saved")
     return ada
-
-
-def field(tab: Tab, place: int):
-    return tab.history.locator(f"fieldset[id$='-{place}']")
 
 
 async def answer_all(ada: Tab) -> None:

@@ -7,9 +7,9 @@ from playwright.async_api import expect
 
 from bench.copier import Copier, blank_exam, stack_of
 from bot.client import NewPaperMatch
+from tests.bot.web.browser.desk import from_menu
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.browser.test_desk import from_menu
-from tests.bot.web.test_scans import stored_scans, uploaded, with_exam
+from tests.bot.web.scans import stored_scans, uploaded, with_exam
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -9,23 +9,19 @@ from playwright.async_api import Route, expect
 
 from bot.client import LmsClient, LmsError
 from bot.state.erased_people import ErasedPeople
+from tests.bot.web.browser.devices import (
+    FIRST_LOAD_BYTES_MAX,
+    kept_by,
+    next_tab,
+    stored_files,
+    until_stored_files,
+)
 from tests.bot.web.browser.tabs import PHONE, SECONDS_MAX, Tab
 from tests.bot.web.client import text_of
 from tests.bot.web.room import handed_in, set_assignment
-from tests.waiting import eventually
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-FIRST_LOAD_BYTES_MAX = 200_000
-
-
-async def kept_by(tab: Tab) -> str:
-    """All that the page shows or has stored."""
-    return await tab.page.evaluate(
-        """JSON.stringify([document.documentElement.outerHTML, document.getElementById("input").value,
-            location.href, history.state, {...sessionStorage}, {...localStorage}, document.cookie])"""
-    )
 
 
 async def refuse_sign_out(tab: Tab) -> None:
@@ -300,31 +296,6 @@ async def test_the_keyboard_alone_completes_sends_presses_and_changes_the_langua
     await expect(focused).to_have_count(1)
     await keyboard.type("/whoami\n")
     await expect(page.get_by_role("log")).to_contain_text("Angemeldet als ada")
-
-
-async def next_tab(tab: Tab) -> Tab:
-    new = Tab(await tab.page.context.new_page(), tab.url)
-    new.problems, new.failures_allowed = tab.problems, tab.failures_allowed
-    await new.page.goto(tab.url)
-    await expect(new.box).to_be_visible()
-    return new
-
-
-async def stored_files(tab: Tab) -> list[str]:
-    script = """() => new Promise((resolve) => {
-        indexedDB.open(`homeroom:${location.pathname}`).onsuccess = ({target: {result}}) => {
-            const files = result.transaction("files").objectStore("files");
-            files.getAll().onsuccess = ({target}) =>
-                resolve(target.result.map(({content}) => new TextDecoder().decode(content)));
-        }})"""
-    return await tab.page.evaluate(script)
-
-
-async def until_stored_files(tab: Tab, count: int) -> None:
-    async def are_stored() -> bool:
-        return len(await stored_files(tab)) == count
-
-    await eventually(are_stored, SECONDS_MAX)
 
 
 async def test_the_next_tab_continues_what_a_closed_one_had_not_sent(site) -> None:

@@ -5,21 +5,13 @@ import re
 import pytest
 from playwright.async_api import expect
 
-from tests.bot.files.photos import pages_of, photo
+from tests.bot.files.photos import pages_of
 from tests.bot.web.browser.conftest import Site
-from tests.bot.web.browser.tabs import PHONE, Tab
+from tests.bot.web.browser.coursework import add_photos
+from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.room import handed_in, set_assignment
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-async def add_photos(tab: Tab, *numbers: int) -> None:
-    async with tab.page.expect_file_chooser() as chooser:
-        await tab.button("Add photos").click()
-    files = [
-        {"name": f"IMG_{n}.jpg", "mimeType": "image/jpeg", "buffer": photo(n, (900, 1200))} for n in numbers
-    ]
-    await (await chooser.value).set_files(files)
 
 
 async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: Site) -> None:

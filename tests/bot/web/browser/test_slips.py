@@ -1,14 +1,15 @@
 """A double tap, a second Enter or Cancel loses nothing, and a receipt is true."""
 
 import pytest
-from playwright.async_api import Locator, expect
+from playwright.async_api import expect
 
 from bot.client import Submission
 from tests.bot.files.photos import photo
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import add_photos
+from tests.bot.web.browser.desk import at_desk, pile
+from tests.bot.web.browser.slips import tap_twice
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_desk import at_desk, pile
-from tests.bot.web.browser.test_sheet import add_photos
 from tests.bot.web.room import handed_in, set_assignment
 from tests.bot.work_to_grade import points
 from tests.world import sign_in
@@ -17,33 +18,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 NARROW = PHONE | {"viewport": {"width": 390, "height": 844}}
 WIDE = {"viewport": {"width": 1366, "height": 768}}
-HOLD_COVER = """() => {
-    const start = setTimeout;
-    window.setTimeout = (run, delay) => {
-        if (run.name !== "uncover") return start(run, delay);
-        window.uncover = () => ((window.setTimeout = start), run());
-        return -1;
-    };
-}"""
-"""On a busy machine, a test needs longer for two taps than a finger does."""
 FREEZE_KEYS = "Object.defineProperty(KeyboardEvent.prototype, 'timeStamp', {value: performance.now() + 1e6})"
-
-
-async def tap_twice(tab: Tab, control: Locator, appears: Locator, *, onto: Locator | None = None) -> None:
-    """The second tap comes when `appears` is shown. With `onto`, that is first moved under the finger."""
-    is_touch = await tab.page.evaluate("matchMedia('(pointer: coarse)').matches")
-    tap = tab.page.touchscreen.tap if is_touch else tab.page.mouse.click
-    await control.hover()
-    box = await control.bounding_box()
-    x, y = box["x"] + box["width"] / 2, box["y"] + box["height"] / 2
-    await tab.page.evaluate(HOLD_COVER)
-    await tap(x, y)
-    await expect(appears).to_be_visible()
-    if onto:
-        place = f"position: fixed; left: {x - 20}px; top: {y - 15}px"
-        await onto.evaluate("(button, place) => { button.style.cssText = place }", place)
-    await tap(x + 3, y + 2)
-    await tab.page.evaluate("window.uncover?.()")
 
 
 async def open_sheet(site: Site, **options) -> Tab:

@@ -6,7 +6,7 @@ from playwright.async_api import expect
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.documents import Course
-from tests.documents.test_pdf_slides import MOVING, deck
+from tests.documents.office_files import MOVING, deck
 from tests.solo.real_tutor import real_tutor
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

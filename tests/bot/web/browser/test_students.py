@@ -6,10 +6,10 @@ import pytest
 from playwright.async_api import Locator, expect
 
 from bot.client import RosterRow
+from tests.bot.web.browser.desk import press
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_grid import press
 from tests.bot.web.documents import Course
-from tests.bot.web.test_student_table import give_points, workbook_rows
+from tests.bot.web.student_table import give_points, workbook_rows
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

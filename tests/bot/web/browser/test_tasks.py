@@ -2,14 +2,14 @@
 
 import re
 import time
-from dataclasses import replace
 
 import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.devices import next_tab, until_stored_files
+from tests.bot.web.browser.slips import expire_dialog
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.browser.test_sessions import next_tab, until_stored_files
 from tests.bot.web.client import text_of
 from tests.bot.web.room import announce, handed_in, set_assignment
 
@@ -23,15 +23,6 @@ async def stays_at(tab: Tab, address: str) -> None:
     await expect(tab.page).to_have_url(tab.url + address)
     await expect(tab.history).to_be_hidden()
     await expect(tab.box).to_be_in_viewport()
-
-
-async def expire_dialog(site: Site, ada: Tab) -> None:
-    """The page learns it with the next message."""
-    store = site.served.adapter.store
-    (chat,) = (chat for chat in store.chats() if store.username(chat) == "ada")
-    await expect(ada.page.locator(".working")).to_have_count(0)
-    state = store.load(chat)
-    store.save(chat, replace(state, dialog=replace(state.dialog, expires_at=time.time())))
 
 
 async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversation(site: Site) -> None:

@@ -6,7 +6,7 @@ from playwright.async_api import expect
 from bot.client import RosterRow
 from tests.bot.web.browser.tabs import PHONE, press_enter
 from tests.bot.web.documents import Course, png
-from tests.bot.web.test_threads import posts, result
+from tests.bot.web.panels import posts, result
 from tests.long_question import PROGRAM
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

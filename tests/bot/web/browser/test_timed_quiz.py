@@ -11,8 +11,8 @@ from playwright.async_api import expect
 from bot.client import NewAddedTime, Submission, TimedAttempt
 from lms_cluster.classroom.quizzes import outages
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import field
 from tests.bot.web.browser.tabs import PHONE
-from tests.bot.web.browser.test_quiz_outages import field
 from tests.bot.web.timed_quizzes import publish
 from tests.solo.classroom import seated
 

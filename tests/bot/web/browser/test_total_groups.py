@@ -3,7 +3,8 @@
 import pytest
 from playwright.async_api import expect
 
-from tests.bot.web.browser.test_quiz_editor import PHONE, Editor
+from tests.bot.web.browser.coursework import Editor
+from tests.bot.web.browser.tabs import PHONE
 from tests.bot.web.client import text_of
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

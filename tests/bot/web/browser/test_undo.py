@@ -5,8 +5,8 @@ from playwright.async_api import expect
 
 from bot.client import Grade
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.desk import at_desk, keys, pile
 from tests.bot.web.browser.tabs import DESKTOP, PHONE
-from tests.bot.web.browser.test_desk import at_desk, keys, pile
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

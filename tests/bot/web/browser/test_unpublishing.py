@@ -5,8 +5,8 @@ from playwright.async_api import expect
 
 from bot.client import NewAnnouncement
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import day
 from tests.bot.web.browser.devices import OWN_PHONE, cached, keep, until_stored
-from tests.bot.web.browser.test_weeks import day
 from tests.bot.web.documents import Course
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

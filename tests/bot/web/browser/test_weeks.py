@@ -1,11 +1,10 @@
 """Staff build a week in the place Materials."""
 
-from datetime import UTC, datetime, timedelta
-
 import pytest
 from playwright.async_api import expect
 
 from tests.bot.web.browser.conftest import Site
+from tests.bot.web.browser.coursework import day
 from tests.bot.web.browser.tabs import Tab
 from tests.bot.web.documents import Course
 
@@ -17,10 +16,6 @@ DROP = """(target, names) => {
   for (const type of ["dragenter", "dragover", "drop"])
     target.dispatchEvent(new DragEvent(type, { dataTransfer, bubbles: true, cancelable: true }));
 }"""
-
-
-def day(days_ahead: int) -> str:
-    return f"{datetime.now(UTC) + timedelta(days_ahead):%Y-%m-%d}"
 
 
 async def choose_for(tab: Tab, title: str, label: str) -> None:

@@ -10,7 +10,7 @@ from playwright.async_api import Locator, expect
 from bot.arguments.places import parse_place
 from bot.client import Comment, Deduction, MarkPlace, Submission
 from bot.client.grading_queue import PieceKey
-from tests.bot.test_commented_pdf import words_in
+from tests.bot.commented_pdfs import words_in
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
 from tests.bot.web.client import Refused, text_of

@@ -17,7 +17,7 @@ from protos.lms_pb2 import (
     NewTeam,
     NewTeams,
 )
-from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, finish, publish
+from tests.lms_cluster.classroom.quizzes.quizzing import answer, finish, publish
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

@@ -9,8 +9,8 @@ from lms_cluster.classroom.deadlines.due_dates import LatePolicy
 from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS, changes_in, utc_offset_changes
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.assignments.test_summer_time import BERLIN, SUMMER_ENDS_MS
-from tests.lms_cluster.classroom.standing.test_late_days import set_budget
+from tests.lms_cluster.classroom.assignments.summer_time import BERLIN, SUMMER_ENDS_MS
+from tests.lms_cluster.classroom.standing.late_days import set_budget
 from tests.lms_cluster.course import START_MS, Course, at
 from tests.seeds import seeds
 

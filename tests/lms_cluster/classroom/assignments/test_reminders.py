@@ -5,7 +5,7 @@ import pytest
 from lms_cluster.classroom.course.reminders import due_reminders
 from protos.command_pb2 import RemindOfDue
 from protos.lms_pb2 import EVENT_KIND_DUE_SOON, KIND_ASSIGNMENT, NewExtension, NewSubmission
-from tests.lms_cluster.classroom.gradebook.test_total_rules import weights
+from tests.lms_cluster.classroom.gradebook.totals import weights
 from tests.lms_cluster.course import START_MS, Course, at
 
 pytestmark = pytest.mark.slow

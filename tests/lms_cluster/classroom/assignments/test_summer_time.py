@@ -5,12 +5,10 @@ from zoneinfo import ZoneInfo
 from lms_cluster.classroom.times import changes_in
 from protos.command_pb2 import UtcOffsetChange
 from protos.lms_pb2 import LatePolicy, NewAssignment, NewSubmission
+from tests.lms_cluster.classroom.assignments.summer_time import BERLIN, SUMMER_ENDS_MS
 from tests.lms_cluster.course import Course, at
 
-BERLIN = ZoneInfo("Europe/Berlin")
 HOUR_MS = 3_600_000
-SUMMER_ENDS_MS = 1_824_944_400_000
-"""2027-10-31 01:00 UTC."""
 
 
 def test_entries_of_earlier_releases_are_applied_as_before(course: Course) -> None:

@@ -3,7 +3,7 @@
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.invitations.test_joining import ask, import_roster, invite, signed_in
+from tests.lms_cluster.classroom.invitations.joining import ask, import_roster, invite, signed_in
 from tests.lms_cluster.course import Course, token
 
 pytestmark = pytest.mark.slow

@@ -10,9 +10,18 @@ from lms_cluster.api.gate.early_solution import early_solution
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
-from tests.lms_cluster.classroom.course.test_weeks import DUE, NOW, QUIZ, TASK, build, wait
-from tests.lms_cluster.classroom.materials.test_material_changes import answered
+from tests.lms_cluster.classroom.course.planning import (
+    DUE,
+    HOUR_MS,
+    NOW,
+    QUIZ,
+    TASK,
+    build,
+    known_to,
+    material,
+    wait,
+)
+from tests.lms_cluster.classroom.materials.versions import answered
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at, token
 
 pytestmark = pytest.mark.slow

@@ -5,31 +5,17 @@ from typing import Any
 import pytest
 
 from lms_cluster.api.spelling import Vocabulary
-from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import file_of
-from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.classroom.scheduled_work import scheduled_commands
-from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
-from protos.command_pb2 import PublishMaterial, ScheduleMaterial, Section
 from storage.state.blobs import unused_files
+from tests.lms_cluster.classroom.course.planning import HOUR_MS, TEXT, known_to, material
 from tests.lms_cluster.course import TUTOR, Course, at, token
 
 pytestmark = pytest.mark.slow
 
-HOUR_MS = 3_600_000
-TEXT = "The zeppelin exam is in room 204."
 NEWS = "The zeppelin lab moves to the roof."
-QUESTION = "Where is the zeppelin?"
-
-
-def material(course: Course, author: str = "grace", text: str = TEXT, **more: Any) -> ScheduleMaterial:
-    file = course.upload(author, text.encode(), "zeppelin.txt")
-    version = PublishMaterial(
-        material=lms.NewMaterial(title="Zeppelin", file=file), sections=[Section(place="page 1", text=text)]
-    )
-    return ScheduleMaterial(at=at(course.now_ms + HOUR_MS), version=version, **more)
 
 
 def announcement(course: Course, *sections: str, **more: Any) -> lms.NewScheduledAnnouncement:
@@ -49,33 +35,6 @@ def an_hour_later(course: Course) -> None:
     for each in due:
         if each.HasField("publish_scheduled"):
             course.accepted("", publish_scheduled=each.publish_scheduled)
-
-
-def known_to(course: Course, username: str) -> list[object]:
-    """All that the user can list, open, search, download and be notified of, and what the tutor gets."""
-    known: list[object] = [course.events(username)]
-
-    def attempt(kind: int, **request: Any) -> None:
-        try:
-            known.append(list(course.get(username, kind, **request).items))
-        except LmsError as refusal:
-            known.append(refusal.reason)
-
-    for kind, collection in COLLECTIONS.items():
-        if kind != lms.KIND_AUDIT:
-            attempt(kind)
-        if "words" in collection.filters:
-            attempt(kind, filter={"words": "zeppelin"})
-        if collection.ids and collection.ids.letter:
-            attempt(kind, id=collection.ids.id(1))
-    with course.classroom.reading():
-        for id_ in ("M1", "P1"):
-            try:
-                known.append(file_of(principal_of(token(username)), id_, "", course.now_ms))
-            except LmsError as refusal:
-                known.append(refusal.reason)
-        known.append(passages_for(QUESTION, course.now_ms))
-    return known
 
 
 @pytest.mark.parametrize("reader", ["ann", "root"])

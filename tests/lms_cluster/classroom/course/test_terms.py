@@ -26,7 +26,6 @@ from protos.lms_pb2 import (
     ROLE_STUDENT,
     Answer,
     Citation,
-    CopiedAssignment,
     ImportedGrade,
     LatePolicy,
     NewAnnouncement,
@@ -47,32 +46,16 @@ from protos.lms_pb2 import (
     NewRoster,
     NewSubmission,
     NewTeams,
-    NewTerm,
     PostResponse,
     QuizQuestion,
     RosterRow,
     RubricLine,
     Window,
 )
+from tests.lms_cluster.classroom.course.planning import DAY, TERM, next_term, start
 from tests.lms_cluster.course import TUTOR, Course, at
 
 pytestmark = pytest.mark.slow
-
-DAY = 24 * 3_600_000
-TERM = 18 * 7 * DAY
-
-
-def next_term(course: Course, *assignments: str, ended: int = 0, **fields: Any) -> NewTerm:
-    """The copies open in a term, and are due a week later."""
-    opens_ms = course.now_ms + TERM
-    dates = {"opens": at(opens_ms), "due": at(opens_ms + 7 * DAY), "cutoff": at(opens_ms + 7 * DAY)}
-    copies = [CopiedAssignment(assignment_id=each, **dates) for each in assignments]
-    starts = at(opens_ms)
-    return NewTerm(name="Spring", starts=starts, ended_term=ended, assignments=copies, **fields)
-
-
-def start(course: Course, *assignments: str, **fields: Any) -> PostResponse:
-    return course.accepted("grace", start_term=next_term(course, *assignments, **fields))
 
 
 def enroll(course: Course, *usernames: str) -> PostResponse:

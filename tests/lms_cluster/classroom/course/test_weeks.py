@@ -8,39 +8,24 @@ import pytest
 from lms_cluster.api.calendars import calendar_of
 from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.course.test_schedule import HOUR_MS, known_to, material
+from tests.lms_cluster.classroom.course.planning import (
+    DUE,
+    HOUR_MS,
+    NOW,
+    TASK,
+    build,
+    known_to,
+    material,
+    wait,
+)
 from tests.lms_cluster.course import START_MS, Course, at, token
 
 pytestmark = pytest.mark.slow
 
-DUE = at(START_MS + 72 * HOUR_MS)
-TASK = {"title": "Zeppelin lab", "instructions": "Fly.", "points": 1, "due": DUE}
-QUIZ = {"questions": [{"text": "Zeppelin?", "points": 1, "choices": ["yes", "no"], "right": [0]}]}
-NOW = {"week_id": "W1", "now": True}
-
-
-def build(course: Course) -> None:
-    course.accepted("grace", change_week={"week_id": "W1", "title": "Airships"})
-    course.accepted("grace", schedule_material=material(course, awaited_week_id="W1"))
-    course.accepted("grace", create_assignment=TASK | {"awaited_week_id": "W1"})
-    quiz = {"title": "Check", "quiz": QUIZ, "cutoff": DUE, "opens": at(START_MS), "awaited_week_id": "W1"}
-    course.accepted("grace", create_assignment=TASK | quiz)
-
 
 def schedule(course: Course, author: str = "grace") -> None:
     course.accepted(author, publish_week={"week_id": "W1", "at": at(course.now_ms + HOUR_MS)})
-
-
-def wait(course: Course, hours: int) -> None:
-    """Two leaders propose whatever is due."""
-    course.now_ms += hours * HOUR_MS
-    with course.classroom.reading():
-        due = scheduled_commands(course.now_ms)
-    for command in due * 2:
-        kind = str(command.WhichOneof("data"))
-        course.outcome("", **{kind: getattr(command, kind)})
 
 
 def events(course: Course, username: str) -> list[int]:

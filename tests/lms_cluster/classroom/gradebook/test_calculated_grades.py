@@ -6,9 +6,9 @@ from lms_cluster.classroom.gradebook.calculations import QUIET_MS
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.peer_review.essay import A1, DAY_MS, Essay
+from tests.lms_cluster.classroom.polls import ask, lecture, vote
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.teams import test_ratings as ratings
-from tests.lms_cluster.classroom.test_polls import ask, lecture, vote
+from tests.lms_cluster.classroom.teams import ratings
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow

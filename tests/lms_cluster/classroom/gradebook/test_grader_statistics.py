@@ -6,7 +6,8 @@ import pytest
 
 from lms_cluster.classroom.gradebook.grader_statistics import graders_differ
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.grading.test_pieces import claim, comment
+from tests.lms_cluster.classroom.gradebook.totals import statistics
+from tests.lms_cluster.classroom.grading.graders import claim, comment
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow
@@ -39,10 +40,6 @@ def grade(course: Course, grader: str, *comments: lms.Comment, part: str = "") -
     following = course.accepted(grader, grade_piece=lms.NewPieceGrade(earned=piece.earned, **key)).piece
     if following.submission_id:
         claim(course, grader, submission_id=following.submission_id, part=part, stop=True)
-
-
-def statistics(course: Course) -> lms.Statistics:
-    return course.one("grace", lms.KIND_STATISTICS, "A1").statistics
 
 
 def compared(course: Course) -> dict[str, tuple[object, ...]]:

@@ -7,9 +7,9 @@ import pytest
 from lms_cluster.classroom.rules_versions import EIGHTH_RULES_VERSION, RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.gradebook.test_total_questions import ask, give, random_course
+from tests.lms_cluster.classroom.gradebook.totals import ask, give, random_course
 from tests.lms_cluster.classroom.selection.reading import selected
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
+from tests.lms_cluster.classroom.syllabus.grading_rules import record
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

@@ -7,11 +7,10 @@ import pytest
 
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.autograding import lab as labs
-from tests.lms_cluster.classroom.gradebook.test_grader_statistics import statistics
+from tests.lms_cluster.classroom.gradebook.totals import statistics
 from tests.lms_cluster.classroom.grading.graders import edit, five_pieces, form_team, save, scores
 from tests.lms_cluster.classroom.grading.marking import comment, mark, task
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, like, quiz, take
 from tests.lms_cluster.course import Course
 from tests.seeds import seeds
 

@@ -11,7 +11,7 @@ from lms_cluster.classroom.gradebook.minimums import MinimumCheck
 from lms_cluster.classroom.gradebook.number_scales import number_for
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.gradebook.random_totals import SCALE
-from tests.lms_cluster.classroom.gradebook.test_total_rules import results_of, rules_of, weights
+from tests.lms_cluster.classroom.gradebook.totals import results_of, rules_of, weights
 from tests.lms_cluster.course import Course
 
 MET, OPEN, UNMET = lms.MINIMUM_STATE_MET, lms.MINIMUM_STATE_OPEN, lms.MINIMUM_STATE_UNMET

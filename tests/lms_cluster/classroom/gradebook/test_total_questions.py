@@ -2,57 +2,16 @@
 
 from collections.abc import Iterable
 from random import Random
-from typing import Any
 
 import pytest
 
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import record, scale
+from tests.lms_cluster.classroom.gradebook.totals import BORDERS, ask, give, random_course
+from tests.lms_cluster.classroom.syllabus.grading_rules import record
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow
-
-BORDERS = {"A": 9_000, "B": 8_000, "C": 6_750, "D": 5_000, "F": 0}
-
-
-def ask(course: Course, student: str = "ann", **question: Any) -> lms.Progress:
-    return course.get(student, lms.KIND_PROGRESS, filter={"total_question": question}).items[0].progress
-
-
-def give(course: Course, task: str, score: int, *, release: bool = True) -> None:
-    """`score` is in hundredths of a point. Replaces Ann's grade."""
-    grades = course.get("grace", lms.KIND_GRADE, filter={"assignment_id": task, "student": "ann"}).items
-    version = grades[0].grade.version if grades else 0
-    points, hundredths = divmod(score, 100)
-    record(course, task, "ann", points=points, hundredths=hundredths, release=release, version=version)
-
-
-def random_course(course: Course, random: Random) -> list[str]:
-    """Returns Ann's open assignments."""
-    groups, open_work = [], []
-    first = random.randint(10, 60)
-    for name, weight in (("Homework", first), ("Labs", 70 - first), ("Exams", 30), ("Bonus", 4)):
-        maxima = [random.choice((7, 10, 25, 120)) for _ in range(random.randint(2, 3))]
-        tasks = [course.assignment(maximum) for maximum in maxima]
-        drop, is_extra = random.randint(0, 1), name == "Bonus"
-        groups.append(
-            lms.GradeGroup(
-                name=name, weight=weight, assignment_ids=tasks, drop_lowest=drop, extra_credit=is_extra
-            )
-        )
-        for task, maximum in zip(tasks, maxima, strict=True):
-            fate = random.random()
-            if fate < 0.4 or (name == "Exams" and task == tasks[0]):
-                open_work.append(task)
-            elif fate < 0.5:
-                record(course, task, "ann", excused=True, release=True)
-            else:
-                give(course, task, random.randint(45 * maximum, 100 * maximum))
-    course.accepted("grace", set_grade_weights={"groups": groups})
-    letters = scale(*BORDERS.items(), rounded=random.random() < 0.5)
-    course.accepted("grace", set_course_rules={"letters": letters})
-    return open_work
 
 
 @pytest.mark.parametrize("seed", range(8))

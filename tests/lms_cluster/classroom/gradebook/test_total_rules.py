@@ -5,9 +5,6 @@ from random import Random
 
 import pytest
 
-from bot.arguments.grade_groups import parse_groups
-from bot.arguments.total_rules import Names, parse_rules
-from bot.client.types import to_message
 from lms_cluster.classroom.gradebook.course_total import Result, Task, course_total
 from lms_cluster.classroom.gradebook.total_rules import check_rules
 from lms_cluster.errors import LmsError
@@ -18,25 +15,13 @@ from tests.lms_cluster.classroom.gradebook.random_totals import (
     digest_of_totals,
     random_course,
 )
-from tests.lms_cluster.classroom.gradebook.test_total_questions import ask
+from tests.lms_cluster.classroom.gradebook.totals import GROUPS, ask, results_of, rules_of, weights
 from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow
 
-GROUPS = "Tests 60: A1 A2; Final 40: A3"
 EXACT = lms.LetterScale(letters=SCALE.letters, exact=True)
-
-
-def rules_of(words: str) -> list[lms.TotalRule]:
-    return [to_message(lms.TotalRule, each) for each in parse_rules(words, Names())]
-
-
-def weights(rules: str | None, groups: str = GROUPS) -> lms.NewGradeWeights:
-    return lms.NewGradeWeights(
-        groups=[to_message(lms.GradeGroup, each) for each in parse_groups(groups, ())],
-        rules=None if rules is None else lms.TotalRules(rules=rules_of(rules)),
-    )
 
 
 def shown(total: lms.CourseTotal) -> str:
@@ -118,15 +103,6 @@ def test_a_rule_gives_the_total_and_the_letter(rules: str, points: str, expected
         shown(course_total(weights("").groups, results_of(points), rules=rules_of(rules), scale=SCALE))
         == expected
     )
-
-
-def results_of(points: str) -> dict[int, Result]:
-    """A1 to A4 have 10, 30, 100 and 20 points. "x" is excused, and "-" has no grade."""
-    return {
-        number: Result(0 if word == "x" else 100 * int(word), 0, 100 * maximum, excused=word == "x")
-        for number, (word, maximum) in enumerate(zip(points.split(), (10, 30, 100, 20), strict=False), 1)
-        if word != "-"
-    }
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import pytest
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
+from tests.lms_cluster.classroom.syllabus.grading_rules import record
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

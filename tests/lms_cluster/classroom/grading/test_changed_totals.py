@@ -7,7 +7,7 @@ import pytest
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.graders import edit, five_pieces, refusal, save
 from tests.lms_cluster.classroom.grading.marking import task
-from tests.lms_cluster.classroom.grading.test_rescoring import scale_to
+from tests.lms_cluster.classroom.grading.rescaling import scale_to
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow

@@ -1,18 +1,16 @@
 """Released grades are hidden again, and released anew."""
 
 from collections.abc import Iterator
-from typing import Any
 
 import pytest
 
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.grading.hiding import hide, notifications, read_notifications, undo
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, DUE_MS, comment, mark, seen, task
-from tests.lms_cluster.classroom.quizzes.test_draws import change, exported
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, close, like, points, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER, TERM
-from tests.lms_cluster.classroom.test_chats import save
+from tests.lms_cluster.classroom.quizzes.draws import change, exported
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, TERM, close, like, points, quiz, take
 from tests.lms_cluster.course import MINUTE_MS, Course
 
 pytestmark = pytest.mark.slow
@@ -33,22 +31,6 @@ def released(course: Course) -> Course:
         course.grade(course.submission(student, "A1"))
     course.release("A1")
     return course
-
-
-def hide(course: Course, *students: str, **more: Any) -> lms.PostResponse:
-    return course.accepted("grace", hide_grades={"assignment_id": "A1", "students": students, **more})
-
-
-def undo(course: Course, write: lms.PostResponse, author: str = "grace") -> lms.PostResponse:
-    return course.accepted(author, undo={"undo_ids": [write.report.undo_id]})
-
-
-def notifications(course: Course, student: str) -> int:
-    return sum(each.kind == lms.EVENT_KIND_GRADE_RELEASED for each in course.events(student))
-
-
-def read_notifications(course: Course, student: str) -> None:
-    save(course, student, cursor=course.events(student)[-1].cursor)
 
 
 def all_that_ann_reads(course: Course) -> list[object]:

@@ -10,8 +10,8 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.autograding import lab as labs
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, change, comment, mark, seen, summary, task
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.privacy.test_export import exported
-from tests.lms_cluster.classroom.quizzes import test_quiz_kinds as quizzes
+from tests.lms_cluster.classroom.privacy.traces import exported
+from tests.lms_cluster.classroom.quizzes import quizzing as quizzes
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

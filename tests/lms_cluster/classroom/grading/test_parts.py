@@ -23,8 +23,7 @@ from tests.lms_cluster.classroom.grading.graders import (
 )
 from tests.lms_cluster.classroom.grading.marking import task
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, close, like, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, changed, close, like, quiz, take
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

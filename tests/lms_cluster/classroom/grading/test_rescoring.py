@@ -9,16 +9,15 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.autograding.lab import RUBRIC, Lab
 from tests.lms_cluster.classroom.grading.graders import edit, save
 from tests.lms_cluster.classroom.grading.marking import DAY_MS, comment, mark, seen, summary, task
-from tests.lms_cluster.classroom.quizzes.test_draws import paper
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
-from tests.lms_cluster.classroom.quizzes.test_quizzes import new as new_quiz
-from tests.lms_cluster.classroom.quizzes.test_time_limits import start
+from tests.lms_cluster.classroom.grading.rescaling import KEEP, SCALE, STAY, scale_to
+from tests.lms_cluster.classroom.quizzes.draws import paper
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, like, quiz, take
+from tests.lms_cluster.classroom.quizzes.quizzing import new as new_quiz
+from tests.lms_cluster.classroom.quizzes.timed import start
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow
 
-KEEP, SCALE, STAY = lms.RESCORING_KEEP_DEDUCTIONS, lms.RESCORING_SCALE, lms.RESCORING_KEEP_POINTS
 GAP = comment("Gap.", -300, "proof")
 
 
@@ -284,11 +283,6 @@ def test_a_typed_zero_for_one_question_stays(handed_in: Course, is_graded: bool)
     if is_graded:
         change(handed_in, KEEP, 8, 17)
     assert summary(seen(handed_in))[:2] == (8, [8, 0])
-
-
-def scale_to(course: Course, new: lms.NewAssignment, version: int = 0) -> None:
-    scaled = {"assignment_id": "A1", "assignment": new, "rescoring": SCALE, "version": version}
-    course.accepted("grace", change_assignment=scaled)
 
 
 @pytest.mark.parametrize("way", ["regrade", "only here", "delete", "graded later"])

@@ -7,9 +7,8 @@ import pytest
 
 from tests.lms_cluster.classroom.grading.graders import edit, save
 from tests.lms_cluster.classroom.grading.marking import change, comment, mark, seen, task
-from tests.lms_cluster.classroom.grading.test_rescoring import SCALE, scale_to
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.grading.rescaling import SCALE, scale_to
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, like, quiz, take
 from tests.lms_cluster.course import Course
 from tests.seeds import seeds
 

@@ -9,8 +9,7 @@ from lms_cluster.classroom.points import hundredths_of
 from tests.lms_cluster.classroom.autograding.lab import Lab, passing
 from tests.lms_cluster.classroom.grading.graders import edit
 from tests.lms_cluster.classroom.grading.marking import change, comment, mark, seen, task
-from tests.lms_cluster.classroom.grading.test_rescoring import KEEP, SCALE, scale_to
-from tests.lms_cluster.classroom.grading.test_scaled_totals import type_points
+from tests.lms_cluster.classroom.grading.rescaling import KEEP, SCALE, scale_to, type_points
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow

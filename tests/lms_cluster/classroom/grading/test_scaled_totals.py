@@ -11,8 +11,8 @@ from lms_cluster.classroom.points import hundredths_of
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.graders import edit, save
 from tests.lms_cluster.classroom.grading.marking import change, comment, mark, seen, task
-from tests.lms_cluster.classroom.grading.test_rescoring import SCALE, scale_to
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz, take
+from tests.lms_cluster.classroom.grading.rescaling import SCALE, scale_to, type_points
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, like, quiz, take
 from tests.lms_cluster.course import Course
 from tests.seeds import seeds
 
@@ -31,11 +31,6 @@ EXAMS = {
     2427: [7, 8, 6, 8, 0, 6, 13, 13, 13],
 }
 """The points for the questions of LONG, by the total in hundredths that they give in SHORT."""
-
-
-def type_points(course: Course, part: str, hundredths: int) -> None:
-    typed = lms.NewGrade(points=hundredths // 100, hundredths=hundredths % 100)
-    save(course, "alan", edit(course, "alan", part=part), grade=typed, stop=True)
 
 
 def deduct(course: Course, part: str, hundredths: int) -> None:

@@ -4,9 +4,9 @@ import pytest
 
 from lms_cluster.classroom.write_reports import restored_by
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.grading.hiding import hide, notifications, read_notifications, undo
 from tests.lms_cluster.classroom.grading.marking import DUE_MS, comment, mark, seen, summary, task
-from tests.lms_cluster.classroom.grading.test_hiding import hide, notifications, read_notifications, undo
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import pending, points
+from tests.lms_cluster.classroom.quizzes.quizzing import pending, points
 from tests.lms_cluster.course import MINUTE_MS, Course, at
 
 pytestmark = pytest.mark.slow

@@ -7,11 +7,19 @@ import pytest
 from lms_cluster.classroom.rules_versions import NINTH_RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, TERM, scheduled
-from tests.lms_cluster.classroom.quizzes.test_time_limits import tick
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import record
-from tests.lms_cluster.classroom.test_papers import match, stack
+from tests.lms_cluster.classroom.papers import match, stack
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    ESSAY,
+    HOUR,
+    LEADER,
+    TERM,
+    quiz,
+    scheduled,
+    take,
+)
+from tests.lms_cluster.classroom.quizzes.timed import tick
+from tests.lms_cluster.classroom.syllabus.grading_rules import record
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

@@ -5,7 +5,7 @@ import pytest
 from lms_cluster.classroom.invitations.guesses import WRONG_GUESSES_MAX
 from lms_cluster.classroom.rules_versions import OWNERS_VERSION
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.invitations.test_joining import (
+from tests.lms_cluster.classroom.invitations.joining import (
     approve,
     ask,
     code_of,

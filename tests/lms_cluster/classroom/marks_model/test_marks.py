@@ -10,7 +10,7 @@ from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.marking import DAY_MS
 from tests.lms_cluster.classroom.marks_model.model import Version, Work
 from tests.lms_cluster.classroom.marks_model.steps import STUDENTS, Run, notes_in
-from tests.lms_cluster.classroom.privacy.test_export import exported
+from tests.lms_cluster.classroom.privacy.traces import exported
 from tests.lms_cluster.course import Course
 from tests.seeds import seeds
 

@@ -7,7 +7,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import file_of
 from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.errors import LmsError
-from protos.command_pb2 import PublishMaterial, RecordTutorAnswer, ReplaceMaterial, Section
+from protos.command_pb2 import RecordTutorAnswer, ReplaceMaterial
 from protos.lms_pb2 import (
     EVENT_KIND_MATERIAL_PUBLISHED,
     EVENT_KIND_MATERIAL_UPDATED,
@@ -21,53 +21,30 @@ from protos.lms_pb2 import (
     OUTDATED_REPLACED,
     OUTDATED_UNSPECIFIED,
     OUTDATED_WITHDRAWN,
-    Answer,
-    Citation,
     Item,
     NewAnswer,
     NewEndorsement,
-    NewMaterial,
     NewMaterialWithdrawal,
     NewReading,
 )
 from storage.state.blobs import unused_files
+from tests.lms_cluster.classroom.materials.versions import (
+    QUESTION,
+    answered,
+    outdated,
+    quoting,
+    replace,
+    version,
+)
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, token
 
 ROOM = "The exam is in room 204."
 BOOKS = "You may bring one book."
-QUESTION = "Which room is the exam in?"
 
 
 def withdraw(course: Course, material: str) -> Item:
     new = NewMaterialWithdrawal(material_id=material)
     return course.accepted("grace", withdraw_material=new).item
-
-
-def version(course: Course, *texts: str, title: str = "Syllabus", silent: bool = False) -> PublishMaterial:
-    file = course.upload("grace", f"{title}{texts}".encode(), "syllabus.txt")
-    sections = [Section(place=f"page {page}", text=text) for page, text in enumerate(texts, start=1)]
-    return PublishMaterial(material=NewMaterial(title=title, file=file, silent=silent), sections=sections)
-
-
-def replace(course: Course, material: str, *texts: str, silent: bool = False) -> Item:
-    new = ReplaceMaterial(material_id=material, version=version(course, *texts, silent=silent))
-    return course.accepted("grace", replace_material=new).item
-
-
-def quoting(material: str, quote: str) -> Answer:
-    return Answer(text=quote, citations=[Citation(material_id=material, quote=quote, end=len(quote))])
-
-
-def answered(course: Course, material: str, quote: str, student: str = "ann") -> str:
-    """A question that the tutor answers with the quote."""
-    question = course.question(student, TUTOR, QUESTION)
-    answer = quoting(material, quote)
-    course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
-    return question
-
-
-def outdated(course: Course, question: str, student: str = "ann") -> list[int]:
-    return [answer.outdated for answer in course.one(student, KIND_QUERY, question).query.answers]
 
 
 def given_to_tutor(course: Course) -> list[str]:

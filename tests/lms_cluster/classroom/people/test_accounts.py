@@ -27,15 +27,10 @@ from protos.lms_pb2 import (
     RosterRow,
     User,
 )
+from tests.lms_cluster.classroom.people.accounts import code
 from tests.lms_cluster.course import HASH, Course, token
 
 HOUR_MS = 3_600_000
-
-
-def code(username: str, salt: str = "") -> LinkCodeDigest:
-    return LinkCodeDigest(
-        username=username, code_sha256=hashlib.sha256(f"{username}{salt}".encode()).digest()
-    )
 
 
 def make_links(course: Course, *usernames: str, salt: str = "") -> PostResponse:

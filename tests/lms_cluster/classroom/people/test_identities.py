@@ -1,21 +1,13 @@
 """Whatever the client, nobody gets a second account or that of somebody else."""
 
-from typing import Any
-
 import pytest
 
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
-from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.course.test_terms import start
+from tests.lms_cluster.classroom.course.planning import start
+from tests.lms_cluster.classroom.people.accounts import roster
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow
-
-
-def roster(*lines: str) -> dict[str, Any]:
-    columns = "username", "display_name", "sourced_id", "email"
-    rows = (dict(zip(columns, line.split(","), strict=False)) for line in lines)
-    return {"rows": [{**row, "role": lms.ROLE_STUDENT} for row in rows]}
 
 
 @pytest.fixture(autouse=True)

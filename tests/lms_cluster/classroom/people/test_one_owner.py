@@ -9,7 +9,7 @@ from lms_cluster.classroom.people.sign_in_links import users_without_access
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from storage.state.models.people import Session, User
-from tests.lms_cluster.classroom.invitations.test_joining import (
+from tests.lms_cluster.classroom.invitations.joining import (
     approve,
     ask,
     code_of,

@@ -13,7 +13,7 @@ from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.limits import RECONNECTION_DAYS
-from tests.lms_cluster.classroom.invitations.test_joining import code_of
+from tests.lms_cluster.classroom.invitations.joining import code_of
 from tests.lms_cluster.course import HASH, Course, at, token
 
 pytestmark = pytest.mark.slow

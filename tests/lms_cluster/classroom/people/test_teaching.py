@@ -22,7 +22,7 @@ from protos.lms_pb2 import (
     NewTeaching,
     RosterRow,
 )
-from tests.lms_cluster.classroom.people.test_accounts import code
+from tests.lms_cluster.classroom.people.accounts import code
 from tests.lms_cluster.course import HASH, Course, at
 
 pytestmark = pytest.mark.slow

@@ -26,19 +26,13 @@ from storage.state.models.team_ratings import RatedGrade
 from storage.state.models.threads import Thread
 from storage.state.models.undo import Reversal
 from storage.state.personal import undeclared
-from tests.lms_cluster.classroom.people.test_identities import roster
+from tests.lms_cluster.classroom.people.accounts import roster
 from tests.lms_cluster.classroom.privacy.conftest import HER, HOUR_MS, erase, preview
+from tests.lms_cluster.classroom.privacy.traces import left_in_files
 from tests.lms_cluster.course import PEOPLE, TUTOR, Course, at
-from tests.markers import markers_below, markers_in
+from tests.markers import markers_in
 
 pytestmark = pytest.mark.slow
-
-
-def left_in_files(course: Course) -> set[str]:
-    assert course.classroom.delete_unneeded_chunks()
-    assert course.classroom.vacuum()
-    assert course.classroom.empty_wal()
-    return {marker for found in markers_below(course.path.parent).values() for marker in found}
 
 
 def end_term(course: Course, ended: int = 0) -> None:

@@ -6,22 +6,18 @@ import json
 import pytest
 
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.privacy.export import own_data, own_file
+from lms_cluster.classroom.privacy.export import own_file
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.errors import LmsError
 from storage.state.models.grading import KeptPenalty
 from tests.lms_cluster.classroom.privacy.conftest import HER
-from tests.lms_cluster.classroom.standing.test_late_days import publish
+from tests.lms_cluster.classroom.privacy.traces import exported
+from tests.lms_cluster.classroom.standing.late_days import publish
 from tests.lms_cluster.course import HASH, Course, at, token
 from tests.markers import markers_in
 
 pytestmark = pytest.mark.slow
-
-
-def exported(course: Course, username: str) -> bytes:
-    with course.classroom.reading():
-        return own_data(principal_of(token(username)), course.now_ms)
 
 
 def test_the_export_has_her_data_without_drafts_of_grades_and_secrets(marked: Course) -> None:

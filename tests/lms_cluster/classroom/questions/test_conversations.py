@@ -2,11 +2,11 @@
 
 import pytest
 
-from lms_cluster.classroom.questions.conversations import PAUSE_MS_MAX, conversation_for
+from lms_cluster.classroom.questions.conversations import PAUSE_MS_MAX
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
 from protos.tutor_index import TURNS_MAX
-from protos.tutor_pb2 import Conversation
+from tests.lms_cluster.classroom.questions.conversations import before
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow
@@ -21,13 +21,6 @@ def answered(course: Course, text: str, *, continues: bool) -> str:
         "", record_tutor_answer=RecordTutorAnswer(query_id=query_id, answer=answer, continues=continues)
     )
     return query_id
-
-
-def before(course: Course, student: str = "ann") -> Conversation | None:
-    """Asks a new question, and returns the conversation that the tutor gets with it."""
-    query_id = course.question(student, TUTOR, "why?")
-    with course.classroom.reading():
-        return conversation_for(query_id, course.now_ms, [])
 
 
 def test_a_long_conversation_keeps_its_first_turn_and_none_of_the_one_before(course: Course) -> None:

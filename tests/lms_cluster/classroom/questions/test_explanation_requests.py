@@ -7,7 +7,7 @@ from lms_cluster.classroom.questions.explanations import explain_request
 from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_held_scores import begin
+from tests.lms_cluster.classroom.quizzes.timed import begin
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow

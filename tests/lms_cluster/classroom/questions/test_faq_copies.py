@@ -8,7 +8,7 @@ from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.classroom.rules_versions import RULES_VERSION, SHOWN_FIRST_VERSION, THIRD_RULES_VERSION
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.privacy.test_erasure import left_in_files
+from tests.lms_cluster.classroom.privacy.traces import left_in_files
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow

@@ -18,7 +18,7 @@ from protos.lms_pb2 import (
     NewExtension,
     NewTutoring,
 )
-from tests.lms_cluster.classroom.course.test_terms import next_term
+from tests.lms_cluster.classroom.course.planning import next_term
 from tests.lms_cluster.course import START_MS, TUTOR, Course, at
 
 pytestmark = pytest.mark.slow

@@ -4,9 +4,9 @@ import pytest
 
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
-from tests.lms_cluster.classroom.materials.test_material_changes import outdated, replace
+from tests.lms_cluster.classroom.materials.versions import outdated, replace
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.questions.test_conversations import before
+from tests.lms_cluster.classroom.questions.conversations import before
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow

@@ -14,9 +14,8 @@ from lms_cluster.classroom.rules_versions import RULES_VERSION, SIXTH_RULES_VERS
 from lms_cluster.classroom.state_machine import apply_command
 from protos import lms_pb2 as lms
 from storage.state.classroom import Classroom
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import held, work
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import QUORUM, scheduled, seen
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, QUORUM, like, quiz, scheduled, seen
+from tests.lms_cluster.classroom.quizzes.saved_answers import held, work
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 from tests.seeds import seeds
 from tests.storage.copies import with_tables

@@ -1,64 +1,33 @@
 """Each student's own quiz. The students here know questions and choices only by their texts."""
 
-import json
 from collections import Counter
 from random import Random
 
 import pytest
 
-from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.classroom.quiz_content.draws import new_draw
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.graders import edit, save
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import like
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, new, seen
-from tests.lms_cluster.classroom.quizzes.test_time_limits import start, tick, wait
-from tests.lms_cluster.course import Course, at, token
+from tests.lms_cluster.classroom.quizzes.draws import (
+    COUNT,
+    MAXIMUM,
+    POINTS,
+    POOL,
+    SHUFFLED,
+    change,
+    drawn,
+    exported,
+    paper,
+)
+from tests.lms_cluster.classroom.quizzes.quizzing import CLOSES, HOUR, like, new, seen
+from tests.lms_cluster.classroom.quizzes.saved_answers import accept, held
+from tests.lms_cluster.classroom.quizzes.timed import start, tick, wait
+from tests.lms_cluster.course import Course, at
 from tests.seeds import seeds
 
 pytestmark = pytest.mark.slow
 
 STUDENTS = ("ann", "bob")
-POINTS = {"": 1, "easy": 2, "hard": 5}
-COUNT, MAXIMUM = 6, 16
-POOL = [
-    lms.QuizQuestion(
-        text=f"<{name}>",
-        group=group,
-        points=POINTS[group],
-        **(
-            {"essay": True}
-            if name in "jk"
-            else {"choices": [f"<{name}>{at}" for at in range(4)], "right": [0]}
-        ),
-    )
-    for group, names in {"": "ab", "easy": "cdefg", "hard": "hijk"}.items()
-    for name in names
-]
-SHUFFLED = {"shuffle_questions": True, "shuffle_choices": True}
-
-
-def drawn(questions=POOL, easy: int = 2, **settings) -> lms.NewAssignment:
-    groups = [{"name": "easy", "draw": easy}, {"name": "hard", "draw": 2}]
-    quiz = lms.NewQuiz(questions=questions, groups=groups, settings=SHUFFLED | settings)
-    return new(quiz=quiz, points=12 + 2 * easy, attempts_max=3)
-
-
-def change(course: Course, assignment: lms.NewAssignment, version: int = 0):
-    return course.outcome(
-        "grace", change_assignment={"assignment_id": "A1", "version": version, "assignment": assignment}
-    )
-
-
-def exported(course: Course, student: str = "ann") -> dict:
-    with course.classroom.reading():
-        return json.loads(own_data(principal_of(token(student)), course.now_ms))
-
-
-def paper(course: Course, student: str = "ann") -> list[tuple[str, list[str]]]:
-    return [(each.text, list(each.choices)) for each in seen(course, student).questions]
 
 
 def answers(course: Course, student: str = "ann") -> dict[str, str]:

@@ -5,31 +5,36 @@ import pytest
 from lms_cluster.classroom.rules_versions import SIXTH_RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.limits import QUIZ_QUESTIONS_MAX
-from tests.lms_cluster.classroom.quizzes.test_changed_answers import (
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    ESSAY,
+    HOUR,
+    LEADER,
+    QUORUM,
+    TERM,
+    answer,
+    changed,
+    extend,
+    like,
+    notices,
+    quiz,
+)
+from tests.lms_cluster.classroom.quizzes.saved_answers import (
     ANSWERS,
     QUESTIONS,
+    accept,
     close,
     hand_in,
+    held,
     points,
     save,
+    work,
 )
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held, work
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, like, quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM, TERM, answer
-from tests.lms_cluster.course import Course, at
+from tests.lms_cluster.course import at
 
 pytestmark = pytest.mark.slow
 
 IN_TIME = {"typed_at": at(CLOSES)}
-
-
-def notices(course: Course, user: str = "grace", kind: int = lms.EVENT_KIND_SUBMISSION_RECEIVED) -> int:
-    return sum(event.kind == kind for event in course.events(user))
-
-
-def extend(course: Course) -> None:
-    extension = {"assignment_id": "A1", "student": "ann", "due": at(CLOSES + 2 * HOUR)}
-    course.accepted("grace", grant_extension=extension)
 
 
 @pytest.mark.parametrize("place", range(4))

@@ -8,11 +8,22 @@ from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.grading.marking import comment, mark
-from tests.lms_cluster.classroom.quizzes.test_draws import change, exported
-from tests.lms_cluster.classroom.quizzes.test_held_answers import extend, notices
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, points, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, TERM, scheduled, seen
-from tests.lms_cluster.classroom.quizzes.test_time_limits import start, tick, wait
+from tests.lms_cluster.classroom.quizzes.draws import change, exported
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    ESSAY,
+    LEADER,
+    TERM,
+    extend,
+    like,
+    notices,
+    points,
+    quiz,
+    scheduled,
+    seen,
+    take,
+)
+from tests.lms_cluster.classroom.quizzes.timed import after_close, begin, start, tick, timed, wait
 from tests.lms_cluster.course import MINUTE_MS, Course
 
 pytestmark = pytest.mark.slow
@@ -23,22 +34,6 @@ def twin(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Course]:
     course = Course(tmp_path_factory.mktemp("twin") / "classroom.db")
     yield course
     course.classroom.close()
-
-
-def timed(*questions: lms.QuizQuestion, **settings) -> lms.NewAssignment:
-    new = quiz(*(questions or [LEADER]), attempts_max=3, best_attempt=True)
-    new.quiz.settings.CopyFrom(lms.QuizSettings(**{"limit_minutes": 1, **settings}))
-    return new
-
-
-def begin(course: Course, *questions: lms.QuizQuestion, **settings) -> None:
-    course.accepted("grace", create_assignment=timed(*questions, **settings))
-    start(course)
-
-
-def after_close(course: Course, hours: int = 1) -> None:
-    course.now_ms = CLOSES + hours * HOUR
-    tick(course)
 
 
 def told(course: Course) -> tuple[int, int]:

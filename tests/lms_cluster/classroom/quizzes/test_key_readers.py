@@ -3,10 +3,9 @@
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_draws import change
-from tests.lms_cluster.classroom.quizzes.test_held_scores import after_close
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, like, points, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER
+from tests.lms_cluster.classroom.quizzes.draws import change
+from tests.lms_cluster.classroom.quizzes.quizzing import ESSAY, LEADER, like, points, quiz, take
+from tests.lms_cluster.classroom.quizzes.timed import after_close
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

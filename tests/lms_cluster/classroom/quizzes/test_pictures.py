@@ -6,10 +6,18 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.queries import visible_files
 from protos import lms_pb2 as lms
 from storage.state import blobs
-from tests.lms_cluster.classroom.course.test_terms import start as start_term
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import changed, like, points, quiz, take
-from tests.lms_cluster.classroom.quizzes.test_quizzes import LEADER, answer, seen
-from tests.lms_cluster.classroom.quizzes.test_time_limits import start
+from tests.lms_cluster.classroom.course.planning import start as start_term
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    LEADER,
+    answer,
+    changed,
+    like,
+    points,
+    quiz,
+    seen,
+    take,
+)
+from tests.lms_cluster.classroom.quizzes.timed import start
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow

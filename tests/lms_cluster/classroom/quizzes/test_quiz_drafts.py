@@ -4,10 +4,11 @@ import pytest
 
 from lms_cluster.errors import LmsError
 from protos.limits import QUIZ_DRAFTS_MAX
-from protos.lms_pb2 import KIND_SUBMISSION, NewQuizAnswer, QuizQuestion
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import (
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
     ESSAY,
+    LEADER,
     PACE,
     WORDS,
     changed,
@@ -16,34 +17,13 @@ from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import (
     pending,
     points,
     quiz,
+    seen,
     take,
 )
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, LEADER, seen
+from tests.lms_cluster.classroom.quizzes.saved_answers import SHORT, accept, send, work
 from tests.lms_cluster.course import at
 
 pytestmark = pytest.mark.slow
-
-SHORT = QuizQuestion(text="Who sends heartbeats?", points=2, short_text=True, texts=["leader"])
-
-
-def send(course, place, text, made_ms=0, **fields):
-    new = NewQuizAnswer(
-        assignment_id="A1", question=place, text=text, **{"attempt": 1, "draft": True} | fields
-    )
-    return course.outcome("ann", answer_quiz=new, made_ms=made_ms)
-
-
-def work(course, id_="S1"):
-    return course.one("grace", KIND_SUBMISSION, id_).submission
-
-
-def held(course):
-    return course.ids("grace", KIND_SUBMISSION, filter={"sent_earlier": True})
-
-
-def accept(course):
-    (id_,) = held(course)
-    return course.accepted("grace", accept_sent_time={"submission_id": id_}).item.id
 
 
 @pytest.mark.parametrize("following", [(), (PACE,)])

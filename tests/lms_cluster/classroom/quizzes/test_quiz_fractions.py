@@ -15,7 +15,7 @@ from protos.lms_pb2 import (
     NewQuiz,
     QuizQuestion,
 )
-from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, new
+from tests.lms_cluster.classroom.quizzes.quizzing import answer, new
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow

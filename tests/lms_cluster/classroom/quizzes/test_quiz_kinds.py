@@ -13,61 +13,29 @@ from protos.lms_pb2 import (
     NewAssignmentChange,
     NewClaim,
     NewGrade,
-    NewQuiz,
     NewQuizAnswer,
-    QuizQuestion,
 )
-from tests.lms_cluster.classroom.people.test_identities import roster
+from tests.lms_cluster.classroom.people.accounts import roster
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, LEADER, new, scheduled, seen
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    ESSAY,
+    LEADER,
+    PACE,
+    PAIRS,
+    WORDS,
+    changed,
+    close,
+    like,
+    new,
+    pending,
+    points,
+    quiz,
+    seen,
+    take,
+)
 
 pytestmark = pytest.mark.slow
-
-ESSAY = QuizQuestion(text="Why a majority?", points=5, essay=True, explanation="They overlap.")
-PAIRS = QuizQuestion(
-    text="Who does what?",
-    points=3,
-    items=["leader", "follower", "client"],
-    choices=["asks", "leads", "sleeps", "votes"],
-    right=[1, 3, 0],
-)
-PACE = QuizQuestion(text="The pace?", points=1, choices=["slow", "fast"], opinion=True)
-WORDS = "Two majorities\n\noverlap."
-
-
-def like(question, **changes):
-    fields = {field.name: value for field, value in question.ListFields()}
-    return QuizQuestion(**fields | changes)
-
-
-def quiz(*questions, **rules):
-    return new(quiz=NewQuiz(questions=questions), points=sum(each.points for each in questions), **rules)
-
-
-def take(course, *answers, student="ann", attempt=1):
-    for place, given in enumerate(answers):
-        field = {"text": given} if isinstance(given, str) else {"choices": given}
-        new = NewQuizAnswer(assignment_id="A1", attempt=attempt, question=place, **field)
-        response = course.accepted(student, answer_quiz=new)
-    return response
-
-
-def changed(*questions, version=0):
-    return NewAssignmentChange(assignment_id="A1", version=version, assignment=quiz(*questions))
-
-
-def points(course, reader="ann"):
-    return [item.grade.points + item.grade.hundredths / 100 for item in course.get(reader, KIND_GRADE).items]
-
-
-def pending(course):
-    return course.ids("grace", KIND_SUBMISSION, filter={"pending": True})
-
-
-def close(course):
-    course.now_ms = CLOSES + 600_000
-    course.accepted("", close_quiz=CloseQuiz(assignment_id="A1"))
-    assert not any(each.HasField("close_quiz") for each in scheduled(course))
 
 
 def test_an_attempt_with_an_essay_has_no_grade_until_staff_give_one(course):

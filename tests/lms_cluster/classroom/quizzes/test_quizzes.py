@@ -5,7 +5,6 @@ from typing import Any
 
 import pytest
 
-from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos.command_pb2 import CloseQuiz, Command
 from protos.limits import ANSWER_DELAY_MAX_MS
 from protos.lms_pb2 import (
@@ -14,10 +13,8 @@ from protos.lms_pb2 import (
     KIND_AUDIT,
     KIND_GRADE,
     KIND_PROGRESS,
-    KIND_QUIZ,
     KIND_SUBMISSION,
     ImportedGrade,
-    NewAssignment,
     NewAssignmentChange,
     NewAssignmentWithdrawal,
     NewExtension,
@@ -26,58 +23,22 @@ from protos.lms_pb2 import (
     NewQuiz,
     NewQuizAnswer,
     NewSubmission,
-    PostResponse,
-    Quiz,
     QuizQuestion,
 )
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    HOUR,
+    LEADER,
+    QUORUM,
+    TERM,
+    answer,
+    finish,
+    new,
+    publish,
+    scheduled,
+    seen,
+)
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
-
-HOUR = 3_600_000
-CLOSES = START_MS + HOUR
-
-LEADER = QuizQuestion(text="Who elects a leader?", points=1, choices=["A majority", "The client"], right=[0])
-TERM = QuizQuestion(
-    text="What does every term have?",
-    points=2,
-    choices=["At most one leader", "Two leaders", "A number"],
-    right=[0, 2],
-    choose_all=True,
-)
-QUORUM = QuizQuestion(
-    text="g in m/s²?", points=1, number="9.81", tolerance="0.01", explanation="M1, section 2"
-)
-
-
-def new(**changes: Any) -> NewAssignment:
-    quiz = NewQuiz(questions=[LEADER, TERM, QUORUM])
-    rules = {"title": "Raft", "points": 4, "due": at(CLOSES), "cutoff": at(CLOSES), "attempts_max": 1}
-    return NewAssignment(**{"quiz": quiz, **rules, **changes})
-
-
-def publish(course: Course, **changes: Any) -> str:
-    return course.accepted("grace", create_assignment=new(**changes)).item.id
-
-
-def answer(question: int, *choices: int, number: str = "", attempt: int = 1) -> NewQuizAnswer:
-    return NewQuizAnswer(
-        assignment_id="A1", attempt=attempt, question=question, choices=choices, number=number
-    )
-
-
-def finish(course: Course, student: str = "ann", attempt: int = 1) -> PostResponse:
-    """3 of 4 points."""
-    course.accepted(student, answer_quiz=answer(0, 1, attempt=attempt))
-    course.accepted(student, answer_quiz=answer(1, 2, 0, attempt=attempt))
-    return course.accepted(student, answer_quiz=answer(2, number="9.82", attempt=attempt))
-
-
-def seen(course: Course, username: str = "ann") -> Quiz:
-    return course.one(username, KIND_QUIZ, "A1").quiz
-
-
-def scheduled(course: Course) -> list[Command]:
-    with course.classroom.reading():
-        return scheduled_commands(course.now_ms)
 
 
 @pytest.mark.parametrize(("first_version", "right"), [(9, [True, False]), (10, [False, True])])

@@ -6,7 +6,7 @@ from bot.client.quizzes import new_quiz
 from bot.content.quiz_formats.quiz_text import parse_questions
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from protos.lms_pb2 import KIND_GRADE, NewAssignmentChange, NewQuiz, NewQuizAnswer, PartialCredit
-from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, new, publish, seen
+from tests.lms_cluster.classroom.quizzes.quizzing import answer, new, publish, seen
 from tests.lms_cluster.course import Course
 
 DIVES = "Which bird dives?\n- lark\n* grebe\n- swift"

@@ -5,55 +5,25 @@ import pytest
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_changed_answers import hand_in, points, save
-from tests.lms_cluster.classroom.quizzes.test_held_answers import extend, notices
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import accept, held, send, work
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, changed, like, quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import (
+from tests.lms_cluster.classroom.quizzes.quizzing import (
     CLOSES,
+    ESSAY,
     HOUR,
     LEADER,
     TERM,
     answer,
+    changed,
+    extend,
+    like,
+    notices,
     scheduled,
     seen,
 )
+from tests.lms_cluster.classroom.quizzes.saved_answers import accept, hand_in, held, points, save, send, work
+from tests.lms_cluster.classroom.quizzes.timed import END, outage, publish, start, tick, wait
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at, token
 
 pytestmark = pytest.mark.slow
-
-END = CLOSES + MINUTE_MS - 1
-"""The last moment of the minute in which the quiz closes."""
-
-
-def publish(course: Course, *questions: lms.QuizQuestion, **rules) -> None:
-    new = quiz(*(questions or (LEADER, TERM)), **{"attempts_max": 1, **rules})
-    new.quiz.settings.CopyFrom(lms.QuizSettings(limit_minutes=10, hold_scores=False))
-    course.accepted("grace", create_assignment=new)
-
-
-def start(course: Course, student: str = "ann", attempt: int = 1) -> str:
-    return course.outcome(student, start_quiz={"assignment_id": "A1", "attempt": attempt}).details.reason
-
-
-def tick(course: Course) -> None:
-    """What the leader does every few seconds."""
-    for due in scheduled(course):
-        command = course.command("", "")
-        command.MergeFrom(due)
-        course.apply(command)
-
-
-def wait(course: Course, minutes: float) -> None:
-    """The cluster stays up. To set the clock ahead without this is an outage."""
-    for _ in range(round(3 * minutes)):
-        course.now_ms += 20_000
-        tick(course)
-
-
-def outage(course: Course, minutes: int) -> None:
-    course.now_ms += minutes * MINUTE_MS
-    tick(course)
 
 
 def left(course: Course, student: str = "ann") -> float:

@@ -8,11 +8,29 @@ from lms_cluster.classroom.rules_versions import RULES_VERSION, SIXTH_RULES_VERS
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.quizzes.test_changed_answers import ANSWERS, QUESTIONS, hand_in, points
-from tests.lms_cluster.classroom.quizzes.test_held_answers import notices
-from tests.lms_cluster.classroom.quizzes.test_quiz_drafts import SHORT, accept, held, send, work
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import ESSAY, PAIRS, changed, like, quiz
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, LEADER, QUORUM
+from tests.lms_cluster.classroom.quizzes.quizzing import (
+    CLOSES,
+    ESSAY,
+    HOUR,
+    LEADER,
+    PAIRS,
+    QUORUM,
+    changed,
+    like,
+    notices,
+    quiz,
+)
+from tests.lms_cluster.classroom.quizzes.saved_answers import (
+    ANSWERS,
+    QUESTIONS,
+    SHORT,
+    accept,
+    hand_in,
+    held,
+    points,
+    send,
+    work,
+)
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow

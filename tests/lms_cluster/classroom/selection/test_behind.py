@@ -7,10 +7,10 @@ import pytest
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
 from protos.limits import MISSING_NAMED_MAX
+from tests.lms_cluster.classroom.papers import match, stack
+from tests.lms_cluster.classroom.polls import lecture
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
-from tests.lms_cluster.classroom.syllabus.test_grading_rules import exam, record
-from tests.lms_cluster.classroom.test_papers import match, stack
-from tests.lms_cluster.classroom.test_polls import lecture
+from tests.lms_cluster.classroom.syllabus.grading_rules import exam, record
 from tests.lms_cluster.course import Course, at
 
 pytestmark = pytest.mark.slow

@@ -10,8 +10,8 @@ import pytest
 
 from lms_cluster.classroom.times import DAY_MS
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.polls import ask, vote
 from tests.lms_cluster.classroom.selection.reading import selected, usernames
-from tests.lms_cluster.classroom.test_polls import ask, vote
 from tests.lms_cluster.course import START_MS, Course, at
 from tests.seeds import seeds
 

@@ -5,7 +5,7 @@ import pytest
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.standing.test_late_days import publish
+from tests.lms_cluster.classroom.standing.late_days import publish
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow

@@ -3,7 +3,7 @@
 import pytest
 
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.quizzes.test_quizzes import CLOSES, HOUR, finish, publish, seen
+from tests.lms_cluster.classroom.quizzes.quizzing import CLOSES, HOUR, finish, publish, seen
 from tests.lms_cluster.course import MINUTE_MS, Course, at
 
 pytestmark = pytest.mark.slow

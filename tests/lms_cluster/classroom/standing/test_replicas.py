@@ -10,7 +10,7 @@ from lms_cluster.classroom.times import HOUR_MS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome
 from storage.state.classroom import Classroom
-from tests.lms_cluster.classroom.standing.test_late_days import publish
+from tests.lms_cluster.classroom.standing.late_days import publish
 from tests.lms_cluster.course import Course, at
 from tests.storage.copies import with_tables
 

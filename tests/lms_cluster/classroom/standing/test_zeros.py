@@ -9,7 +9,7 @@ import pytest
 from lms_cluster.classroom.rules_versions import MISSING_WORK_VERSION, RULES_VERSION, STANDING_VERSION
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.privacy.test_export import exported
+from tests.lms_cluster.classroom.privacy.traces import exported
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
 pytestmark = pytest.mark.slow

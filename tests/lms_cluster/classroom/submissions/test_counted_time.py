@@ -12,7 +12,7 @@ from protos import lms_pb2 as lms
 from protos.command_pb2 import Outcome
 from protos.limits import ANSWER_DELAY_MAX_MS, SUBMISSION_DELAY_MAX_MS
 from tests.lms_cluster.classroom.autograding.lab import Lab, passing
-from tests.lms_cluster.classroom.quizzes.test_quizzes import answer, new, publish, seen
+from tests.lms_cluster.classroom.quizzes.quizzing import answer, new, publish, seen
 from tests.lms_cluster.course import MINUTE_MS, START_MS, Course, at
 
 pytestmark = pytest.mark.slow

@@ -1,22 +1,15 @@
 """The entries of a draft, as two devices change them."""
 
-from typing import Any
-
 import pytest
 
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from protos import lms_pb2 as lms
 from protos.limits import DRAFTS_KEPT_MS, OPEN_DRAFTS_MAX
 from storage.state.blobs import unused_files
+from tests.lms_cluster.classroom.submissions.drafts import change
 from tests.lms_cluster.course import Course
 
 pytestmark = pytest.mark.slow
-
-
-def change(course: Course, added: str = "", **fields: Any) -> int:
-    """Each letter is an entry. Returns the index in the log."""
-    entries = [{"key": each, "text": each} for each in added]
-    return course.accepted("ann", change_draft={"key": "draft", "entries": entries, **fields}).index
 
 
 def letters(course: Course) -> str:

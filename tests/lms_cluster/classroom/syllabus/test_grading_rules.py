@@ -3,7 +3,6 @@
 from fractions import Fraction
 from itertools import combinations
 from random import Random
-from typing import Any
 
 import pytest
 
@@ -12,26 +11,11 @@ from lms_cluster.classroom.gradebook.letters import letter_for
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
-from tests.lms_cluster.classroom.standing.test_late_days import publish, set_budget
+from tests.lms_cluster.classroom.standing.late_days import publish, set_budget
+from tests.lms_cluster.classroom.syllabus.grading_rules import exam, record, scale
 from tests.lms_cluster.course import TUTOR, Course, at
 
 pytestmark = pytest.mark.slow
-
-
-def scale(*borders: tuple[str, int], rounded: bool = False) -> lms.LetterScale:
-    return lms.LetterScale(
-        letters=[lms.Letter(name=name, from_hundredths=low) for name, low in borders], rounded=rounded
-    )
-
-
-def exam(course: Course, due_ms: int, **more: Any) -> lms.NewAssignment:
-    return lms.NewAssignment(
-        title="Midterm", points=50, due=at(course.now_ms + due_ms), on_paper=True, **more
-    )
-
-
-def record(course: Course, task: str, student: str, **grade: Any) -> None:
-    course.accepted("grace", grade=lms.NewGrade(assignment_id=task, student=student, **grade))
 
 
 @pytest.mark.parametrize(

@@ -9,8 +9,8 @@ from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.classroom.retractions import recheck
 from protos import lms_pb2 as lms
 from storage.state.events import Cursor
-from tests.lms_cluster.classroom.quizzes.test_held_scores import begin
-from tests.lms_cluster.classroom.quizzes.test_quiz_kinds import quiz
+from tests.lms_cluster.classroom.quizzes.quizzing import quiz
+from tests.lms_cluster.classroom.quizzes.timed import begin
 from tests.lms_cluster.classroom.threads.conftest import QUESTION, STAFF, Forum
 from tests.lms_cluster.course import MINUTE_MS, Course, token
 

@@ -9,7 +9,7 @@ from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
 from protos import lms_pb2 as lms
 from tests.lms_cluster.classroom.privacy.conftest import erase
-from tests.lms_cluster.classroom.privacy.test_erasure import left_in_files
+from tests.lms_cluster.classroom.privacy.traces import left_in_files
 from tests.lms_cluster.classroom.threads.conftest import QUESTION, STAFF, Forum
 from tests.lms_cluster.course import TUTOR, Course, at, token
 

@@ -13,10 +13,10 @@ from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.tutor_client import meaning_search, servers
 from lms_cluster.tutor_client.suggesting import Passages
 from protos import lms_pb2 as lms
+from tests.lms_cluster.asking import PARKING, QUESTION
 from tests.lms_cluster.classroom.threads.conftest import CLASS, STAFF, Forum
 from tests.lms_cluster.cluster import Person, RunningCluster
 from tests.lms_cluster.course import Course, at, token
-from tests.lms_cluster.test_meaning_search import PARKING, QUESTION
 from tests.lms_cluster.tutor import SmallTutor
 from tests.waiting import eventually
 
