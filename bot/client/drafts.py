@@ -23,7 +23,7 @@ _TIME_MAX_MS = 10**14
 
 
 def assignment_id_of(draft: Dialog) -> str:
-    """Empty until the student has chosen one. 0.6.0 has stored it as it was typed."""
+    """Empty until the student has chosen one. The dialog has it as it was typed."""
     return "".join(filter(str.isalnum, draft.words.get("assignment", ""))).upper()
 
 

@@ -32,7 +32,7 @@ from bot.core.messages import Adapter, FileRef, FileUnavailable, Incoming, Mark,
 from bot.core.parsing.vocabulary import confirms
 from bot.core.registry import Registry
 from bot.core.richtext import plain
-from bot.state.released_drafts import convert_document, without_dropped
+from bot.state.migrations.cluster_drafts import convert_document, without_dropped
 from bot.state.standby.keeper import RETRY_SECONDS
 from bot.state.store import BotStore
 from protos import lms_pb2 as lms

@@ -1,6 +1,6 @@
 """The bot's state in one SQLite file with mode 0600, because it contains session tokens.
 
-Each chat is one row, with its state (bot.core.chat_state.ChatState) as a JSON document. The position in the
+Each chat is one row, with its state as a JSON document (bot.state.chat_documents). The position in the
 event stream has a table of its own, because the notifier writes it. The cluster has a copy of sessions,
 settings and positions (bot.state.standby).
 """
@@ -20,30 +20,20 @@ from typing import Any
 
 from bot.core.chat_state import (
     NEXT_MESSAGE,
-    Batch,
-    Change,
     ChatState,
-    Dialog,
-    LaterRequest,
-    NameQuestion,
-    Practice,
-    Prompt,
     Session,
-    Settings,
-    Shown,
-    StoredDraft,
-    TextPart,
-    Timing,
 )
 from bot.core.files.converted_files import ConvertedFiles
-from bot.core.messages import Button, FileRef, Reply, Role, Unfinished
+from bot.core.messages import Button, Reply, Role, Unfinished
 from bot.core.richtext import Span, Style, Text
+from bot.state.chat_documents import document_of, read_session, read_state
 from bot.state.group_commit import GroupCommit, without_sync
 from bot.state.history import History
 from bot.state.kept_files import KeptFiles
+from bot.state.migrations import migrate
 from bot.state.private_files import make_private
 from protos.lms_pb2 import Problem
-from protos.shared.text_caches import clear_text_caches, text_cache
+from protos.shared.text_caches import clear_text_caches
 
 REPLIES_KEPT_MAX = 200
 """For each chat."""
@@ -62,151 +52,6 @@ FREE_BYTES_MIN = 1024 * 1024
 _DISK_ERRORS = frozenset(
     {sqlite3.SQLITE_FULL, sqlite3.SQLITE_IOERR, sqlite3.SQLITE_READONLY, sqlite3.SQLITE_CANTOPEN}
 )
-
-_SCHEMA_VERSION = 5
-"""The schema of release 0.1.0."""
-_SCHEMA = """
-CREATE TABLE chat (
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    token TEXT NOT NULL DEFAULT '',
-    username TEXT NOT NULL DEFAULT '',
-    role TEXT NOT NULL DEFAULT 'anyone',
-    state TEXT NOT NULL DEFAULT '{}',
-    PRIMARY KEY (adapter, chat)
-) WITHOUT ROWID;
-CREATE TABLE on_reply (
-    number INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    message TEXT NOT NULL,
-    begun TEXT NOT NULL,
-    UNIQUE (adapter, chat, message)
-);
-CREATE TABLE sent_file (
-    number INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    key TEXT NOT NULL,
-    file_id TEXT NOT NULL,
-    UNIQUE (adapter, key)
-);
-CREATE TABLE told (
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL,
-    cursor TEXT NOT NULL,
-    ahead TEXT NOT NULL,
-    PRIMARY KEY (adapter, chat, username)
-) WITHOUT ROWID;
-"""
-_MIGRATIONS = (
-    """
-CREATE TABLE topic (
-    number INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    id TEXT NOT NULL,
-    thread INTEGER NOT NULL,
-    UNIQUE (adapter, chat, id)
-);
-CREATE TABLE saved (
-    number INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    message TEXT NOT NULL,
-    UNIQUE (adapter, chat, message)
-);
-CREATE TABLE overview (
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    week TEXT NOT NULL,
-    PRIMARY KEY (adapter, chat)
-) WITHOUT ROWID;
-""",
-    # The documents also have new fields, which earlier releases cannot read.
-    """
-CREATE TABLE alert (adapter TEXT NOT NULL, chat TEXT NOT NULL, problem BLOB NOT NULL);
-CREATE INDEX chat_joining ON chat (adapter) WHERE json_extract(state, '$.join_token') != '';
-CREATE TABLE download (
-    path TEXT PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL
-);
-CREATE TABLE erasure (one INTEGER PRIMARY KEY, time_ms INTEGER NOT NULL);
-CREATE TABLE unfinished (
-    number INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL,
-    messages TEXT NOT NULL,
-    reply TEXT NOT NULL,
-    UNIQUE (adapter, chat, messages)
-);
-""",
-    # For `history`, `standby` and bot.adapters.web.
-    """
-CREATE TABLE message (
-    id INTEGER PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL,
-    document TEXT NOT NULL
-);
-CREATE INDEX message_chat ON message (adapter, chat, id, username);
-CREATE INDEX message_username ON message (username);
-CREATE TABLE kept_file (
-    key TEXT PRIMARY KEY,
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL,
-    name TEXT NOT NULL,
-    media_type TEXT NOT NULL,
-    size INTEGER NOT NULL,
-    photo INTEGER NOT NULL,
-    kept_at REAL NOT NULL
-);
-CREATE INDEX kept_file_username ON kept_file (username);
-CREATE TABLE browser (
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    username TEXT NOT NULL,
-    cookie TEXT NOT NULL UNIQUE,
-    next_cookie TEXT UNIQUE,
-    issued_for TEXT NOT NULL,
-    issued_at REAL NOT NULL,
-    used_at REAL NOT NULL,
-    PRIMARY KEY (adapter, chat)
-) WITHOUT ROWID;
-CREATE TABLE browser_record (
-    adapter TEXT NOT NULL,
-    chat TEXT NOT NULL,
-    issued_for TEXT NOT NULL,
-    issued_at REAL NOT NULL,
-    key BLOB NOT NULL,
-    sealed BLOB NOT NULL,
-    seen TEXT NOT NULL,
-    PRIMARY KEY (adapter, chat)
-) WITHOUT ROWID;
-CREATE TABLE lease (adapter TEXT PRIMARY KEY, holder BLOB NOT NULL, knows_another INTEGER NOT NULL);
-CREATE TABLE cluster_number (adapter TEXT NOT NULL, number TEXT NOT NULL);
-CREATE TABLE identity (name TEXT NOT NULL);
-INSERT INTO identity VALUES (lower(hex(randomblob(8))));
-""",
-    # The documents also have new fields, which earlier releases cannot read.
-    "CREATE TABLE replaced_cluster (address TEXT NOT NULL, number TEXT NOT NULL, proof TEXT NOT NULL);"
-    "CREATE TABLE unended_session (adapter TEXT NOT NULL, token TEXT PRIMARY KEY)",
-    # The documents change too: a chat has `sign_in_until`, and a dialog's question can include its card.
-    "CREATE TABLE writing (adapter TEXT NOT NULL, chat TEXT NOT NULL, until REAL NOT NULL,"
-    " served_at REAL NOT NULL, PRIMARY KEY (adapter, chat))",
-    # Only the documents change: a message has `task`.
-    "SELECT 1",
-    # Only the documents change: a message has `classmates`.
-    "SELECT 1",
-    # The documents change too: a chat has `ended_token`, and a message `sources` and `is_revised`.
-    "ALTER TABLE browser ADD COLUMN ends_at REAL",
-)
-"""The first one upgrades a file from _SCHEMA_VERSION to the next version, and so on."""
 
 
 class StoreUnreadable(Exception):
@@ -284,21 +129,7 @@ class BotStore:
         self.database.execute("PRAGMA synchronous=FULL")
         self.database.execute("PRAGMA fullfsync=ON")  # macOS needs it to flush the drive's cache
         self.database.execute("PRAGMA busy_timeout=60000")  # another bot may be finishing an erasure
-        (version,) = self.database.execute("PRAGMA user_version").fetchone()
-        if version == 0:
-            self._upgrade(_SCHEMA, _SCHEMA_VERSION)
-            version = _SCHEMA_VERSION
-        if not _SCHEMA_VERSION <= version <= _SCHEMA_VERSION + len(_MIGRATIONS):
-            raise sqlite3.DatabaseError(f"it was written by another version of Homeroom (schema {version})")
-        for number, statements in enumerate(_MIGRATIONS[version - _SCHEMA_VERSION :], start=version + 1):
-            self._upgrade(statements, number)
-
-    def _upgrade(self, statements: str, version: int) -> None:
-        """Another bot that shares the file may be doing the same."""
-        with self.transaction():
-            if self.database.execute("PRAGMA user_version").fetchone()[0] < version:
-                for statement in (*statements.split(";"), f"PRAGMA user_version={version}"):
-                    self.database.execute(statement)
+        migrate(self.database, self.transaction)
 
     def close(self) -> None:
         self._group_commit.close()
@@ -362,7 +193,7 @@ class BotStore:
 
     def load(self, chat: str) -> ChatState:
         row = self._row("chat", "token, username, role, state", chat=chat)
-        return ChatState() if row is None else _stored_state(*row)
+        return ChatState() if row is None else read_state(*row)
 
     def username(self, chat: str) -> str:
         """The user who is signed in; empty if nobody is."""
@@ -370,21 +201,15 @@ class BotStore:
 
     def save(self, chat: str, state: ChatState) -> None:
         session = state.session or Session("", "", Role.ANYONE)
-        document = _fields_of(state)
-        del document["session"]
-        document["dialogue"] = document.pop("dialog")
-        document["administers"] = session.administers
-        document["assistant"], document["permissions"] = session.assistant, session.permissions
-        written = json.dumps(document, default=_fields_of)
         user = {"token": session.token, "username": session.username, "role": session.role.value}
-        self._put("chat", chat=chat, state=written, **user)
+        self._put("chat", chat=chat, state=document_of(state), **user)
         self.on_change(chat, state)
 
     def sessions(self) -> Iterator[tuple[str, Session]]:
         """All signed-in chats."""
         rows = self._rows("chat", "chat, token, username, role, state", "AND token != '' ORDER BY chat")
         for chat, *row in rows.fetchall():
-            yield chat, _stored_session(*row)
+            yield chat, read_session(*row)
 
     def unended_sessions(self) -> set[str]:
         """Returns the tokens of the sign-outs that the nodes have not confirmed."""
@@ -715,72 +540,3 @@ def _after_restore(state: ChatState, session: Session, draft_authors: set[str]) 
     return ChatState(
         language=language, lost_role=session.role.name, has_lost_draft=session.username in draft_authors
     )
-
-
-def _session(token: str, username: str, role: str, document: dict[str, Any]) -> Session:
-    """0.1.0 stored no "administers", 0.2.0 no "assistant"."""
-    return Session(
-        token,
-        username,
-        Role(role),
-        administers=document.get("administers", False),
-        assistant=document.get("assistant", False),
-        permissions=tuple(document.get("permissions", ())),
-    )
-
-
-def _fields_of(value: Any) -> dict[str, Any]:
-    """The fields of a dataclass. `asdict` copies every value, which takes several times as long."""
-    return {name: getattr(value, name) for name in value.__dataclass_fields__}
-
-
-@text_cache(2_048)
-def _stored_session(token: str, username: str, role: str, state: str) -> Session:
-    """All sessions are read every few seconds."""
-    return _session(token, username, role, json.loads(state))
-
-
-@text_cache(1_024)
-def _stored_state(token: str, username: str, role: str, state: str) -> ChatState:
-    """A chat's state is read about ten times for each change. Documents of chats that were not used for long
-    lack the newer fields."""
-    document = json.loads(state)
-    known = {name: value for name, value in document.items() if name in ChatState.__dataclass_fields__}
-    nested: dict[str, Any] = {
-        "session": _session(token, username, role, document) if token else None,
-        "dialog": document["dialogue"] and _dialog(document["dialogue"]),
-        "waiting": document["waiting"] and _dialog(document["waiting"]),
-        "drafts": tuple(map(_dialog, document.get("drafts", ()))),
-        "stored_drafts": tuple(StoredDraft(**each) for each in document.get("stored_drafts", ())),
-        "repeatable": tuple(map(_dialog, document["repeatable"])),
-        "later": tuple(LaterRequest(**_with_tuples(each)) for each in document.get("later", ())),
-        "changes": tuple(Change(**_with_tuples(each)) for each in document.get("changes", ())),
-        "settings": Settings(**_with_tuples(document.get("settings", {}))),
-        "practice": Practice(**_with_tuples(document.get("practice", {}))),
-        "prompts": tuple(Prompt(**each) for each in document.get("prompts", ())),
-    }
-    return ChatState(**_with_tuples(known) | nested)
-
-
-def _dialog(document: dict[str, Any]) -> Dialog:
-    nested: dict[str, Any] = {
-        "files": tuple(
-            FileRef(**file | {"answers": tuple(map(tuple, file.get("answers", ())))})
-            for file in document["files"]
-        ),
-        "texts": tuple(TextPart(**part) for part in document.get("texts", ())),
-        "unclear": tuple(NameQuestion(**each) for each in document.get("unclear", ())),
-    }
-    if batch := document.get("batch"):
-        checked: dict[str, Any] = {"checked": tuple(map(_dialog, batch["checked"]))}
-        nested["batch"] = Batch(**_with_tuples(batch) | checked)
-    for name, group in (("shown", Shown), ("timing", Timing)):
-        # Up to 0.6.0, their fields were those of the dialog.
-        former = {each: document.pop(each) for each in group.__dataclass_fields__ if each in document}
-        nested[name] = group(**document.get(name, former))
-    dialog = Dialog(**_with_tuples(document) | nested)
-    return dialog if "timing" in document else dialog.upgraded()
-
-
-def _with_tuples(document: dict[str, Any]) -> dict[str, Any]:
-    return {name: tuple(value) if isinstance(value, list) else value for name, value in document.items()}

@@ -3,13 +3,16 @@
 import json
 import sqlite3
 import stat
+from dataclasses import is_dataclass
 from pathlib import Path
+from typing import get_args, get_type_hints
 
 import pytest
 
-from bot.core.chat_state import ChatState, Dialog, Session, Settings, Shown
+from bot.core.chat_state import ChatState, Dialog, Session, Shown
 from bot.core.messages import FileRef, Role
 from bot.state import store as store_module
+from bot.state.chat_documents import NESTED
 from bot.state.history import IDS_PER_SECOND, Message
 from bot.state.store import FILES_KEPT_MAX, REPLIES_KEPT_MAX, BotStore, Notified, StoreUnreadable
 from protos.receipts import short_receipt
@@ -108,71 +111,11 @@ def test_only_the_latest_topics_and_saved_messages_of_a_chat_are_kept(
     assert store.is_saved("ada", "1")
 
 
-def test_a_chat_of_the_first_release_is_read_whole(tmp_path: Path) -> None:
-    path = tmp_path / "bot.db"
-    BotStore(path, "console").close()
-    dialog = (
-        '{"command": "submit", "request_id": "0123abcd", "username": "ada", "expires_at": 12.5, '
-        '"words": {"assignment": "A1"}, "files": [], "files_done": false, "asking": "text", "refusals": 0, '
-        '"confirmed": false}'
-    )
-    state = (
-        f'{{"dialogue": {dialog}, "waiting": null, "repeatable": [{dialog}], "wrong_passwords": 1, '
-        '"locked_until": 0.0, "handled": ["1"]}'
-    )
-    with sqlite3.connect(path) as database:
-        database.executescript(
-            "DROP TABLE topic; DROP TABLE saved; DROP TABLE overview; DROP TABLE alert; "
-            "DROP INDEX chat_joining; DROP TABLE download; DROP TABLE erasure; DROP TABLE unfinished; "
-            "DROP TABLE message; DROP TABLE kept_file; DROP TABLE browser; DROP TABLE browser_record; "
-            "DROP TABLE cluster_number; DROP TABLE replaced_cluster; DROP TABLE unended_session; "
-            "DROP TABLE lease; DROP TABLE identity; DROP TABLE writing; PRAGMA user_version=5"
-        )
-        row = ("console", "ada", "token", "ada", "student", state)
-        database.execute("INSERT INTO chat VALUES (?, ?, ?, ?, ?, ?)", row)
-    chat = BotStore(path, "console").load("ada")
-    expected = Dialog("submit", "0123abcd", "ada", 12.5, {"assignment": "A1"}, asking="text")
-    assert (chat.dialog, chat.repeatable, chat.handled) == (expected, (expected,), ("1",))
-    assert chat.settings == Settings()
-
-
-def test_a_draft_of_release_0_5_is_kept_and_that_release_cannot_open_the_file_again(tmp_path: Path) -> None:
-    path = tmp_path / "bot.db"
-    BotStore(path, "web").close()
-    draft = (
-        '{"command": "submit", "request_id": "0123abcd", "username": "ada", "expires_at": 12.5, '
-        '"words": {"assignment": "A1", "text": "Mine"}, "files": [], "texts": [{"message": "7", "end": 4}], '
-        '"origin": "0123abcd", "card": "8", "sent": {"7": 2.5}, "doubtful": [], "unused": []}'
-    )
-    state = (
-        f'{{"dialogue": {draft}, "waiting": null, "drafts": [{draft}], "repeatable": [], '
-        '"wrong_passwords": 0, "locked_until": 0.0, "handled": ["1"]}'
-    )
-    with sqlite3.connect(path) as database:
-        database.executescript(
-            "DROP TABLE replaced_cluster; DROP TABLE unended_session; DROP TABLE writing; "
-            "ALTER TABLE browser DROP COLUMN ends_at; PRAGMA user_version=8"
-        )
-        database.execute("INSERT INTO chat VALUES ('web', '1', 'token', 'ada', 'student', ?)", (state,))
-    store = BotStore(path, "web")
-    (kept,) = store.load("1").drafts
-    assert (kept, kept.words["text"], kept.timing.sent) == (store.load("1").dialog, "Mine", {"7": 2.5})
-    assert store.database.execute("PRAGMA user_version").fetchone() == (13,)
-
-
-def test_the_replies_of_release_0_8_stay_until_an_erasure_and_the_users_own_words_after_it(
-    tmp_path: Path,
-) -> None:
-    path = tmp_path / "bot.db"
-    BotStore(path, "web").close()
-    with sqlite3.connect(path) as database:
-        database.executescript("ALTER TABLE browser DROP COLUMN ends_at; PRAGMA user_version=11")
-        for row in ((1, '{"own": false}'), (2, '{"own": true, "reply_to": {"id": 1, "text": "Linus"}}')):
-            database.execute("INSERT INTO message VALUES (?, 'web', '1', 'ada', ?)", row)
-    history = BotStore(path, "web").history
-    assert [each.id for each in history.before("1", "ada", 9, 9)] == [1, 2]
-    history.forget_classmates({}, 1.0)
-    assert [(each.id, each.reply_to) for each in history.before("1", "ada", 9, 9)] == [(2, None)]
+def test_every_dataclass_in_a_chat_is_read_as_one() -> None:
+    for kind in {ChatState, *(each for nested in NESTED.values() for each in nested.values())}:
+        for name, hint in get_type_hints(kind).items():
+            inner = [each for each in (hint, *get_args(hint)) if is_dataclass(each) and each is not Session]
+            assert NESTED.get(kind, {}).get(name) == next(iter(inner), None), f"Add {name} to NESTED."
 
 
 @pytest.mark.parametrize(

@@ -232,9 +232,7 @@ async def preview_copy(chat: Chat, values: CopyAssignmentArgs) -> Card:
 async def copy_assignment(chat: Chat, values: CopyAssignmentArgs) -> Reply:
     template = await find_assignment(chat, values["assignment"])
     tests = await _copied_tests(chat, template)
-    # The card of an earlier release has prepared nothing.
-    prepared = values.get(PREPARED) or (await preview_copy(chat, values)).prepared
-    copy, _break, section_dates = prepared.partition("\n")
+    copy, _break, section_dates = values[PREPARED].partition("\n")
     most = values["resit"]
     in_total = None if most is None else await resit_line(chat, template, most)
     cap = None if most is None else resit_cap(template, most)

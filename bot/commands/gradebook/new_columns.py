@@ -75,11 +75,7 @@ async def preview(chat: Chat, titles: Sequence[str], points: str) -> Card:
 async def create(chat: Chat, prepared: str) -> Reply:
     """Each assignment has its own request id, so a retry creates only the missing ones."""
     due, planned = json.loads(prepared)
-    # The card of an earlier release has no groups.
-    tasks = [
-        (title, points, AssignmentRules(on_paper=True, group="".join(group)))
-        for title, points, *group in planned
-    ]
+    tasks = [(title, points, AssignmentRules(on_paper=True, group=group)) for title, points, group in planned]
     with long_work():
         receipts = [
             await chat.lms.add_assignment(

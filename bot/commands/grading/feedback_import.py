@@ -133,9 +133,8 @@ async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:
     """Imports what the card has shown, so that a retry sends the same request."""
     archives = ReturnedArchives(chat, values["files"])
     contents = await archives.contents()
-    digest, place, sheet_prepared, shown, *rest = json.loads(values[PREPARED])
-    # A card of an earlier release has no `rest`.
-    if archives.digest != digest or not rest:
+    digest, place, sheet_prepared, shown, assignment_ids = json.loads(values[PREPARED])
+    if archives.digest != digest:
         raise BadValue(_("The file has changed since I checked it. Please start again with /importfeedback."))
     feedback = {
         chosen.submission_id: (chosen.name, [contents.folders[chosen.folder][at] for at in chosen.places])
@@ -143,7 +142,7 @@ async def import_feedback(chat: Chat, values: ImportFeedbackArgs) -> Reply:
     }
     send = partial(_import, chat, archives, feedback) if feedback else None
     done = [_("Attached {files}", files=_files_of_students(feedback))] if feedback else []
-    assignments = set(rest[0])
+    assignments = set(assignment_ids)
     if sheet_prepared:
         receipt, graded = await run_import(chat, contents.sheets[place], sheet_prepared, send=send)
         counts = receipt.item.counts

@@ -208,14 +208,13 @@ def _bulk_card(chat: Chat, requests: Sequence[JoinRequest]) -> Card | None:
 )
 async def approve(chat: Chat, values: ApproveArgs) -> Reply:
     if values.get(PREPARED):
-        # A card from release 0.3.0 has only the first two values.
-        approvals, take_over, *bring_back = json.loads(values[PREPARED])
+        approvals, take_over, bring_back = json.loads(values[PREPARED])
         try:
             receipt = await chat.lms.approve(
                 chat.request_id,
                 approvals,
                 take_over=take_over,
-                bring_back=any(bring_back),
+                bring_back=bring_back,
                 code=values["code"] or "",
             )
         except LmsError as error:

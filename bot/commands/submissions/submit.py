@@ -285,7 +285,7 @@ async def preview_submission(chat: Chat, values: SubmitArgs) -> Card:
     ]
     shown = card(attempt.headline, *attempt.details(attached), *content)
     shown = replace(shown, brief=card(attempt.headline, facts(attached), *content).text)
-    return Card(shown, f"\n{assignment.title}")  # earlier releases have stored more before it
+    return Card(shown, assignment.title)
 
 
 def _only_for(team: Team, names: str) -> Team:
@@ -444,7 +444,7 @@ async def submit(chat: Chat, values: SubmitArgs) -> Reply:
         _sent_at(chat, values),
         draft=next((each for each in chat.drafts if each.request_id == chat.request_id), None),
     )
-    shown = receipt_card(chat, receipt, values.get(PREPARED, "").partition("\n")[2])
+    shown = receipt_card(chat, receipt, values.get(PREPARED, ""))
     return naming_unreadable(shown, unreadable)
 
 

@@ -65,7 +65,7 @@ class Review(NamedTuple):
 
 
 def decoded(text: str) -> Review | None:
-    """None for the card of an earlier release."""
+    """None if the prepared input has no review."""
     if not text.startswith("{"):
         return None
     review = Review(**json.loads(text))

@@ -6,8 +6,8 @@ from hashlib import sha256
 
 import pytest
 
-from bot.state.store import _dialog
 from protos.lms_pb2 import SavedDrafts
+from tests.bot.earlier_files import add_chat, file_of, loaded
 from tests.bot.web.client import Page, text_of
 from tests.bot.web.handing_in import FILE, RELEASED
 from tests.bot.web.room import Room, handed_in, set_assignment
@@ -22,7 +22,9 @@ async def upgraded(room: Room, document: str, *, in_bot: bool) -> Page:
         saved = SavedDrafts(version=1, document=document, files=[sha256(FILE).hexdigest()], new_file=FILE)
         await room.classroom.client.as_user(room.classroom.open_session("ada")).save_drafts(saved)
     if in_bot:
-        draft, key = _dialog(dict(RELEASED["draft"])), await ada.upload("proof.txt", FILE)
+        with file_of(9, path := room.folder / "0.6.0.db") as database:
+            add_chat(database, drafts=[RELEASED["draft"]])
+        (draft,), key = loaded(path).drafts, await ada.upload("proof.txt", FILE)
         store.database.execute("UPDATE kept_file SET key = ? WHERE key = ?", (draft.files[0].handle, key))
         with store.files.create(draft.files[0].handle) as file:
             file.write(FILE)

@@ -324,7 +324,8 @@ async def test_tests_are_tried_before_their_assignment_exists_and_a_copy_keeps_t
     told = (await lab.told(grace, lms.EVENT_KIND_TRIAL_FINISHED)).text.plain
     assert told.endswith("not see 1 test.\nA student would see: 1 of 1 test passes\n• easy · Passed")
     await grace.run("tests", assignment="A1", trial="V1")
-    await grace.run("copyassignment", assignment="A1", title="Again", due=grace.calendar.now() + timedelta(9))
+    copy = {"assignment": "A1", "title": "Again", "due": grace.calendar.now() + timedelta(9)}
+    await grace.run("copyassignment", **copy, basis=(await grace.preview("copyassignment")(copy)).prepared)
     settings = (await grace.lms.get(Autograder, "A2")).settings
     assert (settings.tests, settings.limits.seconds) == (tests, 7)
     assert "Score for all points: 2" in (await grace.run("tests", assignment="A2")).text.plain

@@ -190,7 +190,8 @@ async def test_a_letter_that_is_the_text_of_another_choice_is_not_guessed(chat: 
 async def test_a_copy_opens_as_long_before_its_close_as_the_original(chat: Chats) -> None:
     await publish(chat, opens=CLOSES - timedelta(hours=1))
     grace, ada = await chat("grace"), await chat("ada")
-    await grace.run("copyassignment", assignment="A1", title="Resit", due=CLOSES + timedelta(days=7))
+    copy = {"assignment": "A1", "title": "Resit", "due": CLOSES + timedelta(days=7)}
+    await grace.run("copyassignment", **copy, basis=(await grace.preview("copyassignment")(copy)).prepared)
     shown = (await ada.run("quiz", assignment="A2")).text.plain
     assert "“Resit” opens on Tue 10 Nov 2026 14:00 CET." in shown
     assert "leader" not in shown
