@@ -20,7 +20,7 @@ from enum import Enum, auto
 from pathlib import PurePosixPath
 from typing import IO, Any, cast
 
-from documents import code_pages
+from documents import text_files
 from documents.large_files import BLOCK_BYTES, MB, Content, Output, opened
 from protos.limits import FILE_BYTES_MAX
 
@@ -114,11 +114,13 @@ class Archive:
         """The path of each member as its author saw it, and the guessed code page if there is one. Windows
         does not say in which it has written them. `Member.path` depends on no guess, so it can be stored."""
         written = {at: name for at, entry in enumerate(self._entries) if (name := _in_code_page(entry))}
-        guessed = written and code_pages.guess(b"\n".join(written.values()), code_pages.OF_FILE_NAMES)
         paths = [member.path for member in self.members]
-        for at, name in written.items() if guessed else ():
-            paths[at] = name.decode(str(guessed)).replace("\\", "/")
-        return paths, guessed or ""
+        with suppress(UnicodeDecodeError):
+            if guessed := text_files.decode(b"\n".join(written.values()), text_files.OF_FILE_NAMES).guessed:
+                for at, name in written.items():
+                    paths[at] = name.decode(guessed).replace("\\", "/")
+                return paths, guessed
+        return paths, ""
 
     def __contains__(self, path: str) -> bool:
         return path in self._by_path

@@ -33,7 +33,7 @@ from documents.student_copy import (
     needs_worker,
     student_file,
 )
-from documents.text_files import readable
+from documents.text_files import readable, readable_start
 from documents.visible_lines import Line, visible_lines
 from documents.worker.limits import Limits
 
@@ -230,9 +230,9 @@ class _Inspection:
         elif can_hide_parts(format_):
             copy = student_file(format_, content)
             content, findings = copy.content, copy.findings
-        elif b"\0" not in content[:TEXT_BYTES_MAX]:
+        elif "\0" not in (text := readable_start(content, TEXT_BYTES_MAX)):
             marker_in = marker_in_prose if format_ is Format.TEXT else marker_in_any_text
-            findings.add_marker(marker_in(content[:TEXT_BYTES_MAX].decode(errors="replace")))
+            findings.add_marker(marker_in(text))
         if findings.marker:
             yield Doubt(Cause.MARKER, findings.marker)
         if findings.unclear:

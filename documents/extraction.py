@@ -16,7 +16,7 @@ from documents.passages import sections_of
 from documents.student_copy import student_file
 from documents.text import clean
 
-EXTRACTION_VERSION = 8
+EXTRACTION_VERSION = 9
 """Increase it when files give a better text than before: nodes then extract stored materials again."""
 
 TEXT_BYTES_MAX = 2 * 1024 * 1024

@@ -14,6 +14,7 @@ from documents.addresses import find_by_path, path_key
 from documents.errors import CannotCheck, ExtractionError
 from documents.formats import Format, format_of
 from documents.student_copy import student_file
+from documents.text_files import readable
 lazy from documents.hidden.css import first_hidden_by
 
 PAGES_PER_JOB = 20
@@ -42,7 +43,7 @@ def _hidden_by_sheets(files: Files) -> Iterator[tuple[str, str, str]]:
     pages_of = defaultdict(list)
     for page in files if sheets else ():
         if format_of(page) in {Format.HTML, Format.MARKDOWN}:
-            addresses = _SHEET_ADDRESS.findall(files[page]().decode(errors="replace"))
+            addresses = _SHEET_ADDRESS.findall(readable(files[page]()))
             for sheet in filter(
                 None, dict.fromkeys(find_by_path(each, (), page, sheets) for each in addresses)
             ):
@@ -57,7 +58,7 @@ def _hidden_by_sheets(files: Files) -> Iterator[tuple[str, str, str]]:
 
 
 def _first_hidden(sheet: bytes, pages: Sequence[bytes]) -> list[str]:
-    return [first_hidden_by(sheet.decode(errors="replace"), page.decode(errors="replace")) for page in pages]
+    return [first_hidden_by(readable(sheet), readable(page)) for page in pages]
 
 
 def _dropped_by(source: bytes) -> list[bytes]:

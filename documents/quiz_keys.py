@@ -20,6 +20,7 @@ from documents.model import Styled
 from documents.office import name_of, parsed_xml, parts_named
 from documents.tables import TITLE_ROWS_MAX
 from documents.tables.delimited import BadRow, read_rows
+from documents.text_files import readable, readable_start
 lazy from documents.formats.notebook.cells import source_text
 
 CHOICES_MAX = 6
@@ -101,9 +102,9 @@ def answered_question(reader: Reader, content: bytes) -> str:
         content = b"\n".join(parts_named(content, r".*\.x?html?"))
     elif format_ == Format.NOTEBOOK:
         with suppress(ValueError):
-            content = source_text(content.decode("utf-8-sig")).encode(errors="replace")
+            content = source_text(readable(content)).encode(errors="replace")
     if format_ in _WITH_MARKUP:
-        text = content[:TEXT_BYTES_MAX].decode(errors="replace")
+        text = readable_start(content, TEXT_BYTES_MAX)
         lines = re.split(r"\n|(?=<li\b)|</li>|</?(?:p|br|[ou]l)\b[^<>]*>|\\(?:begin|end)\{\w+\}", text)
         return _by_format(_marked_up(line[:LINE_CHARACTERS_MAX]) for line in lines)
     return ""
@@ -184,7 +185,7 @@ _Row = dict[str, tuple[str, str]]
 
 def _delimited(content: bytes) -> Iterator[_Row]:
     with suppress(BadRow):
-        for row in islice(read_rows(content[:TEXT_BYTES_MAX].decode("utf-8-sig", "replace")), ROWS_MAX):
+        for row in islice(read_rows(readable_start(content, TEXT_BYTES_MAX)), ROWS_MAX):
             yield {str(at): (text[:LINE_CHARACTERS_MAX], "0") for at, text in enumerate(row.cells) if text}
 
 

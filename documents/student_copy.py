@@ -9,8 +9,9 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from documents import code_pages, text_files, worker
+from documents import worker
 from documents.archives import Archive, ArchiveError, Fault, write_copy
+from documents.encodings import asian_readings, stated_encoding
 from documents.errors import CRASHED, CannotCheck, ExtractionError
 from documents.formats import Format, format_of, reader_of
 from documents.hidden.findings import Findings
@@ -123,7 +124,7 @@ def _filtered_bytes(format_: str, content: bytes, findings: Findings) -> bytes:
     """The copy depends on no guess: all markers are ASCII, and other bytes of an unknown encoding stay as
     they are. But half of an Asian character can look like a backslash or a brace. Raises ExtractionError for
     a file in which that may matter."""
-    stated = text_files.stated_encoding(content)
+    stated = stated_encoding(content)
     if stated.startswith(("utf-16", "utf-32")):
         text, encoding = content.decode(stated, "replace"), "utf-8"
     else:
@@ -131,7 +132,7 @@ def _filtered_bytes(format_: str, content: bytes, findings: Findings) -> bytes:
         text = content.decode(encoding, "surrogateescape")
     shown = _filtered_text(format_, text, findings)
     copy = content if shown == text else shown.encode(encoding, "surrogateescape")
-    for other, meant in code_pages.asian_readings(content, stated):
+    for other, meant in asian_readings(content, stated):
         if _filtered_text(format_, meant, Findings()) != copy.decode(other, "replace"):
             at = next(at for at, byte in enumerate(content) if byte > 0x7F or byte == 0x1B)
             raise ExtractionError("NOT_UTF8", byte=f"{content[at]:02x}", position=at)

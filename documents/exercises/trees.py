@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from typing import Final
 
 from documents.archives import Archive
+from documents.text_files import readable
 
 Files = Mapping[str, bytes]
 """The keys are relative paths."""
@@ -93,7 +94,7 @@ def text_of(content: bytes) -> str:
 def unix_text(content: bytes) -> bytes:
     """Converts UTF-16, and removes a byte order mark and carriage returns. Binary data stays."""
     if content.startswith((BOM_UTF16_LE, BOM_UTF16_BE)):
-        content = content.decode("utf-16", errors="replace").encode()
+        content = readable(content).encode()
     return content if b"\0" in content else content.removeprefix(BOM_UTF8).replace(b"\r\n", b"\n")
 
 
@@ -108,8 +109,6 @@ def _unix_code(path: str, content: bytes) -> bytes:
         return content
     content = unix_text(content)
     if path.endswith(".java") or (path.endswith(".py") and not re.search(rb"coding[:=]", content[:200])):
-        try:
-            content.decode()
-        except UnicodeError:
-            return content.decode("cp1252", errors="replace").encode()
+        # With one code page there is no guess on which a grade could depend.
+        return readable(content, ["cp1252"]).encode()
     return content

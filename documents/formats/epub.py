@@ -17,6 +17,7 @@ from documents.model import Section, numbered_sections
 from documents.office import open_archive, parsed_xml
 from documents.passages import sections_of
 from documents.text import decode
+from documents.text_files import readable
 
 _CONTAINER = "META-INF/container.xml"
 _CHAPTERS = frozenset({"application/xhtml+xml", "text/html"})
@@ -41,7 +42,7 @@ def _pages(content: bytes, findings: Findings) -> Iterator[str]:
     """The chapters without their hidden parts."""
     archive = open_archive(content)
     sheets = {
-        posixpath.basename(each.path): archive.read(each).decode(errors="replace")
+        posixpath.basename(each.path): readable(archive.read(each))
         for each in archive.members
         if each.path.endswith(".css")
     }

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
 
-from documents.text_files import UTF_16_STARTS
+from documents.encodings import UTF_16_STARTS
 from lms_cluster.api.files import FileTransfers
 from lms_cluster.api.limits import Deadline
 from lms_cluster.classroom import ids

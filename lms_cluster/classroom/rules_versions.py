@@ -217,6 +217,8 @@ they are told again."""
 STAFF_OUTCOMES_VERSION: Final = 15
 """Words that are erased or taken back also leave the tutor's answers in the stored responses to staff."""
 
+MAC_ROMAN_VERSION: Final = 16
+"""The text extraction has version 9, which takes chardet's guess as it is, and also reads Mac Roman."""
 GATE_VERSION: Final = 16
 """The yes to a file with findings is stored. A scheduled item or a week's material without it is held."""
 RELEASED_ZEROS_VERSION: Final = 16

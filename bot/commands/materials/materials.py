@@ -64,7 +64,7 @@ from bot.core.i18n import N_, _, ngettext
 from bot.core.messages import Button, FileRef, OutgoingFile, Reply, Role
 from bot.core.previews.effects import Preview, report, several_writes
 from bot.core.previews.findings import sent_together
-from bot.core.previews.rehearsal import REHEARSING, rehearse
+from bot.core.previews.rehearsal import rehearse
 from bot.core.richtext import Content, italic
 from bot.replies import (
     PAGE,
@@ -385,10 +385,10 @@ async def preview_upload(chat: Chat, values: UploadArgs) -> Reply | None:
     first, *more = await planned_uploads(chat, [File(name=file.name) for file in values["file"]], values)
     if more:
         await _report_effects(chat, [first, *more])
-    if first.adds_captions:
-        return None
-    doubts = await doubts_about_captions(chat, sent)
-    doubts += await doubts_about_replacement(chat, sent, values)
+    doubts = await guessed_encodings(chat, values["file"])
+    if not first.adds_captions:
+        doubts += await doubts_about_captions(chat, sent)
+        doubts += await doubts_about_replacement(chat, sent, values)
     return card(_("Publish this file?"), *doubts).dangerous if doubts else None
 
 
@@ -397,7 +397,7 @@ async def _preview_several(chat: Chat, values: UploadArgs) -> Reply | None:
         raise BadValue(
             _("Several files become new materials under their own names. Send one alone to change that.")
         )
-    published, doubts = await published_materials(chat), []
+    published, doubts = await published_materials(chat), await guessed_encodings(chat, values["file"])
     for file in main_files(values["file"]):
         doubts += await doubts_about_captions(chat, file)
         if named_alike(published, file):
@@ -464,10 +464,7 @@ async def upload(chat: Chat, values: UploadArgs) -> Reply:
 
 async def _upload_one(chat: Chat, planned: Upload, values: UploadArgs, unused: Sequence[str]) -> Reply:
     new = planned.content
-    main = main_files(values["file"])[0]
-    others = [each for each in values["file"] if each is not main]
-    notes = await _encoding_notes(chat, main)
-    notes += [*await _notes_about_captions(chat, new.captions, others), *unused]
+    notes = list(unused)
     receipt: Receipt[Any]
     if values["replaces"]:
         if not new.captions and (await chat.lms.get(Material, values["replaces"])).captions:
@@ -506,7 +503,7 @@ async def _upload_several(
 ) -> Reply:
     with several_writes():
         await _report_effects(chat, uploads)
-    receipt, rows = await save_all(chat, uploads, values["file"])
+    receipt, rows = await save_all(chat, uploads)
     at = values["at"]
     if all(each.adds_captions for each in uploads):
         headline = _("Added captions to these recordings")
@@ -519,34 +516,26 @@ async def _upload_several(
     )
 
 
-async def save_all(
-    chat: Chat, uploads: Sequence[Upload], sent: Sequence[FileRef]
-) -> tuple[Receipt[Any], list[Row]]:
+async def save_all(chat: Chat, uploads: Sequence[Upload]) -> tuple[Receipt[Any], list[Row]]:
     """Returns the last receipt, and a row for each material."""
-    rows, waiting = [], list(sent)
+    rows = []
     for number, planned in enumerate(uploads):
         new, notes = planned.content, captions_lines(planned.content)
-        if source := next((file for file in waiting if file.name == new.file.name), None):
-            waiting.remove(source)  # two files can have the same name
-            notes += await _encoding_notes(chat, source)
-        notes += await _notes_about_captions(chat, new.captions, sent)
         receipt = await planned.save(chat, f"{chat.request_id}-{number}")
         removed = await removed_from_stored(chat, receipt.item.id, new.file)
         rows.append(Row(new.title, [*removed, *receipt.notes, *notes, *unread_file_lines(receipt)]))
     return receipt, rows
 
 
-async def _encoding_notes(chat: Chat, file: FileRef) -> list[str]:
-    """Returns a line if the file's encoding was guessed. Raises FileUnavailable."""
-    if REHEARSING.get() or not (is_text_format(file.name) or format_of(file.name) is Format.ZIP):
-        return []
-    content = await asyncio.to_thread(for_screening, await chat.content_of(file))
-    return await asyncio.to_thread(encoding_remarks, file.name, content)
-
-
-async def _notes_about_captions(chat: Chat, captions: File | None, sent: Sequence[FileRef]) -> list[str]:
-    file = next((each for each in sent if captions and each.name == captions.name), None)
-    return [f"{file.name}: {each}" for each in await _encoding_notes(chat, file)] if file else []
+async def guessed_encodings(chat: Chat, files: Sequence[FileRef]) -> list[str]:
+    """Returns a line for each file whose encoding is guessed. Raises FileUnavailable."""
+    found = []
+    for file in files:
+        if is_text_format(file.name) or format_of(file.name) is Format.ZIP:
+            content = await asyncio.to_thread(for_screening, await chat.content_of(file))
+            remarks = await asyncio.to_thread(encoding_remarks, file.name, content)
+            found += [f"{file.name}: {each}" for each in remarks]
+    return found
 
 
 async def _scheduled(

@@ -18,7 +18,7 @@ from bot.commands.materials.captions import (
     stored_materials,
     unused_lines,
 )
-from bot.commands.materials.materials import preview_of, save_all
+from bot.commands.materials.materials import guessed_encodings, preview_of, save_all
 from bot.commands.materials.outline import Outline, read_outline, set_week_title
 from bot.core.blocks import Listing
 from bot.core.declarations.confirmation import NoCard
@@ -111,7 +111,8 @@ async def add_files(
             if not uploads:
                 why = [each.line for each in held]
                 return card(_("Not added"), *why, buttons=_answers(chat, addition, files, held))
-            receipt, rows = await save_all(chat, uploads, sent_files)
+            receipt, rows = await save_all(chat, uploads)
+        guesses = await guessed_encodings(chat, sent_files)
     unused = unused_lines(files, [each.content for each in planned])
     shown = (await read_outline(chat)).week(week)
     headline = ngettext(
@@ -123,11 +124,12 @@ async def add_files(
     if held:
         left_out = lines(bold(_("Not added")), *(each.line for each in held))
         buttons = _answers(chat, addition, files, held)
-        return saved_card(receipt, headline, Listing(rows), *unused, left_out, buttons=buttons)
+        return saved_card(receipt, headline, Listing(rows), *guesses, *unused, left_out, buttons=buttons)
     return saved_card(
         receipt,
         headline,
         Listing(rows),
+        *guesses,
         *unused,
         shown.note,
         buttons=[*shown.publishing, files_button(week), *shown.adding],

@@ -30,7 +30,6 @@ from bot.core.bad_values import BadFiles
 from bot.core.date_reader import read_iso_day
 from bot.core.dates import Calendar
 from bot.core.i18n import _
-from documents.text_files import guessed_code_page
 from protos.limits import FILE_BYTES_MAX, TEXT_CHARACTERS_MAX
 
 _KEYS = ("start", "breaks", "opens", "ignore", "material", "assignment", "quiz", "announcement", "week")
@@ -174,8 +173,8 @@ def _guessed_encodings(files: Iterable[FolderFile | None]) -> list[str]:
     texts = (
         each for each in files if each and (each.path.suffix == ".toml" or is_text_format(each.path.name))
     )
-    guesses = {each.path: guessed_code_page(each.read()) for each in texts if each.size <= TEXT_BYTES_MAX}
-    return about_several((str(path), code_page) for path, code_page in guesses.items())
+    by_path = {str(each.path): each for each in texts if each.size <= TEXT_BYTES_MAX}
+    return about_several((path, each.read()) for path, each in by_path.items())
 
 
 def _next_monday(calendar: Calendar) -> date:

@@ -18,6 +18,7 @@ from documents.quiz_keys import QUIZ_ANSWER, QUIZ_FILE_BYTES_MAX, is_quiz_file
 from documents.screening import paths_in
 from documents.student_copy import UNPACKED_BYTES_MAX
 from documents.tables.workbook import first_texts
+from documents.text_files import readable_start
 
 BYTES_READ = 100_000
 COLUMN_WORDS_MAX = 4
@@ -131,7 +132,5 @@ def _beginning(file: FolderFile) -> str:
     if format_of(file.path.name) is Format.WORKBOOK:
         with suppress(ArchiveError):
             return ",".join(first_texts(Archive(content, UNPACKED_BYTES_MAX), BYTES_READ))
-    start = part_of(content, 0, BYTES_READ)
-    if start.startswith((b"\xff\xfe", b"\xfe\xff")):
-        return start.decode("utf-16", errors="replace")
-    return "" if b"\0" in start else start.decode(errors="replace")
+    text = readable_start(part_of(content, 0, BYTES_READ), BYTES_READ)
+    return "" if "\0" in text else text

@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 from bot.chat import Chat
 from bot.client import Submission
 from bot.content.files.archives import NamesInFolder, PackedFile, ReceivedArchive
-from bot.content.files.code_pages import guess_remark
+from bot.content.files.code_pages import remark_about
 from bot.core import phrases
 from bot.core.bad_values import BadFiles
 from bot.core.blocks import rearranged
@@ -20,7 +20,7 @@ from bot.core.richtext import Text, bold, code, lines, quote, without_control_ch
 from bot.replies import attached_files
 from documents.formats.notebook.cells import source_text
 from documents.large_files import Content
-from documents.text_files import decode, guessed_code_page
+from documents.text_files import decode
 
 SHOWN_CHARACTERS = 7_000
 """The limit for all texts together: two messages in Telegram."""
@@ -81,7 +81,7 @@ class Preview:
         text, suffix = text_in(file.content), PurePosixPath(file.name).suffix.lower()
         if text is None or suffix == ".svg":
             return False
-        self.lines += filter(None, [guess_remark(guessed_code_page(file.content))])
+        self.lines += filter(None, [remark_about(file.content)])
         if suffix == ".ipynb":
             with suppress(ValueError):
                 self._write(source_text(text), is_prose=False)

@@ -94,7 +94,7 @@ def read_quiz_file(
         decoded = text_files.decode(content)
     except UnicodeDecodeError:
         raise _unknown_format() from None
-    text, remark = decoded.text, guess_remark(decoded.guessed)
+    text, remark = decoded.text, guess_remark(decoded)
     if "\0" in text or text.startswith(("%PDF-", "{\\rtf")):
         raise _unknown_format()
     if _XML.match(text) and re.search(r"<\?xml|<quiz\b|<questestinterop", text):

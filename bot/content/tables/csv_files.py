@@ -191,7 +191,7 @@ def _decoded(content: bytes) -> tuple[str, str]:
         decoded = text_files.decode(content)
     except UnicodeDecodeError:
         raise BadFiles(_("This is not a CSV file: it contains binary data.")) from None
-    return decoded.text, guess_remark(decoded.guessed)
+    return decoded.text, guess_remark(decoded)
 
 
 def _require_text(text: str) -> None:

@@ -31,6 +31,7 @@ from lms_cluster.classroom.rules_versions import (
     CAPTIONS_VERSION,
     CODE_PAGES_VERSION,
     HIDDEN_PARTS_VERSION,
+    MAC_ROMAN_VERSION,
     SCRIPTS_VERSION,
     SECOND_EXTRACTION_VERSION,
     SHEETS_VERSION,
@@ -74,6 +75,7 @@ _NEW_EXTRACTIONS = (
     STUDY_VERSION,
     SHEETS_VERSION,
     CODE_PAGES_VERSION,
+    MAC_ROMAN_VERSION,
 )
 """The versions of the rules that came with the next version of the text extraction."""
 

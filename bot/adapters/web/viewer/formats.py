@@ -21,7 +21,7 @@ from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark, quoted_page
 from bot.adapters.web.viewer.recordings import transcript_element
 from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
-from bot.content.files.code_pages import guess_remark
+from bot.content.files.code_pages import remark_about
 from bot.content.files.office_pages import NoPages
 from bot.content.files.previews import by_path, own_work_in, text_in
 from bot.content.reading.reading import instruction_parts, read_parts
@@ -42,7 +42,7 @@ from documents.layout import arrange
 from documents.libreoffice.sources import has_formulas, has_unprinted_parts
 from documents.model import Block, Element, element
 from documents.text import clean
-from documents.text_files import decoded, guessed_code_page
+from documents.text_files import decoded
 from protos.limits import FILE_BYTES_MAX
 
 ADDRESSES_MAX = 300
@@ -152,7 +152,7 @@ class _View:
                 self.notes.append(_("Charts and pictures are left out."))
             return table
         if text_in(content) is not None:
-            self.notes += filter(None, [guess_remark(guessed_code_page(content))])
+            self.notes += filter(None, [remark_about(content)])
             return self._text(decoded(content))
         if not job.extracted.strip():
             raise CannotShow(_("I cannot show this kind of file. Download it to open it."))
