@@ -1,4 +1,4 @@
-"""Text that a Windows program has saved in the code page of its language."""
+"""Text that a program has saved in the code page of its language."""
 
 import io
 import zipfile
@@ -7,16 +7,15 @@ import pytest
 
 from bot.content.course_folder.contents import read_contents
 from bot.content.course_folder.folder import read_archive
-from bot.content.files.code_pages import encoding_remarks
+from bot.content.files.code_pages import encoding_remarks, guess_remark
 from bot.content.files.previews import Preview, by_path, own_work_in
 from bot.content.quiz_formats.quiz_files import read_quiz_file
-from bot.content.tables.roster_files import read_roster
 from bot.core.dates import Calendar
 from bot.core.messages import OutgoingFile
 from documents.errors import CannotCheck, ExtractionError
 from documents.extraction import extracted, format_named
 from documents.student_copy import student_file
-from documents.text_files import Decoded, decode
+from documents.text_files import Decoded, decode, readable_start
 from tests.bot.commands.conftest import calendar, clock
 
 __all__ = ["calendar", "clock"]
@@ -31,13 +30,17 @@ SENTENCES = {
     "cp1255": "האנפה האפורה תופסת דגים במים רדודים",
     "cp1256": "يصطاد مالك الحزين السمك في المياه الضحلة",
     "cp1257": "Pilkasis garnys žvejoja sekliame vandenyje, o vėliau grįžta į lizdą. Jų būna šalia ežerų",
+    "mac-roman": "Le héron cendré pêche près de la rivière – où l’eau est basse",
     "cp874": "นกกระสาจับปลาในน้ำตื้น",
     "cp932": "アオサギは浅い水の中で魚を捕まえます",
     "gb18030": "苍鹭在浅水中捕鱼，然后回到它的家",
     "cp949": "왜가리는 얕은 물에서 물고기를 잡습니다",
     "big5hkscs": "蒼鷺在淺水中捕魚，然後回到它的家",
 }
-REMARK = "The file is not UTF-8. I read it as Windows-1250; if letters are wrong, save it as UTF-8."
+REMARK = (
+    "The file is not UTF-8, so I guessed Windows-1250: później, łące. If these letters are wrong, save the "
+    "file as UTF-8 and send it again."
+)
 
 
 def text_of(name: str, content: bytes) -> str:
@@ -63,11 +66,6 @@ def zipped(files: dict[bytes, bytes]) -> bytes:
 def test_each_code_page_is_guessed(code_page: str, sentence: str) -> None:
     text = f"1\r\n00:00:01,000 --> 00:00:02,000\r\n{sentence}\r\n"
     assert decode(text.encode(code_page)) == Decoded(text, code_page)
-
-
-@pytest.mark.parametrize("text", ["Niccolò Rossi", "Hélène", "Søren", "Nuño Peña", "20 °C ± 3 µm", "5 €"])
-def test_a_few_western_letters_stay_western(text: str) -> None:
-    assert decode(f"username,name\nab,{text}\n".encode("cp1252")).text.endswith(f"{text}\n")
 
 
 @pytest.mark.parametrize(
@@ -127,12 +125,7 @@ def test_a_quiz_is_decoded_with_a_remark(name: str, form: str) -> None:
     assert (quiz.questions[0].text, quiz.remarks[0]) == (f"{POLISH}?", REMARK)
 
 
-def test_a_roster_and_handed_in_work_are_decoded_with_a_remark() -> None:
-    roster = read_roster("username;name\nlw;Łukasz Wróbel\nmz;Małgorzata Żak\n".encode("cp1250"))
-    assert ([row.display_name for row in roster.rows], roster.remarks[0]) == (
-        ["Łukasz Wróbel", "Małgorzata Żak"],
-        REMARK,
-    )
+def test_handed_in_work_is_decoded_with_a_remark() -> None:
     preview = Preview()
     preview.add_file(OutgoingFile("essay.txt", "text/plain", POLISH.encode("cp1250")))
     assert REMARK in preview.lines
@@ -146,7 +139,7 @@ def test_a_course_folder_from_windows_has_its_letters_and_says_so(calendar: Cale
     contents = read_contents(read_archive("course.zip", content), calendar)
     assert [(each.content.title, each.content.file.name) for each in contents.materials] == [(POLISH, name)]
     assert contents.encodings == [
-        f"course.toml: {REMARK}",
+        f"course.toml: {REMARK.replace('później, łące', 'źródła, łąki')}",
         "The names of the files are not UTF-8. I read them as CP852; please check their letters.",
     ]
 
@@ -206,24 +199,12 @@ def test_an_accent_before_a_brace_is_no_asian_character() -> None:
     assert student_file(format_named("a.tex"), content).content.split() == [b"M\xfcller", b"asks"]
 
 
-@pytest.mark.parametrize(
-    ("code_page", "text"),
-    [
-        ("cp1252", "Müller, Ødegård, Lefèvre, Novotný, Muñoz"),
-        ("cp1252", "Søren Møller, Hélène Lefèvre, Sigurður Jónsson, Iñaki Peña"),
-        ("cp1252", "O(n²log n) and O(n³log n), says Müller"),
-        ("cp1252", "José Muñoz, Chloé Benoît"),
-        ("cp1252", "Þórður Guðmundsson"),
-        ("cp1250", "Jiří Dvořák, Petr Novotný, Tomáš Kučera, Eva Němcová"),
-        ("cp1250", "Volavka popelavá loví ryby v mělké vodě a večer se vrací do hnízda"),
-        ("cp1250", "Paweł Kamiński, Anna Wiśniewska, Jan Dąbrowski"),
-        ("cp1250", "A szürke gém a sekély vízben halászik, és először a fűben pihen"),
-        ("cp1254", "Ayşe Yılmaz, Mehmet Doğan, Çağla Şahin"),
-        ("cp932", "山田 太郎"),
-        ("cp1251", "Иван Петров, Анна Ли"),
-        ("cp1253", "Νίκος Παπαδόπουλος, Μαρία Γεωργίου"),
-    ],
-)
-def test_western_spelling_stays_and_other_spelling_is_decoded(code_page: str, text: str) -> None:
-    content = "username,name\n" + "".join(f"ab,{each}\n" for each in text.split(", "))
-    assert decode(content.encode(code_page)) == Decoded(content, code_page)
+def test_a_remark_shows_each_guessed_letter_once() -> None:
+    decoded = Decoded("ab;Müller\ncd;Jürgen Muńoz\nef;Hélčne\n", "cp1250")
+    assert "Windows-1250: Hélčne, Müller, Muńoz. If" in guess_remark(decoded)
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16", "utf-16-be"])
+def test_the_start_of_a_text_keeps_its_encoding(encoding: str) -> None:
+    for size in range(60, 70):
+        assert readable_start(("Prénom;魚\n" * 20).encode(encoding), size).startswith("Prénom;魚\n")

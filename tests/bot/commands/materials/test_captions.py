@@ -218,6 +218,8 @@ async def test_captions_in_a_code_page_are_decoded_with_one_remark(chat: Chats, 
     captions = "WEBVTT\n\n00:01.000 --> 00:02.000\nСерая цапля ловит рыбу на мелководье\n".encode("cp1251")
     for names in messages:
         files = tuple(grace.attach(name, captions if name == "talk.vtt" else name.encode()) for name in names)
+        if card := await grace.preview("upload")({"file": files}):
+            replies.append(card.text.plain)
         replies.append(str((await grace.run("upload", file=files)).text))
-    assert "".join(replies).count("I read it as Windows-1251") == 1
+    assert "".join(replies).count("I guessed Windows-1251") == 1
     assert await files_of(await chat("ada"), "цапля") == [("talk.mp4", "talk.vtt")]

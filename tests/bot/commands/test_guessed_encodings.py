@@ -1,0 +1,71 @@
+"""Files as Excel and editors save them. A card shows guessed letters before anything is saved."""
+
+from collections.abc import Awaitable, Callable
+from datetime import UTC, datetime, timedelta
+
+import pytest
+
+from bot.client import User
+from bot.core.declarations.confirmation import PREPARED, Card
+from tests.bot.commands.chatting import Chat
+from tests.bot.commands.conftest import Clock
+
+pytestmark = pytest.mark.slow
+
+Chats = Callable[[str], Awaitable[Chat]]
+GUESS = "The file is not UTF-8, so I guessed "
+LATER = datetime(2090, 1, 1, tzinfo=UTC)
+GRADES = "username;assignment;submission;version;points;feedback\nada;A1;S1;0;8;{}\n"
+POLISH = "Czapla siwa łowi ryby w płytkiej wodzie"
+
+
+@pytest.mark.parametrize(
+    ("encoding", "delimiter", "names"),
+    [
+        ("utf-8-sig", ",", "Hélène Lefèvre, 山田 太郎"),
+        ("utf-16", "\t", "Hélène Lefèvre, 山田 太郎"),
+        ("cp1252", ";", "Jürgen Müller, Björn Weiß"),
+        ("cp1252", ";", "José Muñoz"),
+        ("cp1252", ";", "Niccolò Rossi"),
+        ("cp1250", ";", "Łukasz Wróbel, Małgorzata Żak"),
+        ("mac-roman", ",", "Hélène Lefèvre"),
+        ("cp932", ",", "山田 太郎"),
+        ("gbk", ",", "王伟, 李娜"),
+    ],
+)
+async def test_a_roster_is_read_right_or_its_card_shows_the_guessed_letters(
+    chat: Chats, encoding: str, delimiter: str, names: str
+) -> None:
+    root, meant = await chat("root"), {f"s{at}": name for at, name in enumerate(names.split(", "))}
+    text = "".join(f"{delimiter.join(row)}\r\n" for row in [("username", "name"), *meant.items()])
+    values = {"file": (root.attach("roster.csv", text.encode(encoding)),)}
+    card = await root.preview("importusers")(values)
+    assert isinstance(card, Card)
+    await root.run("importusers", **values, **{PREPARED: card.prepared})
+    saved = {each.username: each.display_name for each in await root.lms.get_for(User, [*meant])}
+    remark = card.reply.text.plain.partition(GUESS)[2].partition("\n")[0]
+    if encoding.startswith("utf"):
+        assert (saved, remark) == (meant, "")
+    else:
+        guessed = {letter for name in saved.values() for letter in name if not letter.isascii()}
+        assert guessed and guessed <= set(remark)
+
+
+@pytest.mark.parametrize(
+    ("command", "argument", "name", "text", "values"),
+    [
+        ("importgrades", "file", "a.csv", GRADES, {}),
+        ("setteams", "file", "a.csv", "username;team\nada;{0}\nlinus;{0}\n", {"assignment": "A1"}),
+        ("newquiz", "files", "a.txt", "{}?\n* Yes\n- No\n", {"title": "Birds", "closes": LATER}),
+        ("upload", "file", "a.md", "{}\n", {}),
+    ],
+)
+async def test_each_card_shows_the_guessed_letters(
+    chat: Chats, clock: Clock, command: str, argument: str, name: str, text: str, values: dict
+) -> None:
+    grace = await chat("grace")
+    await grace.run("newassignment", title="Clocks", points=10, due=clock() + timedelta(days=1))
+    await (await chat("ada")).run("submit", assignment="A1", text="Ticks.")
+    file = grace.attach(name, text.format(POLISH).encode("cp1250"))
+    card = await grace.card(command, **values, **{argument: (file,)})
+    assert f"{GUESS}Windows-1250: łowi." in card.text.plain
