@@ -1,12 +1,24 @@
 """Reads the JSON of an action as its request type. Every field must be known, of its type, and bounded."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import MISSING, dataclass, fields, is_dataclass
 from datetime import UTC, datetime
 from enum import Enum
 from functools import cache
-from types import NoneType, UnionType
-from typing import Annotated, Any, Literal, Union, get_args, get_origin, get_type_hints
+from types import GenericAlias, NoneType
+from typing import (
+    Annotated,
+    Any,
+    Literal,
+    NotRequired,
+    TypedDict,
+    Union,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
+
+from pydantic import AfterValidator, Field, TypeAdapter, ValidationError
 
 from bot.adapters.web.drawing import camel_case
 from bot.client.types import VALUES
@@ -41,49 +53,73 @@ def fields_of(kind: Any) -> Mapping[str, DataField]:
     }
 
 
-def decoded(kind: Any, value: object, path: str = "data") -> Any:
-    """Raises BadValue. The second argument of `Annotated` is a range, or a function that checks the value."""
+def decoded(kind: Any, value: object) -> Any:
+    """Raises BadValue."""
+    try:
+        return _validator(kind).validate_python(value, strict=True, extra="forbid")
+    except ValidationError as errors:
+        error = errors.errors()[0]
+    if isinstance(cause := error.get("ctx", {}).get("error"), BadValue):
+        raise cause
+    path = (f"[{at}]" if isinstance(at, int) else f".{at[:_NAME_CHARACTERS_MAX]}" for at in error["loc"])
+    name = "".join(["data", *path])
+    raise BadValue(_("I cannot read the field {name} of this request. Please reload the page.", name=name))
+
+
+@cache
+def _validator(kind: Any) -> TypeAdapter[Any]:
+    return TypeAdapter(_as_json(kind))
+
+
+def _as_json(kind: Any) -> Any:
+    """The type as the page sends it, with its limits. The second argument of `Annotated` is a range, or a
+    function that checks the value."""
     origin, args = get_origin(kind), get_args(kind)
     if origin is Annotated:
-        rule = args[1]
-        return _number(value, rule, path) if isinstance(rule, range) else rule(decoded(args[0], value, path))
-    if origin in {Union, UnionType}:
+        return _number(args[1]) if isinstance(args[1], range) else _then(_as_json(args[0]), args[1])
+    if origin is Union:
         (present,) = (each for each in args if each is not NoneType)
-        return None if value is None else decoded(present, value, path)
+        return _as_json(present) | None
     if origin is tuple:
-        if not isinstance(value, list) or len(value) > ITEMS_MAX:
-            raise _unreadable(path)
-        return tuple(decoded(args[0], each, f"{path}[{at}]") for at, each in enumerate(value))
+        items = GenericAlias(list, _as_json(args[0]))
+        return _then(Annotated[items, Field(max_length=ITEMS_MAX, fail_fast=True)], tuple)
     if origin is Literal or kind is bool:
-        return _one_of(value, args or (True, False), path)
-    return _record(kind, value, path) if is_dataclass(kind) else _scalar(kind, value, path)
+        return kind
+    return _record(kind) if is_dataclass(kind) else _scalar(kind)
 
 
-def _record(kind: Any, value: object, path: str) -> object:
-    if not isinstance(value, dict):
-        raise _unreadable(path)
+def _record(kind: Any) -> Any:
     known = fields_of(kind)
-    missing = [name for name, each in known.items() if each.is_required and name not in value]
-    if wrong := value.keys() - known.keys() or missing:
-        raise _unreadable(f"{path}.{min(wrong)[:_NAME_CHARACTERS_MAX]}")
-    return kind(**{known[key].name: decoded(known[key].type, value[key], f"{path}.{key}") for key in value})
+    types = {
+        key: _as_json(each.type) if each.is_required else NotRequired[_as_json(each.type)]
+        for key, each in known.items()
+    }
+    record = TypedDict(kind.__name__, types)  # type: ignore[misc]
+    return _then(record, lambda values: kind(**{known[key].name: values[key] for key in values}))
 
 
-def _scalar(kind: Any, value: object, path: str) -> object:
+def _scalar(kind: Any) -> Any:
     if kind is str:
-        return _text(value, path)
+        return _then(str, _text)
     if kind is int:
-        return _number(value, NUMBERS, path)
+        return _number(NUMBERS)
     if kind is datetime:
-        return datetime.fromtimestamp(_number(value, MILLISECONDS, path) / 1000, UTC)
+        return _then(_number(MILLISECONDS), lambda value: datetime.fromtimestamp(value / 1000, UTC))
     if isinstance(kind, type) and issubclass(kind, Enum):
-        return kind(_one_of(value, tuple(each.value for each in kind), path))
-    raise TypeError(f"{path}: a request cannot have a {kind}")
+        return _then(Literal[*(each.value for each in kind)], kind)
+    raise TypeError(f"a request cannot have a {kind}")
 
 
-def _text(value: object, path: str) -> str:
-    if not isinstance(value, str):
-        raise _unreadable(path)
+def _number(allowed: range) -> Any:
+    return Annotated[int, Field(ge=allowed.start, lt=allowed.stop)]
+
+
+def _then(kind: Any, convert: Callable[[Any], object]) -> Any:
+    # pydantic would pass its own object to a second parameter of `convert`.
+    return Annotated[kind, AfterValidator(lambda value: convert(value))]  # noqa: PLW0108
+
+
+def _text(value: str) -> str:
     if (count := len(value) - LINE_CHARACTERS_MAX) > 0:
         raise BadValue(_("The text is too long by {count} characters.", count=count))
     try:
@@ -91,19 +127,3 @@ def _text(value: object, path: str) -> str:
     except BadLine as bad:
         raise BadValue(str(bad)) from None
     return value.replace("\r\n", "\n")
-
-
-def _number(value: object, allowed: range, path: str) -> int:
-    if type(value) is not int or value not in allowed:
-        raise _unreadable(path)
-    return value
-
-
-def _one_of(value: object, allowed: tuple[object, ...], path: str) -> object:
-    if not any(type(value) is type(each) and value == each for each in allowed):
-        raise _unreadable(path)
-    return value
-
-
-def _unreadable(path: str) -> BadValue:
-    return BadValue(_("I cannot read the field {name} of this request. Please reload the page.", name=path))
