@@ -2,19 +2,17 @@
 variables."""
 
 import re
-import tomllib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 from urllib.parse import urlsplit
-from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
+from zoneinfo import ZoneInfo
 
 from bot.core.declarations.sign_in_ways import PASSWORDS_AND_LINKS, SignInWays
 from protos.shared.host_ports import HOST_PORT, is_address
-from protos.shared.plaintext import first_beyond_loopback, require_tls_setting
+from protos.shared.plaintext import first_beyond_loopback
 from protos.shared.tls import CLIENT, Certificate
-from protos.shared.web_addresses import normalized_web_url
+lazy from protos.shared.cluster_file import read_cluster_file
 
 TOKEN_VARIABLE = "TELEGRAM_BOT_TOKEN"  # noqa: S105 -- its name
 BASE_URL_VARIABLE = "TELEGRAM_BASE_URL"
@@ -27,7 +25,6 @@ FILE_LIMIT_DEFAULT = "20"
 FILE_LIMIT_MAX = 2000
 WEBHOOK_LISTEN_DEFAULT = "127.0.0.1:8443"
 
-_BOT_NAME = re.compile(r"[A-Za-z0-9_]{0,32}")
 _TOKEN = re.compile(r"[0-9]+:[A-Za-z0-9_-]+")
 
 
@@ -53,45 +50,16 @@ class Config:
 def from_file(path: Path) -> Config:
     """Read a cluster.toml. Raises ConfigError."""
     try:
-        table = tomllib.loads(path.read_text("utf-8-sig"))
-        nodes = {node["id"]: _address(node["address"]) for node in table["nodes"]}
-        time_zone = _zone(table["time_zone"])
-        require_tls_setting(table, nodes.values())
-        is_encrypted = table.get("tls") and table.get("plaintext") != "use"
-        certificate = Certificate(path.parent / table["tls"], CLIENT) if is_encrypted else None
-        web_url = _web_url(str(table["web_url"])) if "web_url" in table else ""
-        ways = _ways(table)
+        file = read_cluster_file(path)
+        certificate = Certificate(file.tls, CLIENT) if file.tls and file.plaintext != "use" else None
     except OSError as error:
         raise ConfigError(f"{error.filename or path}: {error.strerror}") from None
-    except KeyError as error:
-        raise ConfigError(f"{path}: {error.args[0]} is missing") from None
-    except (TypeError, ValueError) as error:
-        raise ConfigError(f"{path}: {error}") from None
-    if not nodes:
-        raise ConfigError(f"{path}: there are no nodes")
-    return Config(nodes, time_zone, certificate, str(table.get("title", "")), web_url, ways)
-
-
-def _ways(table: Mapping[str, Any]) -> SignInWays:
-    bot, sign_in = str(table.get("telegram_bot", "")).removeprefix("@"), dict(table.get("sign_in", {}))
-    if not _BOT_NAME.fullmatch(bot):
-        raise ValueError('telegram_bot must be the user name of the bot, such as "class_bot"')
-    provider = str(sign_in["name"]) if sign_in else ""
-    return SignInWays(provider, sign_in.get("passwords") is not False, bot, "mail" in table)
-
-
-def _web_url(url: str) -> str:
-    try:
-        return normalized_web_url(url)
     except ValueError as error:
-        raise ValueError(f"web_url {error}") from None
-
-
-def _zone(name: str) -> ZoneInfo:
-    try:
-        return ZoneInfo(name)
-    except ZoneInfoNotFoundError, OSError:
-        raise ValueError(f"{name} is not a time zone") from None
+        raise ConfigError(str(error)) from None
+    provider, passwords = (file.sign_in.name, file.sign_in.passwords) if file.sign_in else ("", True)
+    ways = SignInWays(provider, passwords, file.telegram_bot, file.mail is not None)
+    nodes = {node.id: node.address for node in file.nodes}
+    return Config(nodes, file.time_zone, certificate, file.title, file.web_url, ways)
 
 
 def from_addresses(addresses: str) -> Config:

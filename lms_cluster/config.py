@@ -34,52 +34,39 @@ listen = "0.0.0.0:50051"          # optional: where it listens, if that differs
 data = "n1"                       # may be the same path on every machine
 metrics = "127.0.0.1:9101"        # optional: where Prometheus finds this node
 
-Relative paths start at the file's folder. No library checks the file: with one, the rules between keys and
-the plain error messages would need nearly as many lines.
+protos/shared/cluster_file.py reads and checks the file.
 """
 
 import os
 import re
 import secrets
 import time
-import tomllib
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Mapping, MutableMapping, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from enum import Enum
-from itertools import product
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-import tomli_w
+lazy import tomlkit
 
-from lms_cluster.backup_repository import Repository, parse_repository
-from lms_cluster.push.services import KNOWN_SERVICES, is_service
-from protos.limits import STORED_FILE_BYTES_MAX
-from protos.rules.mail_addresses import is_mailable
-from protos.shared.host_ports import host_of, is_address, port_of
-from protos.shared.model_server import ModelServerConfig, model_server_in
-from protos.shared.plaintext import is_encryption_off, require_tls_setting
+from lms_cluster.push.services import KNOWN_SERVICES
+from protos.shared.backup_repository import Repository
+from protos.shared.host_ports import host_of, port_of
+from protos.shared.model_server import ModelServerConfig
 from protos.shared.tls import CLIENT, Certificate
-from protos.shared.web_addresses import is_loopback, normalized_web_url
+from protos.shared.web_addresses import is_loopback
 from raft.runtime.secret import ClusterSecret
-
-NODE_ID = re.compile(r"[a-z][a-z0-9-]{0,31}")
-ID_IN_WORDS = 'up to 32 lower-case letters, digits and "-", a letter first'
+lazy from protos.shared import cluster_file
 
 CLUSTER_FILE = "cluster.toml"
 SECRET_FILE = "cluster.secret"  # noqa: S105 -- its name
 MAIL_AFTER_MINUTES = 10
 MICROSOFT_SMTP_SCOPE = "https://outlook.office365.com/.default"
 BUCKET_REGION = "us-east-1"
-NODES_TABLE = "[[nodes]]"
-_BACKUP_SETTING = re.compile(
-    r"^[ \t]*(backup *= *false.*\n?|\[backup\].*\n?((?![ \t]*\[).*\n?)*)", re.MULTILINE
-)
 _ZONE_FILE = Path("/etc/localtime")
-_ANY_TABLE = re.compile(r"^\s*\[", re.MULTILINE)
+_USUAL_CLAIMS = {"username": "preferred_username", "email": "email"}
 
 
 class ConfigError(Exception):
@@ -170,20 +157,6 @@ class SignInConfig:
         if secret := read_private(self.secret_file, "the client secret"):
             return secret
         raise ConfigError(f"{self.secret_file}: the client secret is empty")
-
-
-def is_provider_url(url: str, *, allows_local: bool) -> bool:
-    """Whether it begins with https, or with `allows_local`, is on loopback."""
-    try:
-        parts = urlsplit(url)
-        host = parts.hostname if parts.port != 0 else None
-    except ValueError:
-        return False
-    is_plain = (
-        url.isascii() and url.isprintable() and " " not in url and not (parts.fragment or parts.username)
-    )
-    is_local = allows_local and parts.scheme == "http" and is_loopback(host or "")
-    return bool(host) and is_plain and (parts.scheme == "https" or is_local)
 
 
 @dataclass(frozen=True, slots=True)
@@ -352,324 +325,61 @@ def tutor_names(addresses: Sequence[str]) -> dict[str, str]:
 def load_config(path: Path) -> ClusterConfig:
     """Raises ConfigError."""
     try:
-        table = tomllib.loads(path.read_text(encoding="utf-8-sig"))
-    except OSError as error:
-        raise ConfigError(f"{path}: {error.strerror or error}") from error
-    except (UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
-        raise ConfigError(f"{path}: {error}") from error
-    return _Table(str(path), table).cluster(path.resolve().parent)
+        file = cluster_file.read_cluster_file(path)
+    except ValueError as error:
+        raise ConfigError(str(error)) from None
+    services = () if file.push_services is False else (*KNOWN_SERVICES, *file.push_services)
+    return ClusterConfig(
+        file.title,
+        file.time_zone,
+        tuple(file.tutor),
+        file.secret_file,
+        tuple(NodeConfig(**each.given()) for each in file.nodes),
+        HourlyLimits(file.submissions_per_hour or DEFAULT_LIMITS.submissions, file.uploads_per_hour),
+        file.tls or None,
+        Plaintext(file.plaintext or ""),
+        web_url=file.web_url,
+        checks_web_url=file.check_web_url and file.web_url.startswith("https://"),
+        sign_in=_sign_in(file.sign_in, file.web_url) if file.sign_in else None,
+        mail=_mail(file.mail, file.title, file.web_url) if file.mail else None,
+        file_mb=FileSizes(
+            file.student_file_mb or DEFAULT_SIZES.student, file.staff_file_mb or DEFAULT_SIZES.staff
+        ),
+        bucket=BucketConfig(**file.bucket.given()) if file.bucket else None,
+        push_services=tuple(dict.fromkeys(services)),
+        model_server=file.model_server.config() if file.model_server else None,
+        backup=_backup(file.backup) if file.backup else None,
+        expects_backups=file.backup is not False,
+    )
 
 
-@dataclass(frozen=True, slots=True)
-class _Table:
-    """A TOML table, with its place for error messages."""
+def _sign_in(table: cluster_file.SignInTable, web_url: str) -> SignInConfig:
+    return SignInConfig(
+        redirect_uri=web_url,
+        match=RosterField(table.match),
+        claim=table.claim or _USUAL_CLAIMS[table.match],
+        scopes=tuple(dict.fromkeys(["openid", *table.scopes.split()])),
+        **table.given("issuer", "client_id", "secret_file", "pattern", "passwords", "sign_out_url"),
+    )
 
-    place: str
-    values: dict[str, Any]
 
-    def cluster(self, folder: Path) -> ClusterConfig:
-        self._only(
-            "title",
-            "time_zone",
-            "tutor",
-            "secret_file",
-            "tls",
-            "plaintext",
-            "submissions_per_hour",
-            "uploads_per_hour",
-            "student_file_mb",
-            "staff_file_mb",
-            "web_url",
-            "check_web_url",
-            "telegram_bot",
-            "push_services",
-            "sign_in",
-            "mail",
-            "bucket",
-            "backup",
-            "model_server",
-            "nodes",
-        )
-        tables = self.values.get("nodes")
-        if not isinstance(tables, list) or not tables or not all(isinstance(table, dict) for table in tables):
-            raise ConfigError(f"{self.place}: expected at least one [[nodes]]")
-        nodes = tuple(
-            _Table(f"{self.place}: nodes[{number}]", table).node(folder)
-            for number, table in enumerate(tables)
-        )
-        self._require_distinct(nodes)
-        secret_file = self._path("secret_file", folder)
-        hourly = HourlyLimits(
-            self._count("submissions_per_hour", DEFAULT_LIMITS.submissions),
-            self._count("uploads_per_hour", 0) if "uploads_per_hour" in self.values else None,
-        )
-        tutors = self._addresses("tutor")
-        tls = self._tls(folder, nodes, tutors)
-        web_url = self._web_url()
-        expects_backups = self.values.get("backup") is not False
-        backup = self.table("backup") if expects_backups else None
-        return ClusterConfig(
-            self._text("title"),
-            self._zone(),
-            tutors,
-            secret_file,
-            nodes,
-            hourly,
-            tls,
-            self._plaintext(tls),
-            web_url=web_url,
-            checks_web_url=self._is_on("check_web_url") and web_url.startswith("https://"),
-            push_services=self._push_services(),
-            model_server=self._model_server(folder),
-            backup=backup.backup(folder) if backup else None,
-            expects_backups=expects_backups,
-            file_mb=FileSizes(
-                self._file_mb("student_file_mb", DEFAULT_SIZES.student),
-                self._file_mb("staff_file_mb", DEFAULT_SIZES.staff),
-            ),
-            sign_in=sign_in.sign_in(folder, web_url) if (sign_in := self.table("sign_in")) else None,
-            mail=mail.mail(folder, self._text("title"), web_url) if (mail := self.table("mail")) else None,
-            bucket=bucket.bucket(folder, is_encryption_off(self.values))
-            if (bucket := self.table("bucket"))
-            else None,
-        )
+def _mail(table: cluster_file.MailTable, course: str, web_url: str) -> MailConfig:
+    oauth = MailOAuth(**table.given("token_url", "client_id", "scope")) if table.token_url else None
+    return MailConfig(
+        course=course,
+        web_url=web_url,
+        has_implicit_tls=table.tls == "implicit" if table.tls else table.server.endswith(":465"),
+        user=table.user or (table.sender if oauth else ""),
+        password_file=table.password_file or table.secret_file,
+        oauth=oauth,
+        **table.given("server", "sender", "ca_file", "after_minutes"),
+    )
 
-    def sign_in(self, folder: Path, web_url: str) -> SignInConfig:
-        self._only(
-            *("name", "issuer", "client_id", "secret_file", "match"),
-            *("claim", "pattern", "scopes", "passwords", "sign_out_url"),
-        )
-        self._text("name")
-        if not web_url:
-            raise ConfigError(f"{self.place}: needs web_url, above the first table")
-        if "?" in (issuer := self._provider_url("issuer")):
-            raise self._error("issuer", "expected an address that begins with https")
-        fields = {each.value: each for each in RosterField}
-        if (match := fields.get(self._text("match"))) is None:
-            raise self._error("match", f"expected one of {', '.join(fields)}")
-        usual = {RosterField.USERNAME: "preferred_username", RosterField.EMAIL: "email"}.get(match)
-        if (pattern := self._text("pattern", "{}")).count("{}") != 1:
-            raise self._error("pattern", 'expected a text with one {}, such as "{}@example.edu"')
-        return SignInConfig(
-            issuer,
-            self._text("client_id"),
-            self._path("secret_file", folder),
-            web_url,
-            match,
-            self._text("claim", usual),
-            pattern,
-            tuple(dict.fromkeys(["openid", *self._text("scopes", "profile email").split()])),
-            self._is_on("passwords"),
-            self._provider_url("sign_out_url") if "sign_out_url" in self.values else "",
-        )
 
-    def table(self, key: str) -> _Table | None:
-        """The table [key]; None if there is none."""
-        values = self.values.get(key)
-        if values is not None and not isinstance(values, dict):
-            raise self._error(key, f"expected a table, [{key}]")
-        return None if values is None else _Table(f"{self.place}: {key}", values)
-
-    def _web_url(self) -> str:
-        try:
-            return normalized_web_url(self._text("web_url")) if "web_url" in self.values else ""
-        except ValueError as error:
-            raise self._error("web_url", str(error)) from None
-
-    def _model_server(self, folder: Path) -> ModelServerConfig | None:
-        try:
-            return model_server_in(self.values, folder)
-        except ValueError as error:
-            raise ConfigError(f"{self.place}: {error}") from None
-
-    def _push_services(self) -> tuple[str, ...]:
-        added = self.values.get("push_services", [])
-        if added is False:
-            return ()
-        if not isinstance(added, list):
-            raise self._error("push_services", "expected a list of addresses, or false")
-        for service in added:
-            if not (isinstance(service, str) and is_service(service.rstrip("/"))):
-                why = f'expected an address such as "https://push.example.org", got {service!r}'
-                raise self._error("push_services", why)
-        return tuple(dict.fromkeys([*KNOWN_SERVICES, *(service.rstrip("/") for service in added)]))
-
-    def mail(self, folder: Path, course: str, web_url: str) -> MailConfig:
-        if not web_url:
-            raise ConfigError(f"{self.place}: needs web_url, to which every mail has a link")
-        of_oauth = ("token_url", "client_id", "secret_file", "scope")
-        self._only("server", "from", "user", "password_file", *of_oauth, "tls", "ca_file", "after_minutes")
-        server, sender = self._address("server"), self._text("from")
-        if not is_mailable(sender):
-            raise self._error("from", f"expected an address without a name, got {sender!r}")
-        tls = self.values.get("tls", "implicit" if server.endswith(":465") else "starttls")
-        if tls not in ("starttls", "implicit"):
-            raise self._error("tls", f'expected "starttls" or "implicit", got {tls!r}')
-        user, secret_file, oauth = "", None, None
-        if self.values.keys() & of_oauth:
-            oauth, secret_file = self._mail_oauth(), self._path("secret_file", folder)
-            user = self._text("user", sender)
-        elif self.values.keys() & {"user", "password_file"}:
-            user, secret_file = self._text("user"), self._path("password_file", folder)
-        return MailConfig(
-            server,
-            sender,
-            course,
-            web_url,
-            tls == "implicit",
-            user,
-            secret_file,
-            self._path("ca_file", folder) if "ca_file" in self.values else None,
-            self._count("after_minutes", MAIL_AFTER_MINUTES),
-            oauth,
-        )
-
-    def bucket(self, folder: Path, allows_http: bool) -> BucketConfig:
-        self._only("endpoint", "name", "access_key", "secret_file", "region", "ca_file")
-        endpoint = self._text("endpoint")
-        checked = endpoint.replace("http:", "https:", 1) if allows_http else endpoint
-        if not is_provider_url(checked, allows_local=True):
-            raise self._error("endpoint", "expected an address that begins with https")
-        if not re.fullmatch(r"[\w.-]{3,255}", name := self._text("name"), re.ASCII):
-            raise self._error("name", f"expected only the bucket's name, got {name!r}")
-        return BucketConfig(
-            endpoint,
-            name,
-            self._text("access_key"),
-            self._path("secret_file", folder),
-            self._text("region", BUCKET_REGION),
-            self._path("ca_file", folder) if "ca_file" in self.values else None,
-        )
-
-    def backup(self, folder: Path) -> RemoteBackupConfig:
-        try:
-            repository = parse_repository(self._text("repository"))
-        except ValueError as error:
-            raise self._error("repository", str(error)) from None
-        access: BucketAccess | SshAccess
-        if repository.is_bucket:
-            self._only("repository", "passphrase_file", "access_key", "secret_file")
-            access = BucketAccess(self._text("access_key"), self._path("secret_file", folder))
-        else:
-            self._only("repository", "passphrase_file", "ssh_key_file", "known_hosts_file")
-            access = SshAccess(self._path("ssh_key_file", folder), self._path("known_hosts_file", folder))
-        return RemoteBackupConfig(repository, self._path("passphrase_file", folder), access)
-
-    def _mail_oauth(self) -> MailOAuth:
-        if "password_file" in self.values:
-            raise ConfigError(f"{self.place}: expected either password_file, or token_url with secret_file")
-        url = self._provider_url("token_url")
-        return MailOAuth(url, self._text("client_id"), self._text("scope", MICROSOFT_SMTP_SCOPE))
-
-    def _require_distinct(self, nodes: Sequence[NodeConfig]) -> None:
-        owners: dict[object, str] = {}
-        for name, node in product(("id", "address", "listen", "data", "metrics"), nodes):
-            value = getattr(node, name)
-            # Two machines can have the same folder, and the same local address.
-            key = (name, value) if name in ("id", "address") else (name, value, node.host)
-            if value and key in owners:
-                raise ConfigError(
-                    f"{self.place}: {owners[key]} and {node.id} have the same {name}; each needs its own"
-                )
-            owners[key] = node.id
-        for node, other in product(nodes, nodes):
-            if node.host == other.host and node.metrics == (other.listen or other.address):
-                raise ConfigError(
-                    f"{self.place}: {other.id} listens on {node.metrics}; use another metrics port"
-                )
-
-    def _tls(self, folder: Path, nodes: Sequence[NodeConfig], tutors: Sequence[str]) -> Path | None:
-        if self.values.get("tls", False) is not False:
-            return self._path("tls", folder)
-        of_nodes = (address for node in nodes for address in (node.address, node.listen) if address)
-        try:
-            require_tls_setting(self.values, [*of_nodes, *tutors])
-        except ValueError as error:
-            raise ConfigError(f"{self.place}: {error}") from None
-        return None
-
-    def _plaintext(self, tls: Path | None) -> Plaintext:
-        if (value := self.values.get("plaintext")) is None:
-            return Plaintext.REFUSED
-        if value not in ("accept", "use"):
-            raise self._error("plaintext", f"expected accept or use, got {value!r}")
-        if tls is None:
-            raise self._error("plaintext", "only with tls")
-        return Plaintext(value)
-
-    def node(self, folder: Path) -> NodeConfig:
-        self._only("id", "address", "listen", "data", "metrics")
-        node_id = self._text("id")
-        if not NODE_ID.fullmatch(node_id):
-            raise self._error("id", f"expected {ID_IN_WORDS}, got {node_id!r}")
-        metrics, listen = (self._address(key) if key in self.values else "" for key in ("metrics", "listen"))
-        return NodeConfig(node_id, self._address("address"), self._path("data", folder), metrics, listen)
-
-    def _error(self, key: str, why: str) -> ConfigError:
-        return ConfigError(f"{self.place}.{key}: {why}")
-
-    def _only(self, *known: str) -> None:
-        if unknown := sorted(self.values.keys() - set(known)):
-            raise ConfigError(f"{self.place}: unknown key {unknown[0]!r}; known are {', '.join(known)}")
-
-    def _text(self, key: str, default: str | None = None) -> str:
-        value = self.values.get(key, default)
-        if not isinstance(value, str) or not value.strip():
-            raise self._error(key, "expected a text")
-        return value
-
-    def _path(self, key: str, folder: Path) -> Path:
-        """Refuses what only a shell would expand, unless a file or folder really has that name."""
-        value = self._text(key)
-        if value.startswith(("~", "$")) and not (folder / value).exists():
-            raise self._error(key, f"~ and $ are not expanded; write the full path of {value}")
-        return folder / value
-
-    def _is_on(self, key: str) -> bool:
-        if type(value := self.values.get(key, True)) is not bool:
-            raise self._error(key, "expected true or false")
-        return value
-
-    def _count(self, key: str, default: int) -> int:
-        value = self.values.get(key, default)
-        if type(value) is not int or value < 1:
-            raise self._error(key, f"expected a whole number from 1, got {value!r}")
-        return value
-
-    def _file_mb(self, key: str, default: int) -> int:
-        if (value := self._count(key, default)) > STORED_FILE_BYTES_MAX >> 20:
-            raise self._error(key, f"expected at most {STORED_FILE_BYTES_MAX >> 20}, got {value}")
-        return value
-
-    def _provider_url(self, key: str) -> str:
-        if not is_provider_url(url := self._text(key), allows_local=True):
-            raise self._error(key, "expected an address that begins with https")
-        return url
-
-    def _address(self, key: str) -> str:
-        value = self._text(key)
-        if not is_address(value):
-            raise self._error(key, f'expected "host:port", got {value!r}')
-        return value
-
-    def _addresses(self, key: str) -> tuple[str, ...]:
-        """One address, or a list of them."""
-        values = self.values.get(key)
-        if not isinstance(values, list):
-            return (self._address(key),)
-        entries = _Table(self.place, {f"{key}[{number}]": value for number, value in enumerate(values)})
-        addresses = tuple(map(entries._address, entries.values))
-        if not addresses or len(set(addresses)) < len(addresses):
-            raise self._error(key, "expected at least one address, and each only once")
-        return addresses
-
-    def _zone(self) -> ZoneInfo:
-        name = self._text("time_zone")
-        try:
-            return ZoneInfo(name)
-        except (ZoneInfoNotFoundError, ValueError, OSError) as error:
-            # OSError: "Europe" is a folder of zones.
-            raise self._error("time_zone", f"{name!r} is not a known time zone") from error
+def _backup(table: cluster_file.BackupTable) -> RemoteBackupConfig:
+    keys = table.given("access_key", "secret_file", "ssh_key_file", "known_hosts_file")
+    access = (BucketAccess if table.repository.is_bucket else SshAccess)(*keys.values())
+    return RemoteBackupConfig(table.repository, table.passphrase_file, access)
 
 
 def read_private(path: Path, what: str) -> str:
@@ -720,30 +430,31 @@ def write_config(
 ) -> None:
     """`addresses`, `metrics`: node ids to "host:port". Each node's data folder has its id as name, in
     `data_folder` or next to the file. An empty `tls` turns encryption off."""
-    settings = _as_toml(
+    settings = _given(
         title=title,
         time_zone=time_zone,
-        tutor=tutors[0] if len(tutors) == 1 else tutors,
+        tutor=tutors[0] if len(tutors) == 1 else list(tutors),
         secret_file=secret_file,
         tls=False if tls == "" else tls,
         web_url=web_url or None,
         submissions_per_hour=submissions_per_hour,
+        nodes=[
+            _node_table(node_id, address, data_folder, metrics[node_id] if metrics else None)
+            for node_id, address in addresses.items()
+        ],
     )
-    tables = (
-        _node_table(node_id, address, data_folder, metrics[node_id] if metrics else None)
-        for node_id, address in addresses.items()
-    )
-    path.write_text(settings + "".join(tables), encoding="utf-8")
+    path.write_text(tomlkit.dumps(settings), encoding="utf-8")
 
 
-def _as_toml(**settings: object) -> str:
-    """Leaves out the settings that are None."""
-    return tomli_w.dumps({key: value for key, value in settings.items() if value is not None})
+def _given(**settings: object) -> dict[str, object]:
+    return {key: value for key, value in settings.items() if value is not None}
 
 
-def _node_table(node_id: str, address: str, data_folder: str = "", metrics: str | None = None) -> str:
+def _node_table(
+    node_id: str, address: str, data_folder: str = "", metrics: str | None = None
+) -> dict[str, object]:
     data = f"{data_folder}/{node_id}" if data_folder else node_id
-    return f"\n{NODES_TABLE}\n{_as_toml(id=node_id, address=address, data=data, metrics=metrics)}"
+    return _given(id=node_id, address=address, data=data, metrics=metrics)
 
 
 def local_time_zone() -> str:
@@ -758,37 +469,46 @@ def local_time_zone() -> str:
 
 def set_text(path: Path, key: str, value: str) -> None:
     """Changes the title or the time zone. Raises ConfigError for an invalid value."""
-    line = _as_toml(**{key: value}).rstrip("\n")
-    _replace_file(path, re.sub(rf"(?m)^{key} *=.*", lambda _: line, path.read_text(encoding="utf-8-sig")))
+    with _edited(path) as settings:
+        settings[key] = value
 
 
 def set_backup(path: Path, table: Mapping[str, str] | None) -> None:
     """Replaces `[backup]`. None writes `backup = false`. Raises ConfigError for an invalid table."""
-    rest = _BACKUP_SETTING.sub("", path.read_text(encoding="utf-8-sig")).strip("\n") + "\n"
-    _replace_file(path, f"{rest}\n{_as_toml(backup=table)}" if table else _as_toml(backup=False) + rest)
+    with _edited(path) as settings:
+        settings.pop("backup", None)
+        if table:
+            settings["backup"] = dict(table)
+            settings["backup"].trivia.indent = "\n"  # a blank line above it
+        else:
+            settings["backup"] = False
 
 
 def add_node_table(path: Path, node_id: str, address: str) -> None:
     """Raises ConfigError if the id or the address is in use."""
-    _replace_file(path, path.read_text(encoding="utf-8").rstrip("\n") + "\n" + _node_table(node_id, address))
+    with _edited(path) as settings:
+        settings["nodes"].append(_node_table(node_id, address))
 
 
 def remove_node_table(path: Path, node_id: str) -> None:
     """Idempotent. Raises ConfigError for the last node."""
-    text = path.read_text(encoding="utf-8")
-    starts = [match.start() for match in _ANY_TABLE.finditer(text)]
-    for start, end in zip(starts, [*starts[1:], len(text)], strict=True):
-        table = text[start:end]
-        is_node = table.lstrip().startswith(NODES_TABLE)
-        if is_node and re.search(rf'^\s*id\s*=\s*["\']{re.escape(node_id)}["\']', table, re.MULTILINE):
-            _replace_file(path, text[:start].rstrip("\n") + "\n" + text[end:])
-            return
+    with _edited(path) as settings:
+        ids = [node["id"] for node in settings["nodes"]]
+        if node_id in ids:
+            del settings["nodes"][ids.index(node_id)]
 
 
-def _replace_file(path: Path, text: str) -> None:
-    """Replaces the file only if the new text is a valid configuration."""
+@contextmanager
+def _edited(path: Path) -> Iterator[MutableMapping[str, Any]]:
+    """Keeps the comments, and replaces the file only if it stays valid. Raises ConfigError."""
+    text = path.read_text(encoding="utf-8-sig")
+    try:
+        settings = tomlkit.parse(text)
+    except tomlkit.exceptions.TOMLKitError as error:
+        raise ConfigError(f"{path}: {error}") from None
+    yield settings
     new = path.with_name(path.name + ".new")
-    new.write_text(text, encoding="utf-8")
+    new.write_text(settings.as_string(), encoding="utf-8")
     try:
         load_config(new)
         new.replace(path)

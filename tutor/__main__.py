@@ -5,7 +5,6 @@ import asyncio
 import ctypes
 import os
 import sys
-import tomllib
 from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
@@ -13,7 +12,6 @@ from typing import TYPE_CHECKING
 
 from protos.shared.logs import log_to_stderr
 from protos.shared.model_server import CONTEXT_LENGTH, MAX_TOKENS, PROMPT_TOKENS_MIN
-from protos.shared.plaintext import is_encryption_off
 from protos.shared.tls import TUTOR, Certificate
 from protos.shared.web_addresses import is_loopback
 from tutor.backends.base import INSTALL_TORCH
@@ -22,6 +20,7 @@ from tutor.errors import SetupError
 from tutor.evaluation import BASELINES
 from tutor.pipeline import Pipeline
 from tutor.types import Mode
+lazy from protos.shared.cluster_file import read_cluster_file
 
 if TYPE_CHECKING:
     from tutor.service.loading import HubLoader
@@ -248,7 +247,7 @@ def _invalid_combination(options: argparse.Namespace) -> str:
     if not (options.tls or is_loopback(options.host.strip("[]")) or _turns_encryption_off(options.config)):
         return (
             f"--host {options.host} is not a loopback address, so its connections need encryption. Add "
-            "--tls DIR, or --config with a readable cluster.toml that has tls = false"
+            "--tls DIR, or --config with a valid cluster.toml that has tls = false"
         )
     if options.backend == "gpt2":
         remote = ("base_url", "context_length", "max_tokens", "reasoning_effort")
@@ -264,11 +263,9 @@ def _invalid_combination(options: argparse.Namespace) -> str:
 
 
 def _turns_encryption_off(cluster_file: Path | None) -> bool:
-    if cluster_file is None:
-        return False
     try:
-        return is_encryption_off(tomllib.loads(cluster_file.read_text(encoding="utf-8-sig")))
-    except OSError, ValueError:
+        return cluster_file is not None and read_cluster_file(cluster_file).tls is False
+    except ValueError:
         return False
 
 

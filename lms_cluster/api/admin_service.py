@@ -27,7 +27,6 @@ from lms_cluster.classroom.permissions import ADMINISTRATOR, principal_of
 from lms_cluster.classroom.questions.tutoring import count_pending_tutor_queries
 from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.classroom.validation import Fields
-from lms_cluster.config import NODE_ID
 from lms_cluster.errors import LmsError, invalid, invalid_field, lms_error, violation
 from lms_cluster.node.backup_times import BackupRecord
 from lms_cluster.node.cluster_rules import ClusterRules
@@ -51,7 +50,7 @@ from protos.command_pb2 import (
 )
 from protos.lms_pb2_grpc import AdminServiceServicer
 from protos.receipts import DIGITS_MIN
-from protos.shared.host_ports import is_address
+from protos.shared.host_ports import NODE_ID, is_address
 from protos.tutor_pb2 import (
     ANSWER_MODE_FREE,
     WRITER_STATE_FAILED,

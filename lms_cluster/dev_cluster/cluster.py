@@ -14,8 +14,6 @@ from grpc_health.v1 import health_pb2, health_pb2_grpc
 
 from lms_cluster.config import (
     CLUSTER_FILE,
-    ID_IN_WORDS,
-    NODE_ID,
     SECRET_FILE,
     ClusterConfig,
     ConfigError,
@@ -34,6 +32,7 @@ from lms_cluster.operator_client import OperationRefused, OperatorClient, leader
 from lms_cluster.runner.sandbox import SandboxError
 from protos import lms_pb2 as lms
 from protos.problems import NODE_DOWN
+from protos.shared.host_ports import ID_IN_WORDS, NODE_ID
 from protos.shared.tls import CLIENT, Certificate, open_blocking_channel
 
 DEFAULT_TITLE = "Homeroom"

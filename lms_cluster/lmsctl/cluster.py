@@ -3,12 +3,12 @@
 import argparse
 from collections.abc import Iterator, Mapping, Sequence
 
-from lms_cluster.config import ID_IN_WORDS, NODE_ID, ClusterConfig, load_config
+from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.operator_client import Views, leader_of, operator_client
 from protos import lms_pb2 as lms
 from protos.problems import NODE_DOWN, Survey, in_english
-from protos.shared.host_ports import is_address
+from protos.shared.host_ports import ID_IN_WORDS, NODE_ID, is_address
 from protos.shared.plaintext import first_beyond_loopback
 
 NO_SHORT_ANSWERS = {

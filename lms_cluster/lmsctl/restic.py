@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.backup_repository import Repository
 from lms_cluster.config import BucketAccess, RemoteBackupConfig, SshAccess, read_private
 from lms_cluster.lmsctl.errors import CommandFailed
+from protos.shared.backup_repository import Repository
 
 ANSWER_SECONDS: Final = 120
 TRANSFER_SECONDS: Final = 20 * 3600

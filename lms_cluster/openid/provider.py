@@ -10,12 +10,12 @@ from urllib.parse import quote_plus, urlencode, urlsplit
 
 from joserfc.jwk import Key
 
-from lms_cluster.config import RosterField, SignInConfig, is_provider_url
+from lms_cluster.config import RosterField, SignInConfig
 from lms_cluster.openid.attempt import Attempt, ProviderError
 from lms_cluster.openid.claims import GOOGLE, ISSUED_AT, Claims, name_in
 from lms_cluster.openid.id_tokens import ALGORITHMS, UnknownKey, signing_keys, time_of_issue, verified_claims
 from lms_cluster.outside_http import NoResponse, OutsideClient
-from protos.shared.web_addresses import is_loopback
+from protos.shared.web_addresses import is_loopback, is_provider_url
 
 REQUEST_SECONDS: Final = 4.0
 METADATA_SECONDS: Final = 600.0

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from fnmatch import fnmatchcase
 from typing import Final
 
-from protos.shared.web_addresses import is_loopback
+from protos.shared.web_addresses import PUSH_HOST, PUSH_PORT
 
 KNOWN_SERVICES: Final = (
     "https://fcm.googleapis.com",
@@ -18,11 +18,7 @@ KNOWN_SERVICES: Final = (
     "https://*.notify.windows.com",
 )
 
-# Stricter than any parser of URLs, so that none can find another host in it.
-_HOST: Final = r"[a-z0-9-]{1,63}(?:\.[a-z0-9-]{1,63})*"
-_PORT: Final = r"(?::(?P<port>[0-9]{1,5}))?"
-_ENDPOINT: Final = re.compile(rf"(?P<origin>https?://{_HOST}{_PORT})/[!-~]*")
-_SERVICE: Final = re.compile(rf"(?:https://(?:\*\.)?{_HOST}|http://(?P<plain_host>{_HOST})){_PORT}")
+_ENDPOINT: Final = re.compile(rf"(?P<origin>https?://{PUSH_HOST}{PUSH_PORT})/[!-~]*")
 
 
 def origin_of(endpoint: str) -> str:
@@ -35,11 +31,3 @@ def service_of(endpoint: str, services: Iterable[str]) -> str:
     """Empty if the endpoint belongs to none of the services."""
     origin = origin_of(endpoint)
     return next((service for service in services if fnmatchcase(origin, service)), "")
-
-
-def is_service(text: str) -> bool:
-    """Whether an operator can add it. Only a service on loopback needs no TLS."""
-    match = _SERVICE.fullmatch(text)
-    if match is None or int(match["port"] or 0) > 65_535:
-        return False
-    return match["plain_host"] is None or is_loopback(match["plain_host"])

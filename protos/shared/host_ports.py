@@ -1,7 +1,9 @@
-"""Network addresses in the form "host:port"."""
+"""The ids of nodes, and network addresses in the form "host:port"."""
 
 import re
 
+NODE_ID = re.compile(r"[a-z][a-z0-9-]{0,31}")
+ID_IN_WORDS = 'up to 32 lower-case letters, digits and "-", a letter first'
 HOST_PORT = re.compile(r"([A-Za-z0-9.-]+|\[[0-9a-fA-F:]+\]):([0-9]{1,5})")
 
 

@@ -11,6 +11,7 @@ GOOD = """
 title = "Distributed Systems"
 time_zone = "Asia/Kolkata"
 tutor = "127.0.0.1:50060"
+secret_file = "cluster.secret"
 [[nodes]]
 id = "n1"
 address = "127.0.0.1:50051"
@@ -54,14 +55,14 @@ def test_a_file_that_cannot_be_used_is_refused_by_name(tmp_path: Path, content: 
 def test_a_folder_of_time_zones_is_none_and_the_file_is_no_folder(tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(GOOD.replace("Asia/Kolkata", "Asia"))
-    with pytest.raises(ConfigError, match=r"Asia is not a time zone$"):
+    with pytest.raises(ConfigError, match="'Asia' is not a known time zone"):
         config.from_file(path)
 
 
 def test_an_unknown_time_zone_is_not_said_to_be_missing(tmp_path: Path) -> None:
     path = tmp_path / "cluster.toml"
     path.write_text(GOOD.replace("Asia/Kolkata", "Mars/Olympus"))
-    with pytest.raises(ConfigError, match=r"Mars/Olympus is not a time zone$"):
+    with pytest.raises(ConfigError, match="'Mars/Olympus' is not a known time zone"):
         config.from_file(path)
 
 

@@ -5,13 +5,15 @@ from contextlib import closing, nullcontext
 from pathlib import Path
 
 import pytest
+import tomli_w
 
 import demo
 from bot.client import Tutoring
+from lms_cluster.config import ConfigError, load_config, write_config
 from lms_cluster.lmsctl.check_model import Verdict, beliefs, check_model, verdict_of
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.tutor_client.client import TutorUnavailable
-from protos.shared.model_server import MAX_TOKENS, model_server_in
+from protos.shared.model_server import MAX_TOKENS, ModelServerConfig
 from protos.tutor_pb2 import ExplainRequest
 from tests.solo.model_server import KEY, with_model
 from tests.tutor.chat_server import event, raw
@@ -75,6 +77,12 @@ def test_the_passages_are_those_of_the_demo_courses() -> None:
     assert [each.text for each in beliefs() if each.passage.text not in words] == []
 
 
+def configured(folder: Path, changes: dict[str, object]) -> ModelServerConfig | None:
+    write_config(file := folder / "cluster.toml", "T", ["127.0.0.1:1"], "secret", {"n1": "127.0.0.1:2"})
+    file.write_text(file.read_text() + tomli_w.dumps({"model_server": SETTING | changes}))
+    return load_config(file).model_server
+
+
 @pytest.mark.parametrize(
     ("name", "value"),
     [
@@ -86,15 +94,15 @@ def test_the_passages_are_those_of_the_demo_courses() -> None:
         ("context_length", 1024),
     ],
 )
-def test_a_wrong_value_is_named_and_not_repeated(name: str, value: object) -> None:
-    with pytest.raises(ValueError, match=name) as refused:
-        model_server_in({"model_server": {**SETTING, name: value}}, Path())
+def test_a_wrong_value_is_named_and_not_repeated(tmp_path: Path, name: str, value: object) -> None:
+    with pytest.raises(ConfigError, match=f"model_server.*{name}") as refused:
+        configured(tmp_path, {name: value})
     assert KEY not in str(refused.value)
 
 
-def test_only_the_address_and_the_model_change_the_id() -> None:
+def test_only_the_address_and_the_model_change_the_id(tmp_path: Path) -> None:
     def id_with(**changes: object) -> str:
-        server = model_server_in({"model_server": SETTING | changes}, Path())
+        server = configured(tmp_path, changes)
         assert server
         return server.id
 

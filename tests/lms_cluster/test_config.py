@@ -1,9 +1,11 @@
 """cluster.toml: what it says, and how its mistakes are told."""
 
+import traceback
 from pathlib import Path
 
 import pytest
 
+import bot.config
 from bot.config import from_file
 from bot.core.declarations.sign_in_ways import SignInWays
 from lms_cluster.config import (
@@ -47,8 +49,8 @@ def test_nodes_and_bots_read_the_provider(tmp_path: Path) -> None:
     [
         ('web_url = "https://class.example.org"', "", "sign_in: needs web_url"),
         ("https://login", "http://login", "issuer: expected an address that begins with https"),
-        ('"email"', '"role"', "match: expected one of username, email, student_number"),
-        ('"email"', '"student_number"', "claim: expected a text"),
+        ('"email"', '"role"', "match: expected 'username', 'email' or 'student_number'"),
+        ('"email"', '"student_number"', "sign_in.claim: is missing"),
         ("passwords = false", 'pattern = "@example.edu"', "pattern: expected a text with one {}"),
         ("false", '"no"', "passwords: expected true or false"),
     ],
@@ -87,7 +89,7 @@ def test_says_whether_connections_should_be_encrypted(tmp_path: Path) -> None:
     switching = configured('tls = "tls"\nplaintext = "use"')
     assert switching.plaintext is Plaintext.USED
     assert switching.certificate("n1") is None
-    with pytest.raises(ConfigError, match=r"plaintext: expected accept or use, got 'yes'"):
+    with pytest.raises(ConfigError, match="plaintext: expected 'accept' or 'use'"):
         configured('tls = "tls"\nplaintext = "yes"')
     with pytest.raises(ConfigError, match="plaintext: only with tls"):
         configured('tls = false\nplaintext = "use"')
@@ -115,11 +117,11 @@ def test_any_title_is_written_so_that_it_is_read_again(tmp_path: Path, title: st
     ("old", "new", "complaint"),
     [
         ("title =", "titel =", "unknown key 'titel'"),
-        ('title = "Distributed Systems"', "", "title: expected a text"),
+        ('title = "Distributed Systems"', "", "title: is missing"),
         ("Asia/Kolkata", "Asia/Atlantis", "'Asia/Atlantis' is not a known time zone"),
         ("Asia/Kolkata", "../../etc/passwd", "not a known time zone"),
         ("Asia/Kolkata", "Asia", "'Asia' is not a known time zone"),
-        ('"127.0.0.1:50060"', '"127.0.0.1"', 'tutor: expected "host:port"'),
+        ('"127.0.0.1:50060"', '"127.0.0.1"', r'tutor\[0\]: expected "host:port"'),
         ('"127.0.0.1:50051"', '"127.0.0.1:99999"', r'nodes\[0\].address: expected "host:port"'),
         ('id = "n2"', 'id = "N 2"', r"nodes\[1\].id: expected"),
         ('id = "n2"', 'id = "n1"', "have the same id"),
@@ -142,7 +144,7 @@ def test_a_file_that_is_not_there_is_told(tmp_path: Path) -> None:
 
 def test_nodes_that_are_no_tables_are_told(tmp_path: Path) -> None:
     text = GOOD.partition("[[nodes]]")[0] + 'nodes = ["n1"]\n'
-    with pytest.raises(ConfigError, match=r"expected at least one \[\[nodes\]\]"):
+    with pytest.raises(ConfigError, match=r"nodes\[0\]: expected a table"):
         load_config(written(tmp_path, text))
 
 
@@ -153,3 +155,23 @@ def test_a_path_that_only_a_shell_expands_is_refused_unless_it_exists(tmp_path: 
         load_config(path)
     (tmp_path / folder).mkdir(parents=True)
     assert load_config(path).node("n1").data == tmp_path / folder
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        '[mail]\nserver = "me:SECRET@smtp.example.org:587"\nfrom = "a@example.org"',
+        '[mail]\nserver = "smtp.example.org:587"\nfrom = "a@example.org"\npassword = "SECRET"',
+        '[mail]\nserver = "smtp.example.org:587"\nfrom = "a@example.org"\npassword_file = "$SECRET"',
+        '[backup]\nrepository = "s3:https://me:SECRET@example.org/course"',
+        '[bucket]\naccess_key = ["SECRET"]',
+    ],
+)
+def test_nodes_and_bots_name_the_same_mistake_and_no_secret(tmp_path: Path, table: str) -> None:
+    file = written(tmp_path, SIGN_IN + table)
+    with pytest.raises(ConfigError) as of_node:
+        load_config(file)
+    with pytest.raises(bot.config.ConfigError) as of_bot:
+        from_file(file)
+    assert str(of_node.value) == str(of_bot.value)
+    assert "SECRET" not in "".join(traceback.format_exception(of_node.value))

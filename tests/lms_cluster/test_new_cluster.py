@@ -53,7 +53,7 @@ def test_a_wrong_list_of_tutors_is_rejected(
     file = tmp_path / "cluster" / "cluster.toml"
     prepare(monkeypatch, file.parent, *NODES, "--no-tls")
     file.write_text(file.read_text().replace('"10.0.0.9:50060"', tutors))
-    with pytest.raises(ConfigError, match=r"\.tutor.*: expected"):
+    with pytest.raises(ConfigError, match=r": tutor.*: expected"):
         load_config(file)
 
 

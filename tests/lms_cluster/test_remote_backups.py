@@ -15,7 +15,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from lms_cluster.backup_repository import parse_repository
 from lms_cluster.config import ConfigError, load_config, set_backup, write_config
 from lms_cluster.lmsctl import commands, remote_backups
 from lms_cluster.lmsctl.deploy import upgrade
@@ -27,6 +26,7 @@ from lms_cluster.lmsctl.restic import Restic
 from lms_cluster.node.data_dir import restore_node
 from lms_cluster.operator_client import operator_client
 from protos import lms_pb2 as lms
+from protos.shared.backup_repository import parse_repository
 from tests.lms_cluster.backup_site import SCAN, SLIDES, Site, new_site, running_course
 from tests.lms_cluster.cluster import RunningCluster
 from tests.s3_server import S3Server

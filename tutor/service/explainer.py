@@ -2,19 +2,18 @@
 never wait for that server."""
 
 import asyncio
-import tomllib
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from protos import tutor_pb2
 from protos.shared.logs import Logger
-from protos.shared.model_server import ModelServerConfig, model_server_in
 from tutor.backends.base import GenerationFailed, ServerFailed, ServerUnavailable
 from tutor.backends.openai import KEY_VARIABLE, Generation, OpenAIBackend, ServerUnusable
 from tutor.cancellation import Stop, Stopped
 from tutor.explaining import explain_quotes
 from tutor.service import codec
 from tutor.types import Passage
+lazy from protos.shared.cluster_file import read_cluster_file
 
 LOAD_SECONDS = 55.0
 """A request waits so long for the model to load. The loading continues without it."""
@@ -44,7 +43,8 @@ class Explainer:
         self._loading: asyncio.Future[str] | None = None
         self._calls = 0
         try:
-            if cluster_file and (server := _read_setting(cluster_file)):
+            if cluster_file and (table := read_cluster_file(cluster_file).model_server):
+                server = table.config()
                 generation = Generation(server.context_length, server.max_tokens, server.reasoning_effort)
                 key = _read_key(server.key_file) if server.key_file else ""
                 self._backend = OpenAIBackend(
@@ -106,10 +106,6 @@ class Explainer:
         except Stopped:
             return "the tutor is shutting down"
         return ""
-
-
-def _read_setting(path: Path) -> ModelServerConfig | None:
-    return model_server_in(tomllib.loads(path.read_text(encoding="utf-8-sig")), path.resolve().parent)
 
 
 def _read_key(path: Path) -> str:

@@ -10,7 +10,6 @@ from tempfile import TemporaryDirectory
 from typing import Final
 from urllib.parse import urlsplit
 
-from lms_cluster.backup_repository import EXAMPLES
 from lms_cluster.config import CLUSTER_FILE, load_config
 from lms_cluster.lmsctl.deploy import service_files
 from lms_cluster.lmsctl.deploy.command import build_packages, inspect
@@ -18,6 +17,7 @@ from lms_cluster.lmsctl.deploy.installation import OWN_SERVER_FOLDER
 from lms_cluster.lmsctl.deploy.machines import plan
 from lms_cluster.lmsctl.deploy.remote import Remote, connect
 from lms_cluster.lmsctl.errors import CommandFailed
+from protos.shared.backup_repository import EXAMPLES
 
 _BUSY_TIMES: Final = Path(__file__).with_name("busy_times.py")
 _STOPPED: Final = """

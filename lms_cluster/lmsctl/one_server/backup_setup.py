@@ -10,11 +10,11 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
 
-from lms_cluster.backup_repository import Repository
 from lms_cluster.config import CLUSTER_FILE, BucketAccess, RemoteBackupConfig, SshAccess, set_backup
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.lmsctl.remote_backups import ANOTHER_COURSE
 from lms_cluster.lmsctl.restic import ANSWER_SECONDS, Restic, sftp_command
+from protos.shared.backup_repository import Repository
 from storage.files import write_atomically
 
 PASSPHRASE_FILE: Final = "backup.passphrase"  # noqa: S105 -- its name

@@ -16,7 +16,6 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Final
 
-from lms_cluster.backup_repository import EXAMPLES, Repository, parse_repository
 from lms_cluster.lmsctl.deploy.installation import (
     LETS_ENCRYPT,
     NODE_PORT,
@@ -26,6 +25,7 @@ from lms_cluster.lmsctl.deploy.installation import (
     Installation,
 )
 from lms_cluster.lmsctl.errors import CommandFailed
+from protos.shared.backup_repository import EXAMPLES, Repository, parse_repository
 
 GB: Final = 10**9
 MEMORY_GB: Final = 4

@@ -161,12 +161,12 @@ def test_port_465_has_implicit_tls(tmp_path: Path) -> None:
     ("lines", "words"),
     [
         ('from = "Class <class@example.org>"', "from: expected an address without a name"),
-        (f'from = "{SENDER}"\nuser = "class"', "password_file: expected a text"),
+        (f'from = "{SENDER}"\nuser = "class"', "mail.password_file: is missing"),
         (f'from = "{SENDER}"\npassword = "secret"', "unknown key 'password'"),
-        (f'from = "{SENDER}"\nclient_id = "a"', "token_url: expected a text"),
+        (f'from = "{SENDER}"\nclient_id = "a"', "mail.token_url: is missing"),
         (f'from = "{SENDER}"\ntoken_url = "http://example.org/"', "begins with https"),
         (f'from = "{SENDER}"\nclient_id = "a"\npassword_file = "p"', "either password_file, or token_url"),
-        (f'from = "{SENDER}"\ntls = false', 'tls: expected "starttls" or "implicit"'),
+        (f'from = "{SENDER}"\ntls = false', "tls: expected 'starttls' or 'implicit'"),
     ],
 )
 def test_a_wrong_table_is_refused(tmp_path: Path, lines: str, words: str) -> None:

@@ -214,7 +214,7 @@ def test_an_operator_adds_services_or_turns_push_off(tmp_path) -> None:
         "https://*.push.example",
     )
     for wrong in ('"https://a.example"', '["http://a.example"]', '["https://*"]', '["a.example"]', "[1]"):
-        with pytest.raises(ConfigError, match="push_services: expected"):
+        with pytest.raises(ConfigError, match=r"push_services(\[0\])?: expected"):
             services(f"push_services = {wrong}")
 
 
