@@ -1,7 +1,8 @@
 """What every kind of process needs, so that no package owns it. Unlike the rest of `protos`, no contract.
 
 - Connections: `tls*`, `keepalive`, `plaintext`, and the addresses in `host_ports` and `web_addresses`.
-- Operation: `logs`, `metrics_endpoint`, `model_server`, and `text_caches`, which an erasure clears.
+- Configuration: `cluster_file`, with its parts `model_server` and `backup_repository`.
+- Operation: `logs`, `metrics_endpoint`, and `text_caches`, which an erasure clears.
 - Helpers that `protos` itself needs, which can import no other package: `discovery`, `fixed_unicode` and
   `context_values`.
 
