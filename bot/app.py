@@ -31,7 +31,7 @@ from bot.core.dispatch.completion import Completer, Suggestion
 from bot.core.engine import Engine
 from bot.core.errors import ignoring
 from bot.core.memory.shown_answers import ShownAnswers
-from bot.core.messages import Adapter, Incoming, Role
+from bot.core.messages import Adapter, Frontend, Incoming, Role
 from bot.core.registry import Registry
 from bot.core.turn.conversation import ChatConversation
 from bot.notifications.after_absence import Absences, after_absence
@@ -255,7 +255,6 @@ async def run_console(config: Config, state: Path, options: ConsoleOptions) -> i
                 language=language,
                 languages=languages,
                 at_terminal=at_terminal,
-                look_ups=frozenset(name for name, each in classroom.registry.commands.items() if each.aside),
             )
             adapter.on_saved = store.keep_download
             attempts = NodeAttempts(classroom.client, store, classroom.registry, adapter, time.time)
@@ -290,7 +289,9 @@ async def run_script(config: Config, state: Path, transcripts: Sequence[Transcri
     """Raises TranscriptFailed, TranscriptError, StoreUnreadable."""
     with closing(BotStore(state / STORE_FILE, ScriptAdapter.name)) as store:
         async with open_classroom(config) as classroom:
-            adapter = ScriptAdapter(transcripts, state / "downloads", partial(print, flush=True))
+            adapter = ScriptAdapter(
+                transcripts, state / "downloads", partial(print, flush=True), frontend=Frontend.SCRIPT
+            )
             await run_adapter(adapter, classroom, store)
 
 

@@ -14,8 +14,6 @@ from contextlib import suppress
 from itertools import count
 from pathlib import Path
 
-from bot.adapters.earlier_scripts import EarlierScript
-from bot.adapters.former_buttons import former_button
 from bot.adapters.transcript import Press, ReplyTo
 from bot.core.files.file_content import content_at
 from bot.core.i18n import _
@@ -27,6 +25,7 @@ from bot.core.messages import (
     Capabilities,
     FileRef,
     FileUnavailable,
+    Incoming,
     Mark,
     OutgoingFile,
     Reply,
@@ -94,9 +93,19 @@ def safe_name(name: str) -> str:
 
 
 def numbered_buttons(reply: Reply) -> list[Button]:
-    """Undo has no number, because a script that answers a former question with one would undo its work."""
+    """Undo has no number, so that a surplus answer of a script does not undo its work."""
     buttons = [each for row in reply.buttons for each in row if not each.data.startswith(f"{UNDO}:")]
     return [] if is_notification(reply) else buttons
+
+
+def is_release(button: Button) -> bool:
+    """A script presses such a button only by its label. Its number may be the answer to a question that was
+    not asked, and students read a released grade at once."""
+    return button.data.partition(":")[0] == "release"
+
+
+class NotPressed(Exception):
+    """The message tells the user why."""
 
 
 class RecentMessages:
@@ -113,26 +122,33 @@ class RecentMessages:
         self._buttons: deque[Button] = deque(maxlen=MESSAGES_MAX)
         self._messages: deque[tuple[str, str, str]] = deque(maxlen=MESSAGES_MAX)
         """Ids, texts and Reply.on_reply, the newest last."""
-        self.script = EarlierScript()
 
     def add(self, message: str, reply: Reply) -> None:
         buttons = [button for row in reply.buttons for button in row]
         if not is_notification(reply):
-            self.script.note(reply)
             numbered = numbered_buttons(reply)
             self._numbered = numbered or self._numbered
             self._choices = [] if reply.awaits is Awaited.TEXT else numbered
         self._buttons.extend(buttons)
         self._messages.append((message, reply.text.plain, reply.on_reply))
 
-    def button(self, press: Press) -> Button | None:
-        if confirmation := self.script.confirmation(press.button):
-            return confirmation
+    def button(self, press: Press, incoming: Incoming) -> Button:
+        """Raises NotPressed."""
         labelled = next((each for each in reversed(self._buttons) if each.label == press.button), None)
         if labelled is not None:
             return labelled
         index = press.chosen(button.label for button in self._numbered)
-        return former_button(press.button, self._buttons) if index is None else self._numbered[index]
+        if index is None:
+            raise NotPressed(_("There is no button {button}.", button=press.button))
+        button = self._numbered[index]
+        if incoming.cannot_be_asked and is_release(button):
+            raise NotPressed(
+                _(
+                    "Nothing was released. To release grades, a script uses /release or the label: {line}",
+                    line=f":press {button.label}",
+                )
+            )
+        return button
 
     def chosen(self, line: str) -> Button | None:
         """The button that the user chooses by typing only its number."""

@@ -25,6 +25,7 @@ from bot.core.messages import (
     FileRef,
     FileUnavailable,
     FromGroup,
+    Frontend,
     Handler,
     Incoming,
     Reply,
@@ -151,7 +152,8 @@ class Transcript:
 class ScriptAdapter(local.LocalAdapter):
     """An Adapter that plays transcripts, one after another. Every speaker has a chat.
 
-    `acts` executes `!` lines. `run` raises TranscriptFailed at the first difference.
+    `acts` executes `!` lines. `run` raises TranscriptFailed at the first difference. The speakers are
+    people, unless `frontend` is SCRIPT.
     """
 
     name = "script"
@@ -163,8 +165,10 @@ class ScriptAdapter(local.LocalAdapter):
         log: Callable[[str], None],
         acts: Acts | None = None,
         reply_seconds: float = REPLY_SECONDS,
+        frontend: Frontend = Frontend.OTHER,
     ) -> None:
         super().__init__()
+        self._frontend = frontend
         self._transcripts = transcripts
         self._downloads = downloads
         self._log = log
@@ -194,14 +198,13 @@ class ScriptAdapter(local.LocalAdapter):
         number = str(next(self._numbers))
         person, _slash, group = speaker.partition("/")
         request_id = f"{self._run_id}-{number}"
-        incoming = Incoming(self.name, group or person, request_id, message=number, typed_ahead=True)
+        incoming = Incoming(
+            self.name, group or person, request_id, message=number, frontend=self._frontend, typed_ahead=True
+        )
         if group:
             incoming = replace(incoming, group=FromGroup(group, person))
             self._group_speakers[group] = speaker
-        if self._messages[incoming.chat].script.skips(action):
-            self._player.remark("skipped: there is nothing to confirm")
-        else:
-            await self._handle(self._with_content(incoming, action))
+        await self._handle(self._with_content(incoming, action))
 
     def _with_content(self, incoming: Incoming, action: Action) -> Incoming:
         """Raises TranscriptFailed."""
@@ -212,10 +215,10 @@ class ScriptAdapter(local.LocalAdapter):
             case SendFiles():
                 return replace(incoming, text=action.caption, files=self._files(action.paths))
             case Press():
-                button = messages.button(action)
-                if button is None:
-                    raise TranscriptFailed(f"there is no button {action.button}")
-                return replace(incoming, press=button.data)
+                try:
+                    return replace(incoming, press=messages.button(action, incoming).data)
+                except local.NotPressed as error:
+                    raise TranscriptFailed(str(error)) from None
             case ReplyTo():
                 found = messages.replied_to(action)
                 if found is None:

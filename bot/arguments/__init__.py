@@ -15,7 +15,6 @@ from bot.core.declarations.args import Arg, Choice, Choices, Option
 from bot.core.declarations.inputs import Input, Kind, Parser, Rows
 from bot.core.declarations.meanings import Meaning, Sort, Unit
 from bot.core.declarations.naming import People
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, LazyText, _, words_in_all_languages
@@ -299,17 +298,12 @@ def only_choice(choices: Choices) -> Callable[[AnyChat, object], Awaitable[str |
     """Returns an Arg.known that spares people a question with one choice. The next question names it."""
 
     async def known(chat: AnyChat, values: object) -> str | None:
-        return await value_of_only_choice(chat, choices, values)
+        with suppress(BadValue):
+            if len(found := await choices(chat, values)) == 1:
+                return found[0].value
+        return None
 
     return known
-
-
-@Replaceable
-async def value_of_only_choice(chat: AnyChat, choices: Choices, values: object) -> str | None:
-    with suppress(BadValue):
-        if len(found := await choices(chat, values)) == 1:
-            return found[0].value
-    return None
 
 
 @contextmanager

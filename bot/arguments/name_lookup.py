@@ -19,7 +19,6 @@ from bot.core.chat_state import NameQuestion
 from bot.core.command import Command
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.naming import People, UnclearName
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.i18n import _
@@ -186,13 +185,13 @@ class NameLookup:
         self, arg: Arg, people: People, username: str, before: str, after: str
     ) -> None:
         """Raises UnclearName if "ben" may mean several people, and the command saves at once. In a
-        button and the answer to this question, a username means its owner."""
+        button, a script and the answer to this question, a username means its owner."""
         chat = self._chat
         if chat.state.dialog and (asked := name_question(chat.state.dialog, arg)):
             is_open = len(after) < len(asked.after)  # the rest of a list
-        else:
-            is_open = may_be_given_name(chat, username)
-        if not is_open or people.harmless or self._command.always_confirms:
+        else:  # who has typed the word may not know that it is somebody's username
+            is_open = not chat.incoming.pressed_on and username in _WORD_IN_LIST.findall(chat.incoming.text)
+        if not is_open or chat.incoming.cannot_be_asked or people.harmless or self._command.always_confirms:
             return
         if people.several:  # one read for the whole list
             users = await self._everybody(people)
@@ -305,9 +304,3 @@ def _question(arg: Arg, typed: str, labels: dict[str, str]) -> NameQuestion:
     if len(labels) == 1:
         return NameQuestion(arg.name, _("Does “{words}” mean {name}?", words=typed, name=names), labels)
     return NameQuestion(arg.name, _("“{words}” fits {names}. Which one?", words=typed, names=names), labels)
-
-
-@Replaceable
-def may_be_given_name(chat: Chat, username: str) -> bool:
-    """Whether the user has typed this word, and so may not know that it is somebody's username."""
-    return not chat.incoming.pressed_on and username in _WORD_IN_LIST.findall(chat.incoming.text)

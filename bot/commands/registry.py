@@ -8,7 +8,6 @@ from bot.client import LmsClient
 from bot.commands.chat import distress
 from bot.commands.chat.help import ESSENTIALS
 from bot.commands.chat.session import FIRST_STEPS
-from bot.commands.for_scripts import scripts
 from bot.commands.overview import source
 from bot.commands.people.exposed_secrets import revoke_secret
 from bot.commands.routing import actions, routers
@@ -57,5 +56,4 @@ def build_registry(
         for name in topic.commands:
             registry.add(replace(each, topic=topic.key) for each in by_name[name])
         registry.add(each for each in commands if each.topic == topic.key and each.name not in named)
-    registry.for_scripts = scripts.registry(registry)
     return registry

@@ -142,6 +142,8 @@ class Frontend(Enum):
     """The page of the web chat. It draws the fields of blocks."""
     TERMINAL = "terminal"
     """The console at a terminal, with replies that are not JSON."""
+    SCRIPT = "script"
+    """The console with a pipe or with JSON, or `homeroom-bot script`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -244,8 +246,6 @@ class Incoming:
     """The text is from a field that adds to the open dialog's text, so it is no request, whatever it says."""
     typed_ahead: bool = False
     """It was written before the last reply appeared, as the lines of a script are."""
-    is_declined_next: bool = False
-    """The script's next line says no to a card."""
 
     # Where and when it was sent.
     message: str = ""
@@ -276,10 +276,9 @@ class Incoming:
         return self.frontend is Frontend.PAGE
 
     @property
-    def may_be_program(self) -> bool:
-        """Whether a script may have sent this, and not a person. Commands do not ask this: such a message is
-        handled with `Registry.for_scripts`."""
-        return self.adapter in {"console", "script", "web"} and self.frontend is Frontend.OTHER
+    def cannot_be_asked(self) -> bool:
+        """Whether a script has sent this. "Scripts" in bot/DESIGN.md lists what may depend on it."""
+        return self.frontend is Frontend.SCRIPT
 
     @property
     def first_sent_at(self) -> float:
@@ -532,22 +531,6 @@ class InGroup:
 
 
 @dataclass(frozen=True, slots=True)
-class ForScripts:
-    """How a reply differs from that of an earlier release. The console then adapts a script's answers."""
-
-    dropped_questions: int = 0
-    """How many more confirmations an earlier release may have asked for. A script still answers them."""
-    if_unanswered: str = ""
-    """Of a question that an earlier release did not ask: the data of the button that does what that release
-    did. The console presses it for a script that goes on without an answer."""
-    is_answer_clear: bool = False
-    """The console presses `if_unanswered` even for a script that ends here."""
-    if_answered: str = ""
-    """Of the offer of a quiz, which 0.3.0 started at once: the data of the button that starts it. The console
-    presses it for a script that sends letters or a number."""
-
-
-@dataclass(frozen=True, slots=True)
 class Delivery:
     """What the engine and the notifier tell the adapter about a reply. Commands set none of it."""
 
@@ -627,7 +610,6 @@ class Reply:
 
     # For adapters.
     in_group: InGroup = InGroup()
-    for_scripts: ForScripts = ForScripts()
     delivery: Delivery = field(default=Delivery(), compare=False)
 
     async def for_sender(self, incoming: Incoming) -> Reply:
@@ -655,9 +637,6 @@ class Reply:
 
     def for_reader(self, username: str) -> Reply:
         return replace(self, delivery=replace(self.delivery, reader=username))
-
-    def after_dropped_questions(self, count: int) -> Reply:
-        return replace(self, for_scripts=replace(self.for_scripts, dropped_questions=count))
 
     def at(self, place: str, item: str = "", words: str | None = None) -> Reply:
         return replace(self, place=PlaceLink(f"{place}/{item}" if item else place, words or ""))

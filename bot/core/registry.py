@@ -14,7 +14,6 @@ from bot.core.declarations.understanding import PracticeWish, Reading, Signs, St
 from bot.core.messages import (
     PERMISSIONS,
     Button,
-    Incoming,
     Reply,
     Role,
 )
@@ -121,16 +120,6 @@ class Registry:
     """None only if no command uses the classroom."""
     unlisted: frozenset[str] = frozenset()
     """Commands that are of no use in this course. They are never offered, but say why if they are typed."""
-    for_scripts: Registry | None = None
-    """The same commands as scripts of earlier releases expect them."""
-    replacements: Mapping[object, Callable[..., Any]] = field(default_factory=dict)
-    """In the registry for scripts: the function to call in the place of each `Replaceable`."""
-    reply_changes: Sequence[Callable[[AnyChat, Dialog, Reply], Awaitable[Reply]]] = ()
-    """In the registry for scripts: each reply of a dialog passes these functions before it is sent."""
-
-    def for_sender(self, incoming: Incoming) -> Registry:
-        """The registry that handles this message."""
-        return self.for_scripts if self.for_scripts and incoming.may_be_program else self
 
     def add(self, commands: Iterable[Command]) -> None:
         for command in commands:

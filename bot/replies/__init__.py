@@ -16,7 +16,6 @@ from bot.core.blocks import Attached, Search, row_buttons
 from bot.core.declarations.arg_kinds import InPlaceOption
 from bot.core.declarations.args import Arg, Option
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring
 from bot.core.files.file_content import spooled
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -35,7 +34,6 @@ from bot.core.messages import (
 from bot.core.previews.rehearsal import REHEARSING
 from bot.core.richtext import Content, bold, lines
 from bot.core.richtext import label as as_label
-from bot.core.turn.undoing import without_tick
 from documents import large_files
 from documents.addresses import PHOTOS
 from documents.model import DOUBTFUL
@@ -112,10 +110,10 @@ def as_saved(reply: Reply, receipt: Receipt[Any]) -> Reply:
     return replace(reply, saved=True, entry=receipt.index)
 
 
-def as_current_state(chat: Chat, reply: Reply, receipt: Receipt[Any]) -> Reply:
+def as_current_state(reply: Reply, receipt: Receipt[Any]) -> Reply:
     """For a result that says what holds now. It keeps its text if the write has changed nothing."""
     saved = as_saved(reply, receipt)
-    return without_tick(chat, saved) if receipt.report.unchanged else saved
+    return replace(saved, saved=False) if receipt.report.unchanged else saved
 
 
 def button(label: AnyText, command: str, *words: str) -> Button:
@@ -297,21 +295,17 @@ async def attached_files(
     return [await download_file(chat, item_id, file, with_content=with_content) for file in files]
 
 
-@Replaceable
-def seconds_to_wait_for(chat: Chat, files: Sequence[File]) -> float | None:
-    """A file has no size while the nodes are making its students' copy. Other files have no time limit."""
-    return None if all(file.size for file in files) else COPY_SECONDS
-
-
 async def files_or_buttons(
     chat: Chat, command: str, word: str, item_id: str, files: Sequence[File]
 ) -> tuple[list[OutgoingFile], list[Button]]:
     """For a card that is of use without its files. If they cannot come with it, each has a button, which
     sends it or says why not. `command` and `word` open the card."""
     sent = []
+    # A file has no size while the nodes are making its students' copy. A script cannot press a button later.
+    waits = all(file.size for file in files) or chat.incoming.cannot_be_asked
     try:
         with suppress(TimeoutError):
-            async with asyncio.timeout(seconds_to_wait_for(chat, files)):
+            async with asyncio.timeout(None if waits else COPY_SECONDS):
                 sent = await attached_files(chat, item_id, files)
     except LmsError as error:
         if error.reason not in ONLY_ABOUT_FILE:

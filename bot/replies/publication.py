@@ -5,7 +5,6 @@ from datetime import datetime
 from bot.chat import Chat
 from bot.client import Assignment, PublicationState
 from bot.core.blocks import Badge, Tone
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_PUBLISH, STAFF
 from bot.core.i18n import _
 from bot.core.messages import Button
@@ -54,24 +53,14 @@ def withdraw_button(item_id: str) -> Button:
     return button(_("Withdraw"), _WITHDRAWING[item_id[0]], item_id).dangerous
 
 
-@Replaceable
-def unpublish_buttons(chat: Chat, item_id: str) -> list[Button]:
-    return [unpublish_button(item_id)]
-
-
-@Replaceable
-def restore_buttons(chat: Chat, item_id: str) -> list[Button]:
-    return [button(_("Restore"), "publish", item_id)]
-
-
 def publication_buttons(chat: Chat, item_id: str, state: PublicationState) -> list[Button]:
     """Only an unpublished item offers its withdrawal, so nobody has to choose between two ways to hide."""
     if not may_publish(chat, item_id):
         return []
     if state is PublicationState.PUBLISHED:
-        return unpublish_buttons(chat, item_id)
+        return [unpublish_button(item_id)]
     if state is PublicationState.WITHDRAWN:
-        return restore_buttons(chat, item_id)
+        return [button(_("Restore"), "publish", item_id)]
     if state is PublicationState.SCHEDULED:
-        return [button(_("Publish now"), "publish", item_id), *unpublish_buttons(chat, item_id)]
+        return [button(_("Publish now"), "publish", item_id), unpublish_button(item_id)]
     return [publish_button(item_id), *([withdraw_button(item_id)] if item_id[0] in _WITHDRAWING else [])]

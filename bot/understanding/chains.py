@@ -49,7 +49,7 @@ async def chained(message: Message, parts: Sequence[Guess], whole: Guess) -> Rea
             readings[-1] = replace(both, part=f"{both.part} {message.words_of(part)}")
         elif not any((each.command, each.words) == (reading.command, reading.words) for each in readings):
             only_notifies = (
-                says_to_tell(message.chat, message.words_of(part))
+                says_to_tell(message.words_of(part))
                 and bool(readings)
                 and _only_notifies(message, readings[-1], reading)
             )

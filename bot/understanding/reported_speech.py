@@ -8,7 +8,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.understanding import Reading
 from bot.core.messages import Role
 from documents.language.words import split, words_of
@@ -29,7 +28,6 @@ _SET_OFF = re.compile(r"""(?:^\W*|[:\n]\W*|["“„']\s*)$""")
 """Before the writer's own words, which stay as they are."""
 
 
-@Replaceable
 def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
     """Takes the text out of the reading, unless it stands on its own."""
     args = chat.registry.commands[reading.command].args if reading.command in _TO_PEOPLE else ()
@@ -47,8 +45,7 @@ def with_own_words(chat: Chat, reading: Reading, message: str) -> Reading:
     return replace(reading, words=first, more_rows=tuple(others), suggested="" if only_points else text)
 
 
-@Replaceable
-def says_to_tell(chat: Chat, text: str) -> bool:
+def says_to_tell(text: str) -> bool:
     """Unlike "and write to Ada", which asks for a message of its own."""
     return any(word.text in _NOTIFYING for word in split(text))
 

@@ -6,7 +6,6 @@ from bot.chat import Chat
 from bot.client import Grade, LmsError
 from bot.commands.grading.graded_work import grade_of_work
 from bot.core.bad_values import BadValue
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.phrases import plain_points
 
 
@@ -18,7 +17,6 @@ async def stored_grade(chat: Chat, work: str) -> Grade | None:
     return None
 
 
-@Replaceable
 async def stored_points(chat: Chat, work: str) -> str:
     grade = await stored_grade(chat, work)
     return plain_points(grade.earned) if grade else ""

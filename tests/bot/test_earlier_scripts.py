@@ -3,9 +3,9 @@
 import re
 
 import pytest
-
 from bot.adapters.earlier_scripts import EarlierScript
 from bot.adapters.former_buttons import former_button
+
 from bot.adapters.transcript import parse_action
 from bot.app import ConsoleOptions, run_console
 from bot.arguments.all_assignments import release_all_button

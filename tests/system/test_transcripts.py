@@ -17,7 +17,7 @@ from lms_cluster.dev_cluster.cluster import LocalCluster
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.stage import TelegramStage, answer_as_to_a_script
+from tests.bot.telegram.stage import TelegramStage
 from tests.system.conftest import ask_the_tutor_at
 from tests.system.forked import ForkedCluster
 from tests.transcripts.meddling import Act, meddling
@@ -111,7 +111,6 @@ async def test_transcript_holds_over_real_nodes(
 async def test_a_course_week_holds_in_telegram_over_real_nodes(
     cluster: LocalCluster, tutored: LocalCluster, client: LmsClient, tmp_path: Path, monkeypatch
 ) -> None:
-    answer_as_to_a_script(monkeypatch)
     transcript = Transcript.read(FOLDER / "a_course_week.txt")
     async with BotApiServer() as server:
         chatting = Chatting(server, client, tmp_path / "bot.db")

@@ -70,8 +70,9 @@ def room_over(client: LmsClient, zone: ZoneInfo, outcomes: Outcomes) -> Classroo
     shown_answers = ShownAnswers()
     calendar = Calendar(lambda: datetime.now(UTC), zone, client.course_details.time_zone)
     registry = build_registry(client, calendar, shown_answers)
-    for commands in registry.commands, registry.for_scripts.commands:
-        commands.update({name: _noted(command, outcomes.succeeded) for name, command in commands.items()})
+    registry.commands.update(
+        {name: _noted(each, outcomes.succeeded) for name, each in registry.commands.items()}
+    )
     return Classroom(client, registry, shown_answers, calendar)
 
 

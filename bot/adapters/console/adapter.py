@@ -20,7 +20,6 @@ from bot.adapters.console.input import (
     paths_of_files,
 )
 from bot.adapters.console.output import (
-    JsonPrinter,
     PrintedReply,
     Printer,
     SavedFile,
@@ -76,8 +75,6 @@ class ConsoleAdapter(local.LocalAdapter):
     language: str = ""
     languages: Languages = lambda chat: ()
     at_terminal: bool = False
-    look_ups: frozenset[str] = frozenset()
-    """The commands after which an open question can still be answered."""
     clock: Callable[[], float] = time.time
 
     def __post_init__(self) -> None:
@@ -92,7 +89,6 @@ class ConsoleAdapter(local.LocalAdapter):
         """Whether the last reply in each chat asks for files."""
         self._with_buttons: dict[str, Reply] = {}
         """The reply in each chat whose buttons the numbers mean."""
-        self._waiting: list[Action] = []
         self._has_explained_press = False
         self.refused = False
         """Whether there was an error."""
@@ -115,33 +111,13 @@ class ConsoleAdapter(local.LocalAdapter):
             draft = file_line(paths_of_files(offered))
             try:
                 line = await self.lines.read(self.chat, question is not None, self._suggestions, draft)
-                self._waiting = [parse_action(each) for each in self.lines.waiting()]
-                if not self._has_read():
-                    script, action = self._messages[self.chat].script, parse_action(line.strip())
-                    press = script.missing_press(action, self._waiting, self.look_ups)
-                    await self._press_for_script(handle, press)
                 incoming = (
                     self._parse(line, offered) if question is None else self._parse_answer(line, question)
                 )
-            except EndOfInput:
-                for chat, messages in list(self._messages.items()):
-                    self.chat = chat
-                    await self._press_for_script(handle, messages.script.last_press)
-                return
-            except ChatGone:
+            except EndOfInput, ChatGone:
                 return
             if incoming is not None and not (self.strict and self.refused):
-                is_declined = self._messages[self.chat].script.declines_next(self._waiting)
-                incoming = replace(incoming, is_declined_next=is_declined)
                 await self._handle(handle, replace(incoming, typed_ahead=self.lines.typed_ahead))
-
-    async def _press_for_script(self, handle: Handler, press: str) -> None:
-        if press and (incoming := self._incoming()).may_be_program:
-            await self._handle(handle, replace(incoming, press=press))
-
-    def _has_read(self) -> bool:
-        """Whether a program has waited for the reply in JSON before it wrote the last line."""
-        return isinstance(self.printer, JsonPrinter) and not self.lines.typed_ahead
 
     def _use_language(self) -> None:
         """Sets the language of the console's own messages."""
@@ -167,9 +143,6 @@ class ConsoleAdapter(local.LocalAdapter):
             return None
         word, _space, rest = line.strip().partition(" ")
         parsed = parse_action(line.strip())
-        if self._is_surplus(parsed):
-            self._remark(_("Skipped “{answer}”: there is nothing to confirm.", answer=line.strip()))
-            return None
         match parsed:
             case Line() if word == ":as" and _NAME.fullmatch(rest.strip()):
                 self.chat = rest.strip()
@@ -189,12 +162,6 @@ class ConsoleAdapter(local.LocalAdapter):
             case _:
                 return self._with_content(self._incoming(), parsed)
         return None
-
-    def _is_surplus(self, action: Action) -> bool:
-        script = self._messages[self.chat].script
-        return (
-            script.skips(action, self._waiting, has_read=self._has_read()) and self._incoming().may_be_program
-        )
 
     def _typed(self, line: str, offered: str) -> Incoming | None:
         """At a prompt, a number presses a button, and a path offers to send the file; the `offered` path
@@ -239,10 +206,10 @@ class ConsoleAdapter(local.LocalAdapter):
             case Line():
                 return replace(incoming, text=parsed.text, message=incoming.request_id)
             case Press():
-                button = messages.button(parsed)
-                if button is not None:
-                    return replace(incoming, press=messages.script.meant_press(button, self._waiting))
-                self._refuse(_("There is no button {button}.", button=parsed.button))
+                try:
+                    return replace(incoming, press=messages.button(parsed, incoming).data)
+                except local.NotPressed as error:
+                    self._refuse(str(error))
             case SendFiles():
                 return self._with_files(incoming, parsed)
             case ReplyTo():
@@ -268,7 +235,7 @@ class ConsoleAdapter(local.LocalAdapter):
         return replace(incoming, text=parsed.caption, files=files, message=incoming.request_id)
 
     def _incoming(self) -> Incoming:
-        frontend = Frontend.TERMINAL if self.at_terminal else Frontend.OTHER
+        frontend = Frontend.TERMINAL if self.at_terminal else Frontend.SCRIPT
         return Incoming(
             self.name,
             self.chat,

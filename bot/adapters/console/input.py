@@ -45,7 +45,6 @@ DIRECTIVES = (
 
 # A longer line is cut here, and then rejected by the core.
 LINE_BYTES_MAX = 128 * 1024
-LINES_AHEAD_MAX = 20
 COMPLETION_ROWS_MAX = 8
 # The completion of a path must not block on a slow disk or a huge folder.
 LISTING_SECONDS_MAX = 1.0
@@ -67,10 +66,6 @@ class LineSource(Protocol):
     async def read(self, chat: str, secret: bool, complete: Complete, draft: str = "") -> str:
         """The next line. A `secret` one is not shown and not stored. At a prompt the user can edit and send
         the `draft`. Raises EndOfInput."""
-        ...
-
-    def waiting(self) -> list[str]:
-        """Returns the next few lines that a script has already written. `read` still returns them."""
         ...
 
 
@@ -114,9 +109,6 @@ class PromptLines:
                     draft = ""
                 except EOFError:
                     raise EndOfInput from None
-
-    def waiting(self) -> list[str]:
-        return []
 
 
 class LineCompleter(Completer):
@@ -173,14 +165,6 @@ class PipedLines:
             raise EndOfInput
         # Undecodable bytes become surrogates, which the core rejects with a message.
         return found.decode("utf-8", "surrogateescape").rstrip("\r\n")
-
-    def waiting(self) -> list[str]:
-        if self._stream.isatty():
-            return []
-        if len(self._unread) < LINE_BYTES_MAX and _has_input(self._stream):
-            self._unread += self._stream.read1(LINE_BYTES_MAX)
-        ahead = self._unread.split(b"\n", LINES_AHEAD_MAX)[:LINES_AHEAD_MAX]
-        return [each.decode("utf-8", "replace").strip() for each in ahead if each.strip()]
 
     def _read_line(self) -> bytes:
         """The next line with its line break; empty at the end of the input."""

@@ -13,7 +13,7 @@ from typing import Any, TextIO
 from prompt_toolkit.utils import get_cwidth
 
 from bot.adapters.folding import folded_buttons
-from bot.adapters.local import is_notification, numbered_buttons
+from bot.adapters.local import is_notification, is_release, numbered_buttons
 from bot.core.i18n import _
 from bot.core.messages import Awaited, ChatGone, OutgoingFile, Reply
 from bot.core.phrases import format_size
@@ -100,7 +100,7 @@ class JsonPrinter:
 
     def reply(self, printed: PrintedReply) -> None:
         reply = printed.reply
-        numbers, numbered = count(1), numbered_buttons(reply)
+        numbers = {each: at for at, each in enumerate(numbered_buttons(reply), 1) if not is_release(each)}
         self._write(
             {
                 "source": "bot",
@@ -111,7 +111,7 @@ class JsonPrinter:
                 "spans": [*map(_json_span, reply.text.spans)],
                 "buttons": [
                     {
-                        "number": next(numbers) if button in numbered else None,
+                        "number": numbers.get(button),
                         "row": row_number,
                         "label": button.label,
                         "data": button.data,
@@ -132,7 +132,7 @@ class JsonPrinter:
                     for saved in printed.files
                 ],
                 "refused": reply.refused,
-                "saved": reply.saved,
+                "saved": reply.saved or bool(reply.entry),  # also a write that has changed nothing
                 "entry": reply.entry or None,
                 "secret_next": reply.awaits is Awaited.SECRET,
             }

@@ -49,7 +49,6 @@ from bot.core.dates import Calendar
 from bot.core.declarations.arg_kinds import OptionalFiles, TextArg
 from bot.core.declarations.args import Arg, Choice, PartQuestion, Words
 from bot.core.declarations.confirmation import PREPARED, AmendableConfirmation, Card, Confirmation, Prepared
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN
 from bot.core.errors import BadArgument, BadArguments
 from bot.core.i18n import N_, AnyText, LazyText, _, unless_zero
@@ -236,8 +235,7 @@ def _file_choices(values: ChangeAssignmentArgs) -> list[Choice]:
     return [Choice(NEW, _("Replace them")), *removal, Choice(ADD, _("Add to them"))]
 
 
-async def values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
-    """Scripts press buttons by number, so a question for a number must not get a new one."""
+async def _values_as_choices(chat: Chat, values: ChangeAssignmentArgs) -> list[Choice]:
     match values["field"]:
         case "files":
             return _file_choices(values)
@@ -275,7 +273,7 @@ def _group_option(calendar: Calendar) -> Arg:
         "value",
         N_("What is the new value? Type none to remove a rule."),
         parse=arguments.bounded(TEXT_CHARACTERS_MAX),
-        choices=values_as_choices,
+        choices=_values_as_choices,
         known=_first_files,
         parts=_ask_for_value,
         replaced_by=_OPTIONS,
@@ -340,19 +338,18 @@ async def withdraw_assignment(chat: Chat, values: WithdrawAssignmentArgs) -> Rep
     )
 
 
-@Replaceable
 async def try_change(
     chat: Chat, change: str, method: Rescoring | None, argument: str
 ) -> tuple[str, ChangedAssignment]:
     """Returns the request with the method that its card names for graded work, and what it would do."""
     try:
-        return await try_with_method(chat, change, method, argument)
+        return await _try_with_method(chat, change, method, argument)
     except BadArgument, BadArguments:
         # If the points that were given exceed the new maximum, the card offers to scale them.
-        return await try_with_method(chat, change, Rescoring.SCALE, argument)
+        return await _try_with_method(chat, change, Rescoring.SCALE, argument)
 
 
-async def try_with_method(
+async def _try_with_method(
     chat: Chat, change: str, method: Rescoring | None, argument: str
 ) -> tuple[str, ChangedAssignment]:
     changed = (await send_change(chat, chat.lms.previewing, with_rescoring(change, method), argument)).item

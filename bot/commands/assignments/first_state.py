@@ -5,13 +5,11 @@ from typing import NotRequired, TypedDict
 
 from bot import arguments
 from bot.arguments.weeks import parse_week_id
-from bot.chat import Chat
 from bot.client import Assignment, AssignmentRules
 from bot.core import phrases
 from bot.core.declarations.arg_kinds import ButtonOption, SubmitOption
 from bot.core.declarations.args import Words
 from bot.core.declarations.confirmation import AMENDMENTS, amendment_button
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import N_, LazyText, _
 from bot.core.messages import Button
 from bot.replies import button
@@ -68,8 +66,7 @@ def saving_question(title: str, rules: AssignmentRules) -> str:
     return _("Save “{title}” unpublished?", title=title) if rules.unpublished else ""
 
 
-@Replaceable
-def state_buttons(chat: Chat, rules: AssignmentRules) -> list[Button]:
+def state_buttons(rules: AssignmentRules) -> list[Button]:
     """They change the card."""
     if rules.awaited_week_id:
         return []

@@ -103,7 +103,7 @@ def _due_or_exam_arg(calendar: Calendar) -> Arg:
 
 
 def opens_at_night(opens: datetime | None, calendar: Calendar) -> list[Text]:
-    """A typed day without a time still means 23:59, or an old script would open its exam 16 hours early."""
+    """A typed day without a time means 23:59, which is rarely meant for an opening."""
     if opens is None or opens.astimezone(calendar.zone).time() != END_OF_DAY:
         return []
     return [bold(_("It opens at the end of that day. To open it earlier, add a time, such as 8:00."))]
@@ -120,7 +120,7 @@ async def preview_assignment(chat: Chat, values: NewAssignmentArgs) -> Card:
     content = _content(values, default, group.name)
     _require_consistent(chat, values, has_penalty=bool(content.rules.late))
     shown, has_remarks = _publication_card(chat, content, values["files"], group.notes)
-    shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(chat, content.rules))))
+    shown = replace(shown, buttons=(*shown.buttons, *in_rows(state_buttons(content.rules))))
     if values["group"] is None and group.name and not content.rules.unpublished:
         has_remarks = True
     if chat.began_plainly and not (values["instructions"] or values["files"] or values["paper"]):

@@ -8,11 +8,10 @@ from bot.client import NewCalendarFeed
 from bot.commands.assignments import router
 from bot.core.bad_values import BadValue
 from bot.core.declarations.actions import Nothing
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import SIGNED_IN
 from bot.core.i18n import _
 from bot.core.messages import Button, Reply, Role
-from bot.core.richtext import Content, code, link
+from bot.core.richtext import code, link
 from bot.replies import button, card
 from bot.replies.due_date_calendar import feed_path
 
@@ -66,16 +65,12 @@ async def set_subscription(chat: Chat, *, on: bool) -> Reply:
         # Telegram copies code at a tap, and fetches no preview of it.
         code(_web_url(chat) + feed_path(secret)),
         _("Copy it into your calendar app, under “Subscribe” or “From URL”."),
-        *links_to_apps(chat, secret),
+        _("Or subscribe with one tap:"),
+        *(link(app.label, app.url) for app in _links(chat, secret)),
         _("Some apps need a day to show a change."),
         _("Anybody who has the address can read your due dates."),
         buttons=[button(_("Revoke the address"), "assignments", "subscribe=no")],
     )
-
-
-@Replaceable
-def links_to_apps(chat: Chat, secret: str) -> list[Content]:
-    return [_("Or subscribe with one tap:"), *(link(app.label, app.url) for app in _links(chat, secret))]
 
 
 def _is_private(chat: Chat) -> bool:

@@ -132,7 +132,10 @@ async def show_help(chat: Chat, values: HelpArgs) -> Reply:
     return card(
         phrases.capitalize(command.summary),
         *([str(command.confirm.when)] if command.confirm is not None else []),
-        facts((_("Usage"), code(usage(command))), (_("Example"), code(command.example))),
+        facts(
+            (_("Usage"), code(usage(command, with_button_options=chat.incoming.cannot_be_asked))),
+            (_("Example"), code(command.example)),
+        ),
         Listing([Row(_argument_name(arg), [str(arg.prompt)]) for arg in command.args_for_people]),
         *_manual_link(chat, name),
         buttons=[menu_button("help")],
@@ -206,13 +209,10 @@ def _overview(chat: Chat, available: Mapping[str, Command], topic: str | None) -
     return replace(card(headline, content), buttons=(*in_rows(steps, _BUTTONS_IN_ROW), *in_rows(runs)))
 
 
-def usage(command: Command) -> str:
-    return usage_line(command.name, command.args_for_people)
-
-
-def usage_line(command: str, args: Sequence[Arg]) -> str:
+def usage(command: Command, *, with_button_options: bool = False) -> str:
     """`/grade <submission> <points> [feedback]`, without passwords, which are never typed on the line."""
-    words = [f"/{command}"]
+    args = command.args if with_button_options else command.args_for_people
+    words = [f"/{command.name}"]
     # An argument and an option that replace each other are two kinds of value for one place.
     instead = {
         arg.name: option.name

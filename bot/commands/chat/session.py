@@ -477,6 +477,8 @@ async def warn_without_password(chat: Chat, values: object) -> Reply | None:
     """People sign out as a matter of course."""
     if chat.incoming.delay.was_offline:
         return None  # The next person at the computer would get the question, and the account.
+    if chat.incoming.cannot_be_asked:
+        return None
     with suppress(LmsError, TimeoutError):
         async with asyncio.timeout(ACCOUNT_SECONDS):
             user = await chat.lms.account() if chat.signed_in else None

@@ -66,7 +66,6 @@ from bot.core.declarations.arg_kinds import FilesArg
 from bot.core.declarations.args import Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply
@@ -142,13 +141,6 @@ async def _guessed(chat: Chat, values: ImportGradesArgs) -> GuessedColumns | Non
     if not values["file"]:
         return None
     sheet = await asyncio.to_thread(csv_files.read, await chat.fetch(values["file"][0]))
-    return await guessed_columns(chat, sheet, values)
-
-
-@Replaceable
-async def guessed_columns(
-    chat: Chat, sheet: ImportedTable, values: ImportGradesArgs
-) -> GuessedColumns | None:
     assignments, users = await assignments_and_users(chat, sheet, {})
     return guess_columns(sheet, assignments, users, may_create=bool(chat.roles & MAY_ASSIGN))
 

@@ -42,7 +42,6 @@ from bot.core.blocks import SEPARATOR, Badge, Listing, Row, facts, only_in_panel
 from bot.core.context import SECTIONS
 from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import GRADEBOOK, Button, Document, OutgoingFile, PlaceLink, Reply
@@ -123,25 +122,24 @@ async def show_gradebook(chat: Chat, values: GradebookArgs) -> Reply:
     if not book.students:
         return card(_("There are no students yet."), buttons=[menu_button("assignments")])
     if is_for_students:
-        return await export_for_students(chat, book, form, with_drafts=with_drafts)
+        return await _export_for_students(chat, book, form, with_drafts=with_drafts)
     reply = await _for_staff(chat, book, form, wants_minimums=values["minimums"])
     return await with_open_work(chat, reply, assignments_with_drafts(book))
 
 
-@Replaceable
-async def export_for_students(chat: Chat, book: Gradebook, form: str, *, with_drafts: bool | None) -> Reply:
+async def _export_for_students(chat: Chat, book: Gradebook, form: str, *, with_drafts: bool | None) -> Reply:
     """Students see the grades in Canvas or Moodle, so it asks before it exports draft grades."""
     drafts = sum(not grade.released for grade in book.grades.values())
-    if drafts and with_drafts is None:
+    if drafts and with_drafts is None and not chat.incoming.cannot_be_asked:
         return _whether_drafts(form, drafts, assignments_with_drafts(book))
-    reply = files_for_students(book, form, chat.calendar.now(), with_drafts=with_drafts)
+    reply = _files_for_students(book, form, chat.calendar.now(), with_drafts=with_drafts)
     if book.totals and reply.files:
         reply = reply.with_line(_("Totals and letters are in the Excel workbook."))
         reply = replace(reply, buttons=((button(_("Excel workbook"), "gradebook", XLSX),), *reply.buttons))
     return await with_open_work(chat, reply, assignments_with_drafts(book))
 
 
-def files_for_students(book: Gradebook, form: str, now: datetime, *, with_drafts: bool | None) -> Reply:
+def _files_for_students(book: Gradebook, form: str, now: datetime, *, with_drafts: bool | None) -> Reply:
     if with_drafts is False:
         book = replace(book, grades={place: grade for place, grade in book.grades.items() if grade.released})
     if form == CANVAS:

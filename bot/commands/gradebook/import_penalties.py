@@ -28,7 +28,7 @@ class PenaltyQuestion(NamedTuple):
 def deduct_option[Values](ask: Callable[[Chat, Values], Awaitable[PenaltyQuestion]]) -> Arg:
     @wraps(ask)
     async def parts(chat: Chat, values: Values) -> PartQuestion | None:
-        return (await ask(chat, values)).part
+        return None if chat.incoming.cannot_be_asked else (await ask(chat, values)).part
 
     @wraps(ask)
     async def choices(chat: Chat, values: Values) -> list[Choice]:
@@ -57,11 +57,15 @@ def question_about(late: LateScores, book: Gradebook) -> PenaltyQuestion:
 
 
 def not_deducted(late: LateScores, choice: Deduct | None, book: Gradebook) -> list[str]:
-    """Lists the scores that count as reduced only because of their value."""
-    if not late.repeated or choice in (Deduct.ALL, Deduct.NONE):
-        return []
-    hint = _("Nothing is deducted from them. If they lack the penalty, import only them with deduct=all.")
-    return [*_repeated(late, book), hint]
+    """Lists the scores that count as reduced although the user has not said so."""
+    lines = []
+    if late.new and choice is None:
+        why = _("This work was late. No penalty is deducted from these points, unless you add deduct=yes:")
+        lines += [why, *_lines(late.new, book)]
+    if late.repeated and choice not in (Deduct.ALL, Deduct.NONE):
+        hint = _("Nothing is deducted from them. If they lack the penalty, import only them with deduct=all.")
+        lines += [*_repeated(late, book), hint]
+    return lines
 
 
 def _repeated(late: LateScores, book: Gradebook) -> list[str]:

@@ -32,7 +32,6 @@ from bot.core.blocks import Badge, Listing, Row, Tone, facts
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.listeners import with_item
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, _, ngettext
@@ -394,7 +393,6 @@ def still_open(count: int) -> list[Text]:
     return [bold(line)] if count else []
 
 
-@Replaceable
 async def regrades_after_release(chat: Chat, assignment_id: str = "") -> tuple[list[Text], list[Button]]:
     """A release closes no request, so its receipt leads to the open ones of the assignment, or of all."""
     requests = await unless_failed(

@@ -51,12 +51,12 @@ from bot.core.bad_values import BadFiles, BadValue
 from bot.core.blocks import Badge, Listing, Row, Tone
 from bot.core.declarations.arg_kinds import OptionalFiles, VersionOption, WithFiles
 from bot.core.declarations.args import Arg, Choice, Choices, Words
-from bot.core.declarations.replaceable import Replaceable
-from bot.core.declarations.roles import MAY_EXTEND, STAFF
+from bot.core.declarations.roles import MAY_EXTEND, MAY_RELEASE, STAFF
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import BadArgument, unless_failed
 from bot.core.i18n import N_, LazyText, _, ngettext, unless_zero
 from bot.core.messages import Button, FileRef, Reply, Weight
+from bot.core.previews.effects import remember, with_digest
 from bot.core.previews.rehearsal import REHEARSING
 from bot.core.richtext import Content, lines
 from bot.replies import NAME_SEARCH, PAGE, button, card, read_page, saved_card, searched, upload_files
@@ -157,16 +157,26 @@ async def missing_test_runs(chat: Chat, assignment: Assignment) -> list[str]:
     return release_warnings(await chat.lms.get(Autograder, assignment.id)) if assignment.autograded else []
 
 
-@Replaceable
 async def release_button(chat: Chat, assignment: Assignment, count: int) -> Button:
-    """It leads to the card with the scores, because students read a released grade at once."""
+    """It leads to the card with the scores, because students read a released grade at once. For a script,
+    it releases the draft grades as they are now, unless the card would have a warning."""
     label = ngettext(
         "Release {count} grade of {assignment}",
         "Release {count} grades of {assignment}",
         count,
         assignment=phrases.item_label(assignment.id),
     )
-    return button(label, "release", assignment.id)
+    release = button(label, "release", assignment.id)
+    if not (chat.incoming.cannot_be_asked and chat.roles & MAY_RELEASE):
+        return release
+    if (
+        await missing_test_runs(chat, assignment)
+        or (await sent_earlier.read_waiting(chat, assignment.id)).total
+    ):
+        return release
+    preview = await chat.lms.effects_of_release(assignment.id)
+    is_plain = sum(each.listed for each in preview.effects) == count
+    return with_digest(release, remember(preview)) if is_plain else release
 
 
 async def _redirect_to_newest(error: LmsError, chat: Chat, submission_id: str) -> Reply | None:
@@ -437,15 +447,10 @@ def waiting_by_assignment(chat: Chat, waiting: Sequence[Submission], words: str)
     for each in waiting:
         row = _waiting_row(chat, each)
         if chat.hides_names and not words:
-            row = row_without_name(chat, row, each)
+            label = numbered_label(original_id(each))
+            row = replace(row, title=label, button=button(label, "gradenext", f"submission={each.id}"))
         rows.setdefault(each.assignment_id, []).append(row)
     return [Listing(each, phrases.item_label(assignment_id)) for assignment_id, each in rows.items()]
-
-
-@Replaceable
-def row_without_name(chat: Chat, row: Row, work: Submission) -> Row:
-    label = numbered_label(original_id(work))
-    return replace(row, title=label, button=button(label, "gradenext", f"submission={work.id}"))
 
 
 def _waiting_row(chat: Chat, work: Submission) -> Row:

@@ -11,7 +11,6 @@ from bot.commands.gradebook.course_total import percent_of, standing, total_if_m
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row, Tone
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _, percentage
 from bot.core.messages import Button, Reply
 from bot.core.richtext import Content, lines, plain, quote
@@ -166,7 +165,6 @@ def _total(progress: Progress, label: str) -> Figure | None:
     return Figure(label, total_percent(total), details)
 
 
-@Replaceable
 async def grades_reply(chat: Chat, page: int | None, words: str | None) -> Reply:
     """Only the first page says what is still to come. Those rows have no buttons, so that the grades' buttons
     are not lost among them."""

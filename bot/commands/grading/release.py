@@ -1,6 +1,6 @@
 """/release: publishes the draft grades of an assignment with the zeros for missing work, or one grade."""
 
-from collections.abc import Awaitable, Collection, Sequence
+from collections.abc import Awaitable
 from dataclasses import replace
 from typing import TypedDict
 
@@ -33,7 +33,6 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import facts
 from bot.core.declarations.args import Arg, Choice
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, MAY_RELEASE
 from bot.core.i18n import N_, _, ngettext, unless_zero
 from bot.core.messages import Reply
@@ -45,8 +44,7 @@ from bot.replies.grade_lines import grade_details, grade_points
 VERSION_TO_RELEASE = VersionArgument("version", grade_of, CONTINUE_ANYWAY_PROMPT)
 
 
-@Replaceable
-async def warnings_about_work(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
+async def _warnings_about_work(chat: Chat, assignment_id: str, submission_id: str) -> list[str]:
     """Whether the student could have seen the tests before they handed in."""
     if not (await chat.lms.get(Assignment, assignment_id)).autograded:
         return []
@@ -91,7 +89,7 @@ async def preview_release(chat: Chat, values: ReleaseArgs) -> Reply | Card | Non
         return await all_assignments.preview_releases(chat)
     if item.startswith("S"):
         one, effects = await _with_effects(chat.lms.previewing.release_grade(chat.request_id, item))
-        shown = await warnings_about_work(chat, one.item.assignment_id, item) if one and one.item else []
+        shown = await _warnings_about_work(chat, one.item.assignment_id, item) if one and one.item else []
         if _unsaved(chat, effects):
             return card(_("Release the grade as it was last saved?"), *map(bold, shown))
         return card(_("Release the grade?"), *map(bold, shown)) if shown or _needs_look(effects) else None
@@ -153,14 +151,17 @@ class ReleaseSoFar(TypedDict):
 
 
 async def _only_one_with_drafts(chat: Chat, values: ReleaseSoFar) -> str | None:
-    if values["count"] is not None:  # with a count, no card follows
+    """A guess needs somebody who reads its card, and with a count no card follows."""
+    if values["count"] is not None or chat.incoming.cannot_be_asked:
         return None
     found = [each.id for each in await chat.lms.get_all(Assignment) if each.drafts and not each.withdrawn]
     return found[0] if len(found) == 1 else None
 
 
 async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
-    assignments = await existing_assignments(chat)
+    assignments = await chat.lms.get_all(Assignment)
+    if not assignments:
+        raise BadValue(_("There are no assignments yet."))
     zeros = await zeros_to_release(chat)
     waiting = [each for each in assignments if (each.drafts or each.id in zeros) and not each.withdrawn]
     if not waiting:
@@ -170,33 +171,14 @@ async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
                 "and their course total. You can see and export all totals in the /gradebook."
             )
         )
-    return choices_with_drafts(waiting, zeros)
-
-
-async def existing_assignments(chat: Chat) -> list[Assignment]:
-    """Raises BadValue if there are none."""
-    assignments = await chat.lms.get_all(Assignment)
-    if not assignments:
-        raise BadValue(_("There are no assignments yet."))
-    return assignments
-
-
-def choices_with_drafts(assignments: Sequence[Assignment], with_zeros: Collection[str] = ()) -> list[Choice]:
-    """The assignments with their number of draft grades. `with_zeros` has those with zeros to give."""
-    drafts = {each.id: each.drafts for each in assignments if each.drafts and not each.withdrawn}
-    waiting = {*drafts, *with_zeros}
 
     def label(assignment: Assignment) -> str:
-        count = drafts.get(assignment.id, 0)
-        if not count and assignment.id in with_zeros:
+        count = assignment.drafts
+        if not count:
             return _("{label} (missing work)", label=assignment.label)
         return ngettext("{label} ({count} draft)", "{label} ({count} drafts)", count, label=assignment.label)
 
-    choices = [
-        Choice(each.id, label(each), each.due if each.id in waiting or not waiting else None)
-        for each in assignments
-    ]
-    return [*choices, *all_choice(len(waiting))]
+    return [*(Choice(each.id, label(each), each.due) for each in waiting), *all_choice(len(waiting))]
 
 
 async def _versions(chat: Chat, values: ReleaseArgs) -> list[Choice]:

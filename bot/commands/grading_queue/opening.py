@@ -16,13 +16,11 @@ from bot.commands.grading_queue.parts import part_called, parts_of
 from bot.commands.grading_queue.piece_cards import request_lines
 from bot.commands.grading_queue.work import Work, pile_button
 from bot.commands.routing import menu_button
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _
 from bot.core.messages import Reply
 from bot.replies import button, card, file_card
 
 
-@Replaceable
 async def begin(
     chat: Chat,
     assignment_id: str | None,
@@ -34,6 +32,8 @@ async def begin(
 ) -> Outcome | Reply:
     """Claims a piece. By default, the grader continues where they were, or else with the assignment whose
     work has waited longest. The part is as typed, or a button's number."""
+    if named_part is None and chat.incoming.cannot_be_asked:
+        named_part = 0  # whole submissions
     if assignment_id:
         wanted = [assignment_id]
     else:
@@ -76,14 +76,9 @@ async def claim_next(
         sections=sections,
         hides_names=chat.hides_names or hides_names,
     )
-    hide_names_as_on_other_devices(chat, piece)
-    return piece
-
-
-@Replaceable
-def hide_names_as_on_other_devices(chat: Chat, piece: Piece) -> None:
     if piece.hides_names:
         chat.state = replace(chat.state, hides_names=True)
+    return piece
 
 
 async def where_to_resume(

@@ -24,7 +24,6 @@ from bot.content.autograder import runs
 from bot.content.files.previews import preview_of, work_document
 from bot.core import phrases
 from bot.core.blocks import Listing, Row, in_panel
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Awaited, Button, Document, Reply
 from bot.core.previews.effects import with_digest
@@ -94,12 +93,6 @@ async def offered_comments(chat: Chat, work: Work) -> list[Comment]:
     return [each for each in known if not part or all(name == part for name, _amount in amounts(each))]
 
 
-@Replaceable
-def digest_for_saving(chat: Chat, piece: Piece) -> int:
-    """Without a digest, the button leads to a card with all effects, which names the ungraded parts."""
-    return 0 if piece.undecided_parts else piece.effects_digest
-
-
 async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, explain: bool = False) -> Reply:
     """The card with the points and one page of comments. What the user types next is for this piece."""
     submission, assignment = work.submission, work.assignment
@@ -114,7 +107,9 @@ async def points_card(chat: Chat, piece: Piece, work: Work, page: int = 1, *, ex
         return work.button(label, f"{change}={comment.id}", f"page={page}")
 
     save = work.button(_("Save {points}", points=points), f"save={phrases.plain_points(piece.earned)}")
-    actions = [with_digest(save, digest_for_saving(chat, piece)).primary]
+    # Without a digest, the button leads to a card with all effects, which names the ungraded parts.
+    asks = piece.undecided_parts and not chat.incoming.cannot_be_asked
+    actions = [with_digest(save, 0 if asks else piece.effects_digest).primary]
     if assignment.rules.pass_percent and not piece.part:
         actions.append(_other_result(piece, work))
     leaving = [work.button(_("Skip"), "then=skip"), work.button(_("Stop"), "then=stop")]

@@ -16,7 +16,6 @@ from bot.commands.grading_queue.requests import LeavePiece, SavePiece, SeenMarks
 from bot.commands.grading_queue.work import Work, current_piece, note_left, open_part
 from bot.core import phrases
 from bot.core.blocks import facts
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring
 from bot.core.i18n import _
 from bot.core.messages import Reply
@@ -80,13 +79,6 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
     return await changed_piece(chat, work)
 
 
-@Replaceable
-async def send_grade(
-    chat: Chat, request_id: str, work: Work, given: GivenGrade | int, *, stops: bool, alone: bool | None
-) -> Receipt[GradedPiece]:
-    return await chat.lms.grade_piece(request_id, work.key, given, stop=stops, check_parts=True, alone=alone)
-
-
 async def save(
     chat: Chat,
     work: Work,
@@ -96,7 +88,14 @@ async def save(
     stops: bool = False,
     alone: bool | None = None,
 ) -> Outcome:
-    saved = await send_grade(chat, request_id or chat.request_id, work, given, stops=stops, alone=alone)
+    saved = await chat.lms.grade_piece(
+        request_id or chat.request_id,
+        work.key,
+        given,
+        stop=stops,
+        check_parts=not chat.incoming.cannot_be_asked,
+        alone=alone,
+    )
     note_left(chat, work)
     receipt = await _receipt(chat, work, saved)
     if work.scope.is_regrade:  # The request still needs its answer.

@@ -102,7 +102,7 @@ async def invite(chat: Chat, values: InviteArgs) -> Reply:
             new_code=action == "new",
         ),
     )
-    return as_current_state(chat, _card(chat, receipt.item, is_replaced=action == "new"), receipt)
+    return as_current_state(_card(chat, receipt.item, is_replaced=action == "new"), receipt)
 
 
 def _card(chat: Chat, invitation: Invitation, *, is_replaced: bool = False) -> Reply:

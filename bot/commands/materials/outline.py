@@ -18,7 +18,7 @@ from bot.core.blocks import Badge, Column, Row, Tone
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Button
 from bot.replies import button
-from bot.replies.publication import hidden_until, publication_buttons, unpublish_buttons
+from bot.replies.publication import hidden_until, publication_buttons, unpublish_button
 from protos.limits import WEEK_ITEMS_MAX, WEEKS_MAX
 
 
@@ -238,7 +238,7 @@ def _week(chat: Chat, week: Week, name: str, items: Sequence[OutlineItem]) -> Ou
     group, id_ = OutlineGroup(week.number, name, items, adding=_adding(week.number)), week_id(week.number)
     count, is_visible = sum(each.is_unpublished for each in items), any(each.is_visible for each in items)
     now = button(_("Publish now"), "publishweek", id_, "now")
-    unpublishing = unpublish_buttons(chat, id_) if any(each.is_published for each in items) else []
+    unpublishing = [unpublish_button(id_)] if any(each.is_published for each in items) else []
     if week.publish_at:
         note = scheduled_note(chat, week.publish_at, items)
         buttons = [

@@ -21,7 +21,6 @@ from bot.commands.materials.captions import (
 from bot.content.files.caption_names import distance, is_captions
 from bot.core import phrases
 from bot.core.declarations.args import Choice, Option, PartQuestion
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import N_, _
 from bot.core.messages import FileRef
 from bot.settings.materials import MATERIAL_SETTINGS, Publication, content_of
@@ -62,7 +61,6 @@ def _is_recording(material: Material) -> bool:
     return bool(material.file and recording_type(material.file.name))
 
 
-@Replaceable
 async def doubts_about_replacement(chat: Chat, file: FileRef, values: UploadArgs) -> list[str]:
     """Teams also offers its transcript as a Word file, which somebody may send as captions."""
     if recording_type(file.name) or not await _replaced_recording(chat, values):

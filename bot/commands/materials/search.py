@@ -15,7 +15,6 @@ from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Listing, Row
 from bot.core.declarations.confirmation import Prepared
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.i18n import _, ngettext
 from bot.core.messages import Reply
 from bot.core.richtext import Text, quote
@@ -60,7 +59,6 @@ def material_titled(words: str, result: Result) -> str:
     return id_of(words, [_Titled(hit.item_id, hit.title, hit.withdrawn) for hit in hits])
 
 
-@Replaceable
 def result_card(chat: Chat, typed: str, result: Result) -> Reply:
     words = phrases.shorten(result.words)
     if not result.items:

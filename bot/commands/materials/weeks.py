@@ -40,7 +40,7 @@ from bot.core.previews.effects import unconfirmed
 from bot.core.previews.write_reports import outside_undo
 from bot.core.richtext import lines
 from bot.replies import PAGE, as_current_state, button, card, paginate, saved_card
-from bot.replies.publication import unpublish_buttons
+from bot.replies.publication import unpublish_button
 from bot.settings.materials import content_of
 from protos import lms_pb2 as lms
 from protos.limits import TITLE_CHARACTERS_MAX
@@ -278,8 +278,8 @@ async def _remove_time(chat: Chat, number: int, group: OutlineGroup) -> Reply:
         week=group.name,
     )
     others = [_("The others wait until you publish them.")] if group.note else []
-    buttons = [each.primary for each in unpublish_buttons(chat, week_id(number))]
-    return as_current_state(chat, card(kept, *others, buttons=buttons), receipt)
+    buttons = [unpublish_button(week_id(number)).primary]
+    return as_current_state(card(kept, *others, buttons=buttons), receipt)
 
 
 @router.notification(Week, lms.EVENT_KIND_WEEK_PUBLISHED, lms.EVENT_KIND_WEEK_WITH_WORK_PUBLISHED)

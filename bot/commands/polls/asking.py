@@ -20,7 +20,6 @@ from bot.core.bad_values import BadValue
 from bot.core.blocks import Listing, Row
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import BadArgument
 from bot.core.i18n import N_, _
@@ -214,14 +213,9 @@ async def _meant_polls(chat: Chat, step: str) -> list[LivePoll]:
         since = chat.calendar.now() - DISCUSSION_TIME
         meant = [poll for poll in newest_by_section.values() if poll.closes_at > since]
     of_class = [poll for poll in meant if not poll.section]
-    if of_class and goes_before_sections(chat, of_class[0], newest=polls[0]):
+    if of_class and (of_class[0].open or of_class[0] is polls[0]):
         return of_class
     return meant or polls[:1]
-
-
-@Replaceable
-def goes_before_sections(chat: Chat, of_class: LivePoll, *, newest: LivePoll) -> bool:
-    return of_class.open or of_class is newest
 
 
 async def _list(chat: Chat, page: int) -> Reply:

@@ -27,13 +27,12 @@ from bot.core.declarations.arg_kinds import DateArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import Card, Confirmation
 from bot.core.declarations.inputs import Input, Kind
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
-from bot.core.messages import Button, Reply
+from bot.core.messages import Reply
 from bot.core.richtext import Content, quote
 from bot.replies import PAGE, button, card, download_file, paginate, saved_card
-from bot.replies.publication import state_badge, unpublish_buttons
+from bot.replies.publication import state_badge, unpublish_button
 from bot.replies.scheduled import scheduled_label
 from bot.settings.materials import MATERIAL_SETTINGS, Publication
 from protos import lms_pb2 as lms
@@ -159,20 +158,15 @@ async def _show(chat: Chat, item: Scheduled) -> Reply:
         else _("To move it, reply with the new date."),
         buttons=[
             *([preview_button("scheduled", item.id)] if item.material else []),
-            publish_now_button(chat, item),
+            button(_("Publish now"), "publish", item.id),
             *([] if item.item_id else [button(_("Delete"), "scheduled", item.id, CANCEL).dangerous]),
             menu_button("week" if is_part_of_hidden_week(item) else "scheduled"),
-            *([] if item.awaits_week else unpublish_buttons(chat, item.id)),
+            *([] if item.awaits_week else [unpublish_button(item.id)]),
         ],
         files=[await download_file(chat, item.id, item.material.file)] if item.material else [],
         document=material_document(item),
     )
     return replace(shown, on_reply=f"scheduled:{item.id}")
-
-
-@Replaceable
-def publish_now_button(chat: Chat, item: Scheduled) -> Button:
-    return button(_("Publish now"), "publish", item.id)
 
 
 @router.notification(Scheduled, lms.EVENT_KIND_SCHEDULED_STOPPED)

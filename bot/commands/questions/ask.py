@@ -43,18 +43,17 @@ from bot.commands.questions.study import ONESELF, STEP, WHICH_STEP, both_ways, p
 from bot.commands.questions.study_replies import step_buttons
 from bot.commands.questions.suggestions import suggestions
 from bot.commands.routing import menu_button
-from bot.content.files.photos import upload_anonymously_for_staff
+from bot.content.files.photos import upload_anonymously
 from bot.content.study.requests import Request, StudyQuestion
 from bot.core.bad_values import BadValue, NotThisArgument
 from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import GROUP, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
 from bot.core.messages import Button, FileRef, InGroup, Reply, Role, StreamedReply, Topic
-from bot.core.richtext import Content, Text, italic, lines, quote
+from bot.core.richtext import Text, italic, lines, quote
 from bot.core.turn import repeatable
 from bot.core.turn.passwords import may_get_unseen_password
 from bot.replies import as_saved, button, card, in_rows, saved_card
@@ -324,12 +323,6 @@ def _typed(values: AskArgs) -> str:
     return values["question"] or ""
 
 
-@Replaceable
-async def suggestions_before_asking(chat: Chat, question: str) -> list[Content]:
-    """Each of them is a reason for the card."""
-    return await suggestions(chat, question)
-
-
 async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     """A question to the instructors gets a card if it has files, if the student has not typed the command, if
     the course has a similar thread or the answer, or if the matter sounds personal. A question to the tutor
@@ -340,7 +333,7 @@ async def preview_question(chat: Chat, values: AskArgs) -> Card | NoCard:
     prepared = spelling.as_prepared(read)
     if values["to"] is Recipient.TUTOR:
         return NoCard(prepared)
-    found = await suggestions_before_asking(chat, read.text)
+    found = await suggestions(chat, read.text)
     if not (found or values["files"] or chat.began_plainly or await _sounds_personal(chat, values)):
         return NoCard(prepared)
     buttons = []
@@ -448,7 +441,7 @@ async def ask(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
         raise BadValue(WHICH_STEP)
     typed = _typed(values)
     if recipient is Recipient.INSTRUCTOR:
-        files = await upload_anonymously_for_staff(chat, values["files"])
+        files = await upload_anonymously(chat, values["files"])
         receipt = await asking(chat).post(
             chat.request_id,
             NewThread(text=typed, audience=ThreadAudience.STAFF, files=files, publishable=not private),
@@ -538,12 +531,13 @@ async def _ask_tutor(chat: Chat, values: AskArgs) -> Reply | StreamedReply:
 
 
 async def _typed_study(chat: Chat, values: AskArgs, read: Spelling) -> Reply | StreamedReply | None:
-    found = await find_study(chat, _typed(values), read)
+    found = await _find_study(chat, _typed(values), read)
     return await _study(chat, values, *found) if found else None
 
 
-@Replaceable
-async def find_study(chat: Chat, typed: str, read: Spelling) -> tuple[StudyQuestion | Reply, Spelling] | None:
+async def _find_study(
+    chat: Chat, typed: str, read: Spelling
+) -> tuple[StudyQuestion | Reply, Spelling] | None:
     """Returns the request to study, and the spelling in which it was found. A correction can destroy the
     words that show the kind of a message, as with "year" for "yeah"."""
     words, selection = split_selection(typed)

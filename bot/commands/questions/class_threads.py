@@ -42,12 +42,11 @@ from bot.commands.questions.thread_steps import (
     text_digest,
 )
 from bot.commands.questions.threads import faq_entry, readers_of, reply_call, signed_post, typed_text
-from bot.content.files.photos import upload_anonymously_for_staff
+from bot.content.files.photos import upload_anonymously
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption, TextArg
 from bot.core.declarations.args import Arg, Choice, Option, PartQuestion
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import INSTRUCTORS, STAFF, STUDENTS
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -211,14 +210,9 @@ async def post(chat: Chat, values: PostArgs) -> Reply:
     return await _receipt(chat, receipt, text.partition("\n")[0] if values["conversation"] else text)
 
 
-@Replaceable
-def reply_needs_card(chat: Chat, thread: Thread, values: Posting) -> bool:
-    has_warning = _was_private(thread) or thread.student_disabled
-    return bool(not thread.own_name or values["files"] or chat.began_plainly or has_warning)
-
-
 async def preview_reply(chat: Chat, thread: Thread, values: Posting) -> Card | NoCard:
-    if not reply_needs_card(chat, thread, values):
+    has_warning = _was_private(thread) or thread.student_disabled
+    if thread.own_name and not (values["files"] or chat.began_plainly or has_warning):
         return NoCard(_AS_BEFORE if thread.audience is ThreadAudience.CLASS else _PRIVATE)
     headline = _("Send this as a reply to {thread}?", thread=label_of(thread))
     readers = f"{readers_of(thread)} {REPLY_NOT_READ}" if thread.student_disabled else readers_of(thread)
@@ -231,7 +225,7 @@ async def send_reply(chat: Chat, thread: Thread, values: Posting, *, endorses: b
     if thread.started_for_class:
         files = await upload_post_files(chat, values["files"], thread_id, named=named)
     elif thread.posts[0].anonymous:
-        files = await upload_anonymously_for_staff(chat, values["files"])
+        files = await upload_anonymously(chat, values["files"])
     else:
         files = await upload_files(chat, values["files"])
     receipt = await asking(chat).post(

@@ -39,7 +39,6 @@ from bot.core.declarations.confirmation import (
     amendment_button,
 )
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, _
@@ -90,8 +89,7 @@ def _choose_notification(values: object, line: str) -> str | None:
     return line if line in {_SILENT, _NOTIFY} else None
 
 
-@Replaceable
-def notification_buttons(chat: Chat, *, is_silent: bool) -> list[Button]:
+def _notification_buttons(*, is_silent: bool) -> list[Button]:
     if is_silent:
         return [amendment_button(_("Notify them"), _NOTIFY)]
     return [amendment_button(_("Do not notify anybody"), _SILENT)]
@@ -123,7 +121,7 @@ async def preview_edit(chat: Chat, values: EditArgs) -> Card:
     else:
         notice = _("The student is notified.")
     names = await names_warning(chat, "", text) if thread and thread.endorsed else []
-    buttons = notification_buttons(chat, is_silent=is_silent) if can_notify else []
+    buttons = _notification_buttons(is_silent=is_silent) if can_notify else []
     reply = card(_("Correct this text?"), *marked_changes(now.text, text), *names, notice, buttons=buttons)
     return Card(reply, json.dumps([now.place, now.edits, text]), only_repeats_input=not names)
 

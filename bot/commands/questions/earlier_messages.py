@@ -1,14 +1,12 @@
 """Shows a student the earlier messages that would reach the instructors with a question. The tutor only
 guesses which messages belong together, so the student can leave them out."""
 
-from dataclasses import replace
-
 from bot.chat import Chat
 from bot.client import LmsError, Rating, Thread
 from bot.commands.questions.suggestions import before_handover
 from bot.core.declarations.confirmation import Card
 from bot.core.i18n import _
-from bot.core.messages import Button, ForScripts
+from bot.core.messages import Button
 from bot.core.richtext import Text, plain, quote
 from bot.core.turn import repeatable
 from bot.replies import card
@@ -47,8 +45,4 @@ async def handover_card(chat: Chat, thread: Thread, added: str = "") -> Card | N
     details = [*map(quote, filter(None, (thread.question.text, added))), *earlier, *similar]
     if not earlier:
         return Card(card(headline, *details), ALONE) if similar else None
-    alone = alone_button(chat)
-    shown = card(headline, *details, buttons=[alone])
-    # Scripts for 0.6.0 expect no card, so nobody has seen the earlier messages.
-    for_scripts = ForScripts(if_unanswered=alone.data, is_answer_clear=True)
-    return Card(replace(shown, for_scripts=for_scripts), WITH_CONVERSATION)
+    return Card(card(headline, *details, buttons=[alone_button(chat)]), WITH_CONVERSATION)

@@ -32,7 +32,7 @@ from bot.commands.questions.questions import (
 )
 from bot.commands.questions.suggestions import before_handover
 from bot.commands.questions.thread_lists import as_choices, label_of
-from bot.content.files.photos import upload_anonymously_for_staff
+from bot.content.files.photos import upload_anonymously
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import TextArg
@@ -181,7 +181,7 @@ async def send_follow_up(chat: Chat, values: FollowUpArgs) -> Reply:
         _WITHOUT_EARLIER_FILES,
     }
     earlier_files = await _files_sent_to_tutor(chat, values) if is_agreed else []
-    files = await upload_anonymously_for_staff(chat, [*earlier_files, *values["files"]])
+    files = await upload_anonymously(chat, [*earlier_files, *values["files"]])
     async with explaining_not_own(chat, values["question"]):
         receipt = await chat.lms.post(
             chat.request_id,

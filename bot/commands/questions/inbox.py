@@ -49,7 +49,6 @@ from bot.core.declarations.arg_kinds import TextArg
 from bot.core.declarations.args import Arg, Choice, CountedChoices
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, NoCard, Prepared
 from bot.core.declarations.listeners import with_item
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STAFF
 from bot.core.errors import unless_failed
 from bot.core.i18n import N_, AnyText, _, ngettext
@@ -176,15 +175,10 @@ class AnswerContent(TypedDict):
     files: tuple[FileRef, ...]
 
 
-@Replaceable
-def answer_needs_card(chat: Chat, thread: Thread, values: AnswerContent) -> bool:
-    return bool(values["files"] or thread.student_disabled)
-
-
 async def _answer_card(chat: Chat, values: AnswerContent) -> Reply | None:
     """While the card for files is open, more can be added."""
     thread = await chat.lms.get(Thread, values["question"])
-    if not (thread.started_in_private and answer_needs_card(chat, thread, values)):
+    if not (thread.started_in_private and (values["files"] or thread.student_disabled)):
         return None
     return card(
         _("Send this answer to {query}?", query=label_of(thread)),

@@ -29,7 +29,6 @@ from bot.content.study.requests import NOT_UNDERSTOOD, Request, StudyQuestion, r
 from bot.core import phrases
 from bot.core.bad_values import BadValue
 from bot.core.declarations.arg_kinds import ButtonOption
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.understanding import StudyKind, StudyReading
 from bot.core.dialogs.questions import CHOICES_MAX
 from bot.core.errors import unless_failed
@@ -127,7 +126,6 @@ async def _handing_in(chat: Chat, message: str, kind: StudyKind) -> StudyQuestio
     return None if is_feedback(chat.opened_id) else StudyQuestion(request, remarks=rules)
 
 
-@Replaceable
 async def both_ways(chat: Chat, thread: Thread) -> Reply | None:
     """Replaces unsure lecture notes if the message may be about handing in. Rules have no next steps."""
     answer, models = thread.tutor_answer, chat.registry.understanding

@@ -12,7 +12,6 @@ from bot.commands.questions.answers import passages, source
 from bot.commands.questions.thread_lists import state_badge, title_of
 from bot.core import phrases
 from bot.core.blocks import Listing, Row
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import unless_failed
 from bot.core.i18n import _
 from bot.core.richtext import Content, bold, quote
@@ -38,15 +37,10 @@ async def tutor_passage(chat: Chat, question: str) -> TutorPassage | None:
     return await in_time(chat.lms.tutor_passage(abridged(question)), TUTOR_SECONDS)
 
 
-@Replaceable
-async def similar_ids_of_class(chat: Chat, question: str) -> list[str]:
-    return [each.id for each in await similar_threads(chat, question)]
-
-
 async def _similar_ids(chat: Chat, question: str) -> list[str]:
     """Those of the class, then the student's own with an answer."""
     own = await in_time(chat.lms.similar_own_threads(abridged(question))) or []
-    public = await similar_ids_of_class(chat, question)
+    public = [each.id for each in await similar_threads(chat, question)]
     answered = (each.id for each in own if any(answer.is_complete for answer in each.answer_details))
     return [*dict.fromkeys([*public, *answered])][:SIMILAR_MAX]
 
@@ -61,7 +55,6 @@ async def similar_rows(chat: Chat, question: str) -> list[Row]:
     return await _rows(chat, await _similar_ids(chat, question))
 
 
-@Replaceable
 async def before_handover(chat: Chat, thread: Thread) -> list[Content]:
     """The similar threads of the class, without those that the tutor has quoted to the student."""
     if thread.with_instructors or thread.tutor.is_about_feedback:

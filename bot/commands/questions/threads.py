@@ -30,7 +30,6 @@ from bot.commands.questions.thread_steps import ThreadStep, steps_of_post, steps
 from bot.commands.routing import menu_button
 from bot.core import phrases
 from bot.core.blocks import Badge, Tone
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.errors import ignoring, unless_failed
 from bot.core.i18n import N_, AnyText, _
 from bot.core.messages import Button, LineBelow, Reply, Role
@@ -194,20 +193,14 @@ async def entry_card(chat: Chat, thread_id: str) -> Reply:
     )
 
 
-@Replaceable
-def replies_per_page(chat: Chat, thread: Thread) -> int:
-    return PAGE_ITEMS
-
-
 async def thread_card(chat: Chat, thread: Thread, page: int | None, post: int | None = None) -> Reply:
     """It begins at the page with `post`, or with the first unread reply, or else at the last."""
     if thread.excerpt:
         return await entry_card(chat, thread.id)
     (question, *replies), request = thread.posts, thread.time_request
-    size = replies_per_page(chat, thread)
     unread = next((at for at, each in enumerate(replies) if each.unread), len(replies))
     first = unread if post is None else sum(reply.number < post for reply in replies)
-    listed = paginate(replies, page or first // size + 1, "questions", thread.id, size=size)
+    listed = paginate(replies, page or first // PAGE_ITEMS + 1, "questions", thread.id)
     entry, changes = await faq_entry(chat, thread)
     is_unanswered = not (thread.answers or request or thread.is_staff_message) and (
         thread.unanswered or thread.started_in_private
@@ -295,7 +288,7 @@ def _step_buttons(role: Role, thread: Thread, replies: Sequence[ThreadPost]) -> 
 
 
 async def command_buttons(chat: Chat, thread: Thread) -> Buttons:
-    """The buttons that begin a command of the chat. Scripts rely on their labels and their order."""
+    """The buttons that begin a command of the chat."""
     if thread.excerpt:
         return ()
     withdrawn = await withdrawn_sources(chat.lms, thread.answer_details)

@@ -136,7 +136,7 @@ async def preview_quiz(chat: Chat, values: NewQuizArgs) -> Card:
         *group.notes,
         *remarks,
         describe(quiz.questions),
-        buttons=state_buttons(chat, first_rules(values)),
+        buttons=state_buttons(first_rules(values)),
     )
     return Card(shown, group.name)
 

@@ -20,7 +20,7 @@ from bot.content.quiz_formats.pictures import picture_files
 from bot.core import phrases
 from bot.core.blocks import Facts, facts
 from bot.core.i18n import AnyText, _
-from bot.core.messages import ForScripts, Reply
+from bot.core.messages import Reply
 from bot.core.richtext import Text
 from bot.replies import button, card
 from bot.replies.quiz_rules import require_practice
@@ -125,14 +125,13 @@ def _offer(chat: Chat, assignment: Assignment, quiz: Quiz) -> Reply:
     answer."""
     has_begun = quiz.answers or quiz.timed_attempt
     start = button(_("Continue") if has_begun else _("Start the quiz"), "quiz", assignment.id).primary
-    offer = card(
+    return card(
         _("Continue {quiz}?", quiz=assignment.title)
         if has_begun
         else _("Start {quiz}?", quiz=assignment.title),
         _about(chat, assignment, quiz),
         buttons=[start, button(_("Practise instead"), "quiz", PRACTICE)],
     )
-    return replace(offer, for_scripts=ForScripts(if_answered=start.data))
 
 
 def _introduction(chat: Chat, assignment: Assignment, quiz: Quiz) -> list[str]:

@@ -21,7 +21,6 @@ from bot.content.quiz_formats.display import (
     lettered_choices,
     to_answer,
 )
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import AnyText, _
 from bot.core.messages import Awaited, Poll, Reply
@@ -33,7 +32,6 @@ EXPLANATION_UNITS_MAX = 200
 """Telegram's limits for a poll. Longer questions are shown as text with buttons."""
 
 
-@Replaceable
 def ask_question(
     chat: Chat,
     assignment: Assignment,

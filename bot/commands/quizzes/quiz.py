@@ -36,7 +36,6 @@ from bot.core.declarations.args import Choice, Words
 from bot.core.declarations.confirmation import PREPARED, Prepared
 from bot.core.declarations.listeners import AnswerListener, Subject
 from bot.core.declarations.meanings import Meaning, Sort
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF, STUDENTS
 from bot.core.declarations.understanding import Reading
 from bot.core.i18n import N_, _, words_in_all_languages
@@ -246,8 +245,7 @@ async def _for_question(
     return await store(chat, assignment, quiz, asked, values["answer"], values["replaces"])
 
 
-@Replaceable
-def confirm_after_time_limit(chat: Chat, assignment: Assignment, quiz: Quiz, attempt: int) -> Reply | None:
+def _confirm_after_time_limit(chat: Chat, assignment: Assignment, quiz: Quiz, attempt: int) -> Reply | None:
     """Telegram drops presses while the bot is away, so a student must be able to repeat one."""
     if not (assignment.limit_minutes and has_long_ended(chat, quiz, attempt)):
         return None
@@ -261,7 +259,7 @@ def confirm_after_time_limit(chat: Chat, assignment: Assignment, quiz: Quiz, att
 def _confirm_if_late(
     chat: Chat, assignment: Assignment, quiz: Quiz, asked: Sequence[int], words: str, replaces: int | None
 ) -> Reply | None:
-    if time_is_up := confirm_after_time_limit(chat, assignment, quiz, asked[1]):
+    if time_is_up := _confirm_after_time_limit(chat, assignment, quiz, asked[1]):
         return time_is_up
     is_new = all(each.question != asked[0] for each in quiz.answers)
     if (is_new or replaces) and _would_make_late(chat, assignment, quiz, asked, words):

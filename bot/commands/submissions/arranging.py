@@ -11,7 +11,6 @@ from bot.content.files.photos import is_picture, joined_photos, ready_work
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.declarations.confirmation import AMEND
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.drafts.drafts import BUTTON_CHARACTERS_MAX, LAST_TEXT, file_keys
 from bot.core.i18n import _
 from bot.core.messages import ATTACHMENT_BYTES_MAX, Button, FileUnavailable, Frontend, OutgoingFile, Reply
@@ -60,7 +59,7 @@ async def change(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
         return await last_attempt.added_to(chat, draft)
     if chat.incoming.press and line.startswith(_LIST):
         return draft
-    if line.lower() in {_PREVIEW, _("Preview").lower()} and has_preview(chat, draft):
+    if line.lower() in {_PREVIEW, _("Preview").lower()} and _has_preview(chat, draft):
         await _send_preview(chat, draft)
         return draft.out_of_sight()
     return await _follow_order(chat, draft, line)
@@ -77,8 +76,7 @@ async def _follow_order(chat: Chat, draft: Dialog, line: str) -> Dialog | None:
     return await sheet.moved(chat, draft, at, _new_place(order["place"], at, len(draft.files)))
 
 
-@Replaceable
-def has_preview(chat: Chat, draft: Dialog) -> bool:
+def _has_preview(chat: Chat, draft: Dialog) -> bool:
     """Only joined and rotated photos differ from what the chat shows. A page has its own preview."""
     differs = bool(joined_photos(draft.files)) or any(each.turns for each in draft.files)
     return differs and not chat.has_history
@@ -159,7 +157,7 @@ async def with_controls(chat: Chat, draft: Dialog, reply: Reply) -> Reply:
         reply = replace(reply, text=lines(reply.text, block))
     elif draft.files:
         reply = _with_buttons(chat, draft, reply)
-    if has_preview(chat, draft):
+    if _has_preview(chat, draft):
         reply = replace(reply, buttons=(*reply.buttons, (_button(draft, _("Preview"), _PREVIEW),)))
     if assignment.submissions and not last_attempt.is_in(draft):
         again = _("Add my last attempt") if draft.files or draft.texts else _("Start from my last attempt")

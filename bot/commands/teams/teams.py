@@ -55,7 +55,6 @@ from bot.core.declarations.args import Choice, Option
 from bot.core.declarations.confirmation import PREPARED, Card, Confirmation, Prepared
 from bot.core.declarations.meanings import Meaning, Sort
 from bot.core.declarations.naming import People
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import MAY_ASSIGN, STAFF, STUDENTS
 from bot.core.errors import BadArgument, asking_again
 from bot.core.i18n import N_, _, ngettext, words_in_all_languages
@@ -167,7 +166,6 @@ async def without_partner(chat: Chat, assignment_id: str) -> list[str]:
     return _without_team([user.name for user in alone.items], alone.total)
 
 
-@Replaceable
 async def rating_offers(chat: Chat, assignment: Assignment | None, *, has_teams: bool) -> list[Button]:
     """Leads to the ratings of the listed teams. Staff also get there to switch them on."""
     if chat.role is Role.INSTRUCTOR:

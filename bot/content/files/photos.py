@@ -13,7 +13,6 @@ from typing import NamedTuple
 from bot.chat import Chat
 from bot.client import AnswerPlace, File, MarkPlace
 from bot.client.uploads import described
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.files.file_content import Spool, digest_of, spooled
 from bot.core.i18n import _, ngettext
 from bot.core.messages import FileRef, FileUnavailable, Role
@@ -155,17 +154,8 @@ async def upload_for_post(chat: Chat, files: Sequence[FileRef]) -> tuple[File, .
     return await upload_ready(chat, uploads)
 
 
-@Replaceable
-async def upload_anonymously_for_staff(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
-    """For a question that only staff read."""
-    return await upload_anonymously(chat, files)
-
-
-async def upload_anonymously(
-    chat: Chat, files: Sequence[FileRef], *, takes_any_file: bool = False
-) -> tuple[File, ...]:
-    """Uploads the files without their metadata. Raises FileUnavailable if that cannot be removed. With
-    `takes_any_file`, such a file is uploaded as it is."""
+async def upload_anonymously(chat: Chat, files: Sequence[FileRef]) -> tuple[File, ...]:
+    """Uploads the files without their metadata. Raises FileUnavailable if that cannot be removed."""
     if REHEARSING.get():
         return await upload_files(chat, files)
     uploads = []
@@ -178,7 +168,7 @@ async def upload_anonymously(
             ending = ".jpg" if picture_type == JPEG else ".png"
             name = PurePath(file.name).stem + ending if picture_type else file.name
             ready = ReadyFile(await described(name, picture_type or file.media_type, bare), bare, file)
-        elif not takes_any_file:
+        else:
             why = _(
                 "{name} can have your name in its properties, and I cannot remove them. Attach a PDF, a "
                 "screenshot or single files of code. With /personal, the instructors get any file under "

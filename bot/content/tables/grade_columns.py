@@ -5,7 +5,7 @@ Systems add something to the titles of assignments: `Clocks (448213)` is from Ca
 """
 
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from bot.arguments import YES_WORDS
@@ -225,26 +225,12 @@ class GuessedColumns:
         return ", ".join(f"{meaning}: {name}" for meaning, name in {**student, **chosen}.items())
 
 
-GuessAssignments = Callable[
-    [Sequence[str], Sequence[Assignment], Mapping[str, str]], dict[str, Assignment | None]
-]
-"""Gets the unknown columns, the assignments without a column, and the columns of the other assignments by
-their ids. Returns a guess for each unknown column."""
-
-
-def _by_titles(
-    columns: Sequence[str], assignments: Sequence[Assignment], known: Mapping[str, str]
-) -> dict[str, Assignment | None]:
-    return guesses({name: title_in(_AROUND_TITLE.sub("", _shortened(name))) for name in columns}, assignments)
-
-
 def guess_columns(
     sheet: ImportedTable,
     assignments: Sequence[Assignment],
     students: Sequence[User],
     *,
     may_create: bool = False,
-    guess_assignments: GuessAssignments = _by_titles,
 ) -> GuessedColumns | None:
     """Guesses what unknown columns contain. Returns None if there is nothing to ask the user."""
     if has_row_per_grade(long_columns(sheet.columns)):
@@ -257,7 +243,7 @@ def guess_columns(
     new = [name for name in named if may_create and 0 < len(title_in(name)) <= TITLE_CHARACTERS_MAX]
     if not named and not known:  # the export of one assignment, where the total is its points
         named = [name for name in others if _TOTAL.fullmatch(_shortened(name))]
-    grades = guess_assignments(named, unmatched, known)
+    grades = guesses({name: title_in(_AROUND_TITLE.sub("", _shortened(name))) for name in named}, unmatched)
     student = ""
     if not columns.student:
         free = (place for place in columns.others if sheet.columns[place] not in grades)

@@ -78,4 +78,4 @@ class AmendableConfirmation(Confirmation):
     AMENDMENTS, with which the card is made again, or None if the line means something else. Raises
     BadValue."""
     by_buttons: bool = False
-    """Only the card's buttons amend it. They follow Confirm and Cancel, which scripts press by number."""
+    """Only the card's buttons amend it. They follow Confirm and Cancel."""

@@ -11,7 +11,6 @@ from bot.core.declarations.args import Arg
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import AMEND, AMENDMENTS, AmendableConfirmation
 from bot.core.declarations.naming import UnclearName
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs import form_rows, unknown_options
 from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.drafts import draft_questions, draft_versions
@@ -55,8 +54,7 @@ def with_sent_files(conversation: ChatConversation, command: Command, dialog: Di
     return dialog, "\n".join(filter(None, [*problems, surplus]))
 
 
-@Replaceable
-def is_ready_for_card(chat: ChatConversation, command: Command, dialog: Dialog) -> bool:
+def _is_ready_for_card(command: Command, dialog: Dialog) -> bool:
     """Whether one message has brought a text with files, a sentence its files, or all but a text that the
     card takes."""
     if command.collects or not command.always_confirms:
@@ -215,7 +213,7 @@ class AnswerHandler:
         elif (form := self._incoming.form) and (files := steps.files_arg(command)):
             only_names_item = command.present and not (form.present or files.unasked)
             dialog = replace(dialog, files_done=bool(dialog.files) or not (files.required or only_names_item))
-        elif is_ready_for_card(self._conversation, command, dialog):
+        elif _is_ready_for_card(command, dialog):
             dialog = replace(dialog, files_done=True)  # the card takes more files
         error = "\n".join(dict.fromkeys(why for why, _arg in errors))
         again = errors[0][1] if errors else None

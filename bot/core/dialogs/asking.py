@@ -9,7 +9,6 @@ from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import ButtonOption, DecidingArg, FilesArg, SecretArg, SkippableChoice
 from bot.core.declarations.args import Arg
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs.cards import Cards
 from bot.core.dialogs.dialog_replies import Advance, DialogReplies, with_unused
 from bot.core.dialogs.questions import Questions, choice_values
@@ -57,7 +56,9 @@ class Asking:
             or arg
             or self._missing_change(command, dialog)
         )
-        if isinstance(arg, DecidingArg) and not again and decision_comes_last(self._conversation, dialog):
+        has_form = self._conversation.adapter.capabilities.draws_forms
+        if isinstance(arg, DecidingArg) and not again and (dialog.intent or (dialog.files and not has_form)):
+            # This question waits for all others, so that it can include the card.
             args = tuple(replace(each, required=False) if each is arg else each for each in command.args)
             return await self.next_question(replace(command, args=args), dialog) or arg
         return arg
@@ -161,7 +162,7 @@ class Asking:
         if shown is None:
             return dialog, question
         card, digest = shown
-        return replace(dialog, effects=digest, asks_about_effects=True), card.after_dropped_questions(1)
+        return replace(dialog, effects=digest, asks_about_effects=True), card
 
     async def ask_first(self, dialog: Dialog, question: Reply, error: AnyText) -> None:
         if error:
@@ -215,9 +216,3 @@ def _collected(command: Command, dialog: Dialog) -> list[str]:
 
 def got_text(text: str) -> str:
     return _("I have your text: “{text}”.", text=shorten(text))
-
-
-@Replaceable
-def decision_comes_last(chat: ChatConversation, dialog: Dialog) -> bool:
-    """Whether the question of a DecidingArg waits for all others, so that it can include the card."""
-    return bool(dialog.intent or (dialog.files and not chat.adapter.capabilities.draws_forms))

@@ -78,12 +78,8 @@ class Drawn:
     label: LazyText | None = None
     """Of the button that confirms."""
     previews: tuple[Preview, ...] = ()
-    is_own: bool = False
-    """Whether the card is the command's, and not only that of a plain message."""
     rejected: BadArgument | None = None
     """The argument that the command would ask for after the press."""
-    only_raises_scores: bool = False
-    """Whether a typed command has this card only because scores change, and none of them falls."""
     repeats_form: bool = False
     with_secret: Preview | None = None
     """What the card shows, if that gives away a secret. Its main button then cancels."""
@@ -151,20 +147,15 @@ class Cards:
         shown = replace(drawn.dialog, effects=preview.safe_digest, asks_about_effects=drawn.card is None)
         if preview.reveals_secret:
             return Drawn(shown, replace(card, brief=None), previews=drawn.previews, with_secret=preview)
-        is_typed = drawn.card is None and dialog.effects is None
-        return replace(drawn, dialog=shown, card=card, only_raises_scores=is_typed and _only_raises(preview))
+        return replace(drawn, dialog=shown, card=card)
 
     async def around(
         self, question: Reply, command: Command, answered: Dialog, arg: DecidingArg, reason: AnyText
     ) -> tuple[Reply, int] | None:
         """Puts the card and the effects into a question whose choices confirm (DecidingArg). `answered` has
         the first choice. Returns also the digest of the effects, or None if the card has to come later."""
-        is_script = self._conversation.incoming.may_be_program
-        if is_script and not (answered.intent and answered.on_yes):
-            return None
         drawn = await self._draw_unsaved(command, replace(answered, asks_about_effects=True, effects=0))
-        # A script that answers the question has not agreed to a warning.
-        if drawn.rejected or (is_script and drawn.is_own):
+        if drawn.rejected:
             return None
         preview, card = Preview.sum_of(drawn.previews), drawn.card
         if preview.reveals_secret:
@@ -176,7 +167,7 @@ class Cards:
         effects = self._effect_lines(preview, are_described=True)
         if card is None:
             return replace(question, text=lines(question.text, *effects)), digest
-        if answered.on_yes and reason and not is_script and (label := arg.label_on_card(answered.words)):
+        if answered.on_yes and reason and (label := arg.label_on_card(answered.words)):
             # The card asks already, so only the reason for the question is added.
             question = question.changing_buttons(lambda each: replace(each, label=label).primary)
             question = replace(question, text=plain(reason))
@@ -253,7 +244,6 @@ class Cards:
                 card,
                 command.confirm.label if command.confirm else None,
                 tuple(previews),
-                is_own=True,
                 repeats_form=repeats,
             )
         if own is None and command.only_shows and command.only_shows(self._conversation, values):
@@ -328,12 +318,3 @@ def _about_files(files: Sequence[DoubtfulFile]) -> list[Content]:
         _("{why} It will be put on hold.", why=each.line) if each.on_hold else each.line for each in files
     ]
     return [*found[:EFFECTS_SHOWN], *phrases.and_more(len(found) - EFFECTS_SHOWN)]
-
-
-def _only_raises(preview: Preview) -> bool:
-    changes = [each for scores in preview.scores for each in scores.changes]
-    return (
-        0 < len(changes) == sum(scores.count for scores in preview.scores)
-        and all(each.score >= each.score_before and each.maximum == each.maximum_before for each in changes)
-        and not any(each.listed for each in preview.effects)
-    )

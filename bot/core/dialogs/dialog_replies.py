@@ -94,8 +94,6 @@ class DialogReplies:
         )
         if drawn.with_secret:
             answers = _answers_about_secret(dialog, drawn.with_secret)
-        if drawn.only_raises_scores:
-            card = replace(card, for_scripts=replace(card.for_scripts, if_unanswered=answers[0].data))
         removals = removal_buttons(command, dialog) if command.collects else ()
         removals = tuple(with_version(each, dialog) for each in removals)
         card = card.changing_buttons(lambda button: _with_tag(button, dialog))

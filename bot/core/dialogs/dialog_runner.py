@@ -11,7 +11,6 @@ from bot.core.declarations.arg_kinds import DecidingArg, PasswordArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.declarations.naming import UnclearName
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STAFF
 from bot.core.dialogs import unknown_options
 from bot.core.dialogs.access import signs_in, wrong_role
@@ -59,7 +58,6 @@ class DialogRunner(DialogReplies):
         """Whether a BadValue that ends the command is shown to the user. Otherwise it is raised."""
         self._without_card = ""
         """The request id of the dialog that counts as confirmed because it has no card."""
-        self._dropped_questions = 0
 
     async def cancel(self, dialog: Dialog) -> None:
         """Ends the dialog. A saved draft stays."""
@@ -265,14 +263,15 @@ class DialogRunner(DialogReplies):
         dialog = replace(dialog, asks_about_effects=False)
         if not is_answer or incoming.files or not (incoming.press or dialog.on_yes):
             return replace(dialog, effects=None)
-        self._dropped_questions = _former_cards(dialog)
         effects = digest_in(incoming.press) if incoming.press else dialog.effects
         return replace(dialog, confirmed=True, effects=effects)
 
     def _question_before(self, command: Command, drawn: Drawn) -> Arg | None:
         """Returns the argument that the command would ask for after its card."""
         arg = command.arg(min(drawn.rejected.violations)) if drawn.rejected else None
-        return arg if arg and arg.is_word and is_asked_before_card(self._conversation, arg, drawn) else None
+        # A rehearsal reads no files, so with files it may reject an argument that the command would accept.
+        is_certain = isinstance(arg, DecidingArg) or not drawn.dialog.files
+        return arg if arg and arg.is_word and is_certain else None
 
     async def _confirm(
         self, command: Command, dialog: Dialog, error: AnyText, refusal: Refusal | None
@@ -303,10 +302,6 @@ class DialogRunner(DialogReplies):
             await self.advance(replace(drawn.dialog, confirmed=True))
         elif drawn.card is not None:
             await self.show_card(command, drawn.card, drawn, error)
-        elif dialog.files and self._conversation.incoming.is_declined_next:
-            # The script relies on a question that an earlier release asked about its files.
-            card = Reply(plain(_("Continue with {command}?", command=f"/{command.name}")))
-            await self.show_card(command, card, drawn, error)
         elif self._conversation.incoming.absence:
             # Nobody has confirmed the earlier card. Its buttons work again.
             self.set_open(dialog)
@@ -315,12 +310,10 @@ class DialogRunner(DialogReplies):
             if PREPARED in dialog.words:
                 repeatable.save(self._conversation, self.with_send_times(dialog))
             self._without_card = dialog.request_id
-            if dialog.files:  # earlier releases had more doubts about files
-                self._dropped_questions = _former_cards(dialog)
             await self.advance(dialog, error or (refusal.why if refusal else ""))
 
     async def _has_form_confirmed(self, command: Command, drawn: Drawn) -> bool:
-        if not saves_form_at_once(self._conversation):
+        if self._conversation.incoming.form is None:
             return False
         return drawn.only_repeats_form or (
             drawn.is_harmless and await self.forms.shows_stored_values(command, drawn.dialog)
@@ -385,7 +378,6 @@ class DialogRunner(DialogReplies):
                 await self._conversation.send(Reply(plain(line)))
         if isinstance(reply, Reply):
             reply = with_score_changes(reply, changes, for_staff=is_staff)
-            reply = reply.after_dropped_questions(self._dropped_questions) if reply.saved else reply
             await self._show(dialog, await self.forms.for_result(command, dialog, reply))
         else:
             await self._conversation.send(self._stream_with_offers(reply) if self.offers else reply)
@@ -427,23 +419,4 @@ class DialogRunner(DialogReplies):
 
 
 def _has_card(command: Command, dialog: Dialog) -> bool:
-    """Scripts of earlier releases answer a card about the files of a grade."""
-    return bool(
-        command.confirm or dialog.intent or dialog.asks_about_effects or (command.grades and dialog.files)
-    )
-
-
-def _former_cards(dialog: Dialog) -> int:
-    """Up to 0.6.0, a card came both before and after "Overwrite it?"."""
-    return 2 if dialog.on_yes else 1
-
-
-@Replaceable
-def saves_form_at_once(chat: ChatConversation) -> bool:
-    return chat.incoming.form is not None
-
-
-@Replaceable
-def is_asked_before_card(chat: ChatConversation, rejected: Arg, drawn: Drawn) -> bool:
-    """A rehearsal reads no files, so with files it may reject an argument that the command would accept."""
-    return isinstance(rejected, DecidingArg) or not drawn.dialog.files
+    return bool(command.confirm or dialog.intent or dialog.asks_about_effects)

@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 from bot.core.chat_state import Dialog
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs.recipient_names import name_of
 from bot.core.drafts.drafts import Drafts
 from bot.core.i18n import _
@@ -37,9 +36,9 @@ class SuspendedDialog:
             await self._report_dropped(dropped)
 
     async def end_free_text(self) -> None:
-        """A later question for the tutor must not become that text."""
+        """A later question for the tutor must not become that text. A page names the recipient instead."""
         chat, dialog = self._conversation, self.dialog
-        if dialog is None or not command_ends_free_text(chat):
+        if dialog is None or not chat.signed_in or chat.incoming.draws_blocks:
             return
         command = chat.registry.commands[dialog.command]
         if awaited_text(command, dialog):
@@ -82,9 +81,3 @@ class SuspendedDialog:
 def _is_filled_form(dialog: Dialog) -> bool:
     """Whether its form was sent, and only the card is open. The page then no longer has what was typed."""
     return bool(dialog.shown.form) and not dialog.confirmed and (not dialog.asking or dialog.asks_on_card)
-
-
-@Replaceable
-def command_ends_free_text(chat: ChatConversation) -> bool:
-    """Whether another command ends a dialog that waits for a text. A page names the recipient instead."""
-    return chat.signed_in and not chat.incoming.draws_blocks

@@ -7,9 +7,8 @@ from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg
-from bot.core.declarations.args import Arg, Choices
+from bot.core.declarations.args import Arg
 from bot.core.declarations.naming import UnclearName
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.dialogs.forms import Forms
 from bot.core.dialogs.questions import Questions, keep_part
 from bot.core.errors import LmsError
@@ -53,7 +52,9 @@ class ValueChecks:
             return False
         with suppress(BadValue, LmsError):
             values = steps.values(command, dialog, self._secrets)
-            return await names_only_choice(self._conversation, line, arg.choices, values)
+            match await arg.choices(self._conversation, values):
+                case [only]:
+                    return line.casefold() in {only.value.casefold(), plain_titles(only.label).casefold()}
         return False
 
     async def rules_out(self, dialog: Dialog, arg: Arg, line: str) -> bool:
@@ -91,11 +92,3 @@ class ValueChecks:
         except BadValue as bad:
             return str(bad)
         return ""
-
-
-@Replaceable
-async def names_only_choice(chat: ChatConversation, line: str, choices: Choices, values: object) -> bool:
-    match await choices(chat, values):
-        case [only]:
-            return line.casefold() in {only.value.casefold(), plain_titles(only.label).casefold()}
-    return False

@@ -6,7 +6,6 @@ from dataclasses import replace
 from bot.core.bad_values import BadValue
 from bot.core.chat_state import Dialog, LaterRequest
 from bot.core.command import Command
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import STUDENTS
 from bot.core.declarations.understanding import CREATED_BY, Reading, Sense
 from bot.core.dialogs.answers import with_sent_files
@@ -139,7 +138,7 @@ class Guesses:
         is_doubtful = reading.sense is Sense.COMMAND and reading.probability < BELOW_ANSWER_MIN
         is_doubtful = is_doubtful and self._conversation.is_reply_likely and line.endswith(".")
         is_request = reading.sense not in {Sense.QUESTION, Sense.UNCLEAR} and not is_doubtful
-        if is_for_tutor(self._conversation, line) or is_request:
+        if _is_for_tutor(self._conversation, line) or is_request:
             return replace(reading, others=[*reading.others, *replies])
         return replace(replies[0], others=[each for each in (reading, *reading.others) if each.command])
 
@@ -212,7 +211,7 @@ class Guesses:
         if reading is not None and reading.sense is not Sense.QUESTION:
             meant = [reading] if reading.command else [*reading.others]
         if all(each.command != _POST for each in meant):
-            meant += as_post_with_files(self._conversation, text)
+            meant += _as_post_with_files(self._conversation, text)
         # A second button for the collector would replace the dialog of the first, which has the files.
         meant = [each for each in meant if each.command != collector.name]
         buttons += [self.button(each) for each in meant if each.sense is Sense.COMMAND]
@@ -230,7 +229,7 @@ class Guesses:
             if not left_out:
                 fitting.append(repeatable.button(conversation, plain.label, dialog))
             buttons.append(plain if left_out else fitting[-1])
-        question, offered = question_about_files(conversation, buttons, fitting)
+        question, offered = _question_about_files(conversation, buttons, fitting)
         await self._runner.send(question, *offered)
 
     async def offer_long_text(self, collector: Command, text: str, reading: Reading | None) -> None:
@@ -307,22 +306,19 @@ class Guesses:
         return ""
 
 
-@Replaceable
-def is_for_tutor(chat: ChatConversation, line: str) -> bool:
+def _is_for_tutor(chat: ChatConversation, line: str) -> bool:
     """Whether a line below a message that takes replies is a question for the tutor, and no reply."""
     return not chat.is_reply_likely and (chat.incoming.ends_with_question_mark or begins_as_question(line))
 
 
-@Replaceable
-def as_post_with_files(chat: ChatConversation, text: str) -> list[Reading]:
+def _as_post_with_files(chat: ChatConversation, text: str) -> list[Reading]:
     """The message as a post to the class, if it has both a text and files."""
     if not (chat.incoming.files and text and _POST in chat.registry.commands):
         return []
     return [Reading(Sense.COMMAND, 1.0, _POST, _("Post to the class"), _POST, {"text": text})]
 
 
-@Replaceable
-def question_about_files(
+def _question_about_files(
     chat: ChatConversation, buttons: Sequence[Button], fitting: Sequence[Button]
 ) -> tuple[str, Sequence[Button]]:
     """Returns the question and its buttons. `fitting` are the `buttons` whose command takes all files."""

@@ -18,7 +18,6 @@ from bot.core.declarations.arg_kinds import DecidingArg, FilesArg, SecretArg
 from bot.core.declarations.args import Arg
 from bot.core.declarations.listeners import AnswerListener, MayBeAnswer
 from bot.core.declarations.meanings import Sort
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.roles import ADMINISTRATORS, STUDENTS
 from bot.core.declarations.understanding import Reading, Sense
 from bot.core.dialogs.answers import UNREADABLE, AnswerHandler
@@ -398,7 +397,7 @@ class PlainMessages:
 
     async def _is_about_card(self, dialog: Dialog, asked: Arg, line: str) -> bool:
         """Whether the line may correct the card that the question includes, as "no, 14" does."""
-        if not may_correct_card(self.conversation, dialog, line):
+        if not dialog.asks_on_card or confirms(line, self._registry.commands[dialog.command]):
             return False
         return not (any(map(str.isalpha, line)) and await self.runner.checks.accepts(dialog, asked, line))
 
@@ -427,7 +426,7 @@ class PlainMessages:
         is_valid_answer = asked is not None and await self._takes(dialog, asked, line, best)
         # A dialog that a command began takes its answers literally.
         may_interpret = not is_valid_answer or bool(dialog.intent)
-        is_doubtful = may_be_no_answer(self.conversation, dialog, line, best)
+        is_doubtful = best.sense is Sense.CANCEL or not line.strip("?")
         # A sentence or a long text can be a part of the work even before its assignment is chosen.
         is_prose = command.collects and best.sense is Sense.COMMAND and self._may_be_work(line)
         may_be_points = _takes_points(asked) and line[:1].isdigit()
@@ -488,8 +487,9 @@ class PlainMessages:
         if others or reading.unused:
             # The user has to see how the sentence was divided. With an intent, there is a card.
             dialog = replace(dialog, intent=dialog.intent or steps.INSTEAD)
-        else:
-            dialog = after_interpreted_answer(self.conversation, dialog)
+        elif self.conversation.roles.isdisjoint(STUDENTS):
+            # The model has read the answer, so staff get a card before the command saves something.
+            dialog = replace(dialog, intent=dialog.intent or steps.FOLLOW_UP)
         dialog = steps.with_reading(command, dialog, replace(reading, words=others), self._incoming.message)
         await self.runner.answer(dialog, asked, reading.words[asked.name])
 
@@ -571,7 +571,7 @@ class PlainMessages:
     async def _files(self, caption: str, expired: Dialog | None) -> None:
         """Files are for the command that the caption asks for, or else for the only one that takes files."""
         commands, reading = self._commands_with_files(), await self.read(caption)
-        may_reply = self.conversation.is_reply_likely and not self._incoming.may_be_program
+        may_reply = self.conversation.is_reply_likely
         if not caption and len(self._incoming.files) == 1:
             name = self._incoming.files[0].name.lower()
             owners = [each for each in commands if (arg := steps.files_arg(each)) and arg.claims(name)]
@@ -580,7 +580,7 @@ class PlainMessages:
         if item and reading and _is_likely_offer(reading, commands[0]):
             reading = reading.others[0]  # the files settle the doubt
         if reading and (
-            any(each.name == reading.command for each in commands) or wants_files(self.conversation, reading)
+            any(each.name == reading.command for each in commands) or _wants_files(self.conversation, reading)
         ):
             await self.starter.start_reading(replace(reading, words={**item, **reading.words}), expired)
         elif isinstance(last := self.conversation.last, AwaitedFiles) and not caption:
@@ -700,27 +700,7 @@ def _call_with_caption(command: Command, caption: str, item: Mapping[str, str]) 
     return Call(command.name, " ".join(f"{name}={parser.quote(word)}" for name, word in words.items()))
 
 
-@Replaceable
-def may_correct_card(chat: ChatConversation, dialog: Dialog, line: str) -> bool:
-    """Whether the open question includes a card, and the line does not confirm that."""
-    return dialog.asks_on_card and not confirms(line, chat.registry.commands[dialog.command])
-
-
-@Replaceable
-def may_be_no_answer(chat: ChatConversation, dialog: Dialog, line: str, reading: Reading) -> bool:
-    """Whether a line that the open question accepts may still mean something else."""
-    return reading.sense is Sense.CANCEL or not line.strip("?")
-
-
-@Replaceable
-def after_interpreted_answer(chat: ChatConversation, dialog: Dialog) -> Dialog:
-    """The model has read an answer. So staff get a card before the command saves something."""
-    is_staff = chat.roles.isdisjoint(STUDENTS)
-    return replace(dialog, intent=dialog.intent or steps.FOLLOW_UP) if is_staff else dialog
-
-
-@Replaceable
-def wants_files(chat: ChatConversation, reading: Reading) -> bool:
+def _wants_files(chat: ChatConversation, reading: Reading) -> bool:
     """Whether a caption by staff asks for a command that takes files without asking for them."""
     if reading.sense is not Sense.COMMAND:
         return False

@@ -87,7 +87,7 @@ class ChatConversation(RunningChat[Any, Registry]):
 
     @property
     def registry(self) -> Registry:
-        return self._registry.for_sender(self.incoming)
+        return self._registry
 
     @property
     def services(self) -> Services[Any]:
@@ -185,9 +185,6 @@ class ChatConversation(RunningChat[Any, Registry]):
 
     async def _for_chat(self, reply: Reply) -> Reply:
         reply = await reply.for_sender(self.incoming)
-        if self.running is not None:
-            for change in self.registry.reply_changes:
-                reply = await change(self, self.running, reply)
         if reply.saved:
             reply = as_result(self, reply, self.writes)
             self.writes.clear()

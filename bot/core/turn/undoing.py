@@ -4,7 +4,6 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.core.chat_state import Change
-from bot.core.declarations.replaceable import Replaceable
 from bot.core.declarations.running_chat import AnyChat
 from bot.core.i18n import _
 from bot.core.messages import UNDO, Button, Reply
@@ -43,9 +42,4 @@ def as_result(chat: AnyChat, reply: Reply, writes: Sequence[WriteReport]) -> Rep
     # Its sentences would say what has happened. Its blocks show the stored values, or their form.
     blocks = [part for part in reply.text.parts if isinstance(part, Block)]
     text = lines(bold(_("Nothing has changed.")), *blocks)
-    return without_tick(chat, replace(reply, text=text, brief=None))
-
-
-@Replaceable
-def without_tick(chat: AnyChat, reply: Reply) -> Reply:
-    return replace(reply, saved=False)
+    return replace(reply, text=text, brief=None, saved=False)

@@ -42,7 +42,7 @@ class Chat(RunningChat[LmsClient, Registry]):
 
     @property
     def registry(self) -> Registry:
-        return self._registry.for_sender(self.incoming)
+        return self._registry
 
     @property
     def services(self) -> Services[LmsClient]:

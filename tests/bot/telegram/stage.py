@@ -5,12 +5,10 @@ from dataclasses import replace
 from pathlib import Path
 from string import ascii_lowercase
 
-import pytest
-
 from bot.adapters.telegram.formulas import readable
 from bot.adapters.transcript import Action, Expect, Line, Press, ReplyTo, SendFiles, Step, shown
 from bot.adapters.transcript_player import Player, TranscriptFailed
-from bot.core.messages import NOTIFICATION_MARK, Incoming
+from bot.core.messages import NOTIFICATION_MARK
 from bot.core.richtext import with_formulas
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
@@ -19,11 +17,6 @@ from tests.bot.telegram.server import BotApiServer
 
 GROUP = -1001
 """All groups of a transcript."""
-
-
-def answer_as_to_a_script(monkeypatch: pytest.MonkeyPatch) -> None:
-    """For a transcript that was recorded as a script, which lacks some of the cards and buttons of people."""
-    monkeypatch.setattr(Incoming, "may_be_program", True)
 
 
 class _TelegramPlayer(Player):

@@ -12,7 +12,7 @@ from lms_cluster.dev_cluster.process import free_ports
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.running import running, webhook_at
 from tests.bot.telegram.server import BotApiServer
-from tests.bot.telegram.stage import TelegramStage, answer_as_to_a_script
+from tests.bot.telegram.stage import TelegramStage
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.meddling import meddling, without_nodes
 from tests.transcripts.plays import TRANSCRIPTS, transcripts
@@ -51,7 +51,6 @@ async def play(path: Path, server: BotApiServer, classroom: SoloClassroom, tmp_p
 async def test_transcript_holds_in_telegram(
     path: Path, server: BotApiServer, classroom: SoloClassroom, tmp_path: Path, monkeypatch
 ) -> None:
-    answer_as_to_a_script(monkeypatch)
     await play(path, server, classroom, tmp_path)
 
 
@@ -64,7 +63,6 @@ async def test_people_get_the_cards_and_buttons_that_scripts_lack(
 async def test_a_transcript_holds_when_updates_are_sent(
     server: BotApiServer, classroom: SoloClassroom, tmp_path: Path, monkeypatch
 ) -> None:
-    answer_as_to_a_script(monkeypatch)
     transcript = Transcript.read(next(path for path in TRANSCRIPTS if path.stem == "files_and_captions"))
     webhook = webhook_at(*free_ports(1))
     chatting = Chatting(server, classroom.client, tmp_path / "bot.db", webhook)

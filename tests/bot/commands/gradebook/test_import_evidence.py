@@ -3,9 +3,9 @@
 from dataclasses import replace
 
 import pytest
+from bot.commands.for_scripts.gradebook import bold_guesses
 
 from bot.client import User
-from bot.commands.for_scripts.gradebook import bold_guesses
 from bot.content.tables import csv_files
 from bot.content.tables.csv_files import BadSheet
 from bot.content.tables.grade_columns import guess_columns
