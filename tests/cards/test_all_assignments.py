@@ -4,7 +4,6 @@ import pytest
 import pytest_asyncio
 
 from bot.client import Assignment, LmsClient, LmsError
-from bot.core.messages import Incoming
 from tests.cards.course import mid_term
 from tests.cards.scenes import LONGER, LOWER
 
@@ -133,13 +132,8 @@ async def test_a_section_and_an_assistants_permissions_limit_both(course):
     assert await drafts(course) == before
 
 
-async def test_scripts_keep_their_numbers_and_titles(course, monkeypatch):
+async def test_the_title_all_means_its_assignment(course):
     await course.play(f'grace: /newassignment All 5 "2026-11-12 12:00" Go. | [Confirm]\n{AFTER_DUE}')
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    for command in ("missing", "release"):
-        shown = await labels(course, f"grace: /{command}")
-        assert shown[0].startswith("Clocks")
-        assert shown[8:] == ["All assignments"]
     assert "0 points for All?" in await said(course, "grace: /missing all")
 
 

@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from bot.core.dialogs.cards import Cards
 from bot.core.messages import Weight
 from bot.core.turn.conversation import ChatConversation
 from bot.core.turn.dialog_steps import INSTEAD
@@ -144,31 +143,6 @@ async def test_a_word_about_notifications_passes_no_warning(word):
 async def test_only_open_questions_are_asked_and_they_precede_the_card(script):
     async with mid_term() as course:
         assert (await course.play(script))[-1].saved
-
-
-async def test_a_script_need_not_confirm_that_a_score_rises():
-    async with mid_term() as course:
-        await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 9")
-        await course.play('grace: /extend A1 Lab "2026-11-19 12:00" | [Confirm]')
-        (card,) = await course.play("grace: /sections Lab add=linus")
-        assert card.for_scripts.if_unanswered == answers(card)[0].data
-        assert not card.for_scripts.is_answer_clear  # a script that ends here may say no in its next run
-
-
-@pytest.mark.parametrize(("percent", "is_confirmed"), [(5, True), (50, False)])
-async def test_no_falling_score_is_confirmed_for_a_script(percent, is_confirmed, monkeypatch):
-    """A changed penalty stands in for a command that has no card of its own."""
-    own_card = Cards._own_card
-
-    async def without_card(*arguments):
-        return replace(await own_card(*arguments), card=None)
-
-    async with mid_term() as course:
-        await course.play("linus: /submit A1 Late. | [Hand in]\ngrace: /grade S6 10")
-        monkeypatch.setattr(Cards, "_own_card", without_card)
-        (card,) = await course.play(f"grace: /changeassignment A1 late {percent}%/day")
-        assert "also changes scores" in card.text.plain
-        assert bool(card.for_scripts.if_unanswered) == is_confirmed
 
 
 @pytest.mark.parametrize(

@@ -140,7 +140,7 @@ class Person:
 
     def _incoming(self, frontend: Frontend, **content: Any) -> Incoming:
         request_id = uuid4().hex
-        incoming = Incoming(
+        return Incoming(
             self._campus.screens.name,
             self.username,
             request_id,
@@ -148,8 +148,6 @@ class Person:
             frontend=frontend,
             **content,
         )
-        assert not incoming.may_be_program
-        return incoming
 
 
 def _answer(question: Reply, answers: Mapping[str, str]) -> Button | None:

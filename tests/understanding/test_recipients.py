@@ -5,7 +5,6 @@ from unittest.mock import patch
 import pytest
 
 from bot.core.declarations.understanding import Reading, Sense
-from bot.core.messages import Incoming
 from bot.understanding.intents import intents
 from tests.understanding.course import Course
 from tests.understanding.measure import MISREAD
@@ -34,25 +33,6 @@ async def test_another_command_ends_a_question_for_a_text_and_a_button_continues
         assert (person.state.dialog.words, person.state.dialog.asking) == (begun.words, begun.asking)
         assert course.saved == []
         await person.say("/cancel")
-
-
-async def test_a_script_answers_after_a_look_up(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
-    for person, line, text, is_saved in (
-        (amara, "/ask instructor", "Why do clocks drift?", True),
-        (okonkwo, "/answer Q1", "Why do clocks drift?", True),
-        (amara, "/regrade A1", "Page two has the proof.", True),
-        (amara, "/regrade A1", "Could you look at my grade again?", True),
-        (amara, "/regrade A1", "Why do clocks drift?", False),
-    ):
-        await person.say(line)
-        assert "Stopped" not in await person.say("/materials")
-        course.saved.clear()
-        await person.say(text)
-        assert bool(course.saved) == is_saved, (line, text)
-    await amara.press("Confirm")
-    assert course.saved == ["request_regrade"]
 
 
 async def test_each_receipt_withdraws_its_request(course: Course) -> None:

@@ -7,7 +7,6 @@ from datetime import timedelta
 
 import pytest
 
-from bot.core.messages import Incoming
 from tests.understanding.course import NOW, Course, Person
 from tests.understanding.marked import Say
 
@@ -346,14 +345,6 @@ async def test_a_correction_only_suggests_reported_speech_and_yes_takes_it(staff
 async def test_a_second_request_for_a_message_of_its_own_stays(staff: Person, say: Say) -> None:
     await say("extend", f"{EXTENSION} and write to [students: Bilal]", second="and write", then="message")
     assert "What is your message?" in await staff.press("Confirm")
-
-
-async def test_a_script_is_still_asked_for_the_text_of_its_second_request(
-    staff: Person, say: Say, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    await say("extend", f"{EXTENSION} and tell [students: Bilal]", second="and tell", then="message")
-    assert "What is your message?" in await staff.say("yes")
 
 
 async def test_a_second_id_is_no_feedback(course: Course) -> None:

@@ -20,9 +20,7 @@ NUMBER = arguments.whole_number(1, 9)
 
 def test_handlers_and_hooks_declare_what_the_parsers_return() -> None:
     registry = full_registry()
-    for_scripts = registry.for_scripts.commands.items()
-    changed = [command for name, command in for_scripts if command is not registry.commands[name]]
-    found = [each for command in (*registry.commands.values(), *changed) for each in mistakes(command)]
+    found = [each for command in registry.commands.values() for each in mistakes(command)]
     assert not found, "\n".join(found)
 
 

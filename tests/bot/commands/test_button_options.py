@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from bot.core.chat_state import Session
-from bot.core.messages import Role
+from bot.core.messages import Frontend, Role
 from bot.core.registry import Registry
 from bot.tools.generate import commands_page
 from tests.bot.commands.chatting import Chat
@@ -13,7 +13,7 @@ async def test_only_a_program_finds_them_in_the_help(registry: Registry) -> None
     chat = Chat(registry)
     chat.sign_in(Session("token", "ada", Role.STUDENT))
     for_people = (await chat.run("help", command="materials")).text.plain
-    chat.incoming = replace(chat.incoming, adapter="console")
+    chat.incoming = replace(chat.incoming, frontend=Frontend.SCRIPT)
     for_programs = (await chat.run("help", command="materials")).text.plain
     for name in ("page", "beside", "pdf"):
         assert name not in for_people

@@ -5,7 +5,6 @@ from datetime import UTC, datetime
 import pytest
 import pytest_asyncio
 
-from bot.core.messages import Incoming
 from tests.bot.commands.chatting import labels
 from tests.cards.course import Course
 
@@ -55,44 +54,26 @@ async def test_one_of_two_assignments_is_asked_for(say):
         assert "Which assignment?" in await say(line)
 
 
-async def test_scripts_keep_their_questions(say, monkeypatch):
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    for line in LINES:
-        assert "Which assignment?" in await say(line)
-    assert "Teach this course, too?" in await say("root: /teach")
-    assert "What is this file for?" in await say("grace: /cancel | /tests Leap | test_leap.py")
-    assert "again?" in await say(f"{TESTED}\ngrace: /tests Leap rerun")
-
-
 @pytest.mark.parametrize("question", ["Q1", "question=Q1"])
-async def test_publish_still_takes_a_question_from_a_script(say, monkeypatch, question):
+async def test_publish_takes_a_question(say, question):
     await say("ada: /ask instructor Is there a reading week?\ngrace: /answer Q1 Yes, in May.")
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    assert "/publish <item|question> [faq=]" in await say("grace: /help publish")
     await say(f"grace: /publish {question} | [confirm:]")
     assert "reading week" in await say("linus: /faq")
 
 
-async def test_only_people_get_a_button_that_restores_a_withdrawn_material(classroom, monkeypatch):
+async def test_a_button_restores_a_withdrawn_material(classroom):
     course = Course(classroom, lambda: datetime.now(UTC))
     await course.play("grace: raft.md /upload Raft notify=no | newer.md /upload replaces=M1 notify=no")
     await course.play("grace: /withdrawmaterial M1 | [confirm:]")
-    for_people = labels((await course.play("grace: /materials M1"))[-1])
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    for_scripts = labels((await course.play("grace: /materials M1"))[-1])
+    shown = labels((await course.play("grace: /materials M1"))[-1])
     course.store.close()
-    assert "Restore" in for_people and "Earlier files" in for_scripts
-    assert for_scripts == [label for label in for_people if label != "Restore"]
+    assert "Restore" in shown and "Earlier files" in shown
 
 
-async def test_a_maximum_below_a_score_offers_people_to_scale_and_is_refused_to_scripts(say, monkeypatch):
+async def test_a_maximum_below_a_score_offers_to_scale(say):
     await say("grace: /changeassignment Leap rubric clarity:4,proof:6 | [Confirm] | /grade S1 4 5")
     change = "/changeassignment Leap rubric clarity:3,proof:7"
     assert "9 / 10 → 8.83 / 10" in await say(f"grace: {change}")
-    monkeypatch.setattr(Incoming, "may_be_program", True)
-    refusal = await say(f"grace: /cancel | {change}")
-    assert "must have at least 4 points for clarity, because Linus · Leap already has 4 there" in refusal
-    assert "first give Linus · Leap fewer points with /grade" in refusal
 
 
 async def test_the_first_answer_about_a_file_works_with_the_most_roles_and_tests_are_among_them(say):

@@ -115,9 +115,6 @@ class Prompt:
         self._has_read = True
         return await self.lines.get()
 
-    def waiting(self) -> list[str]:
-        return []
-
 
 @asynccontextmanager
 async def console(client: LmsClient, folder: Path) -> AsyncIterator[Say]:

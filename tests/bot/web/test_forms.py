@@ -7,7 +7,6 @@ import pytest
 from bot.core.command import FIELDS_MIN
 from bot.core.declarations.arg_kinds import InPlaceOption, SecretArg
 from bot.core.dialogs.forms import asks_secret
-from bot.core.messages import Incoming
 from bot.core.turn import dialog_steps as dialog
 from bot.settings.catalog import CATALOG
 from bot.tools.generate import full_registry
@@ -496,8 +495,7 @@ async def test_an_unreadable_group_is_refused_at_its_field(room) -> None:
     assert column(asked, "value")["groups"] == "Homework"
 
 
-async def test_empty_instructions_in_the_form_need_no_second_question(room, monkeypatch) -> None:
-    monkeypatch.setattr(Incoming, "may_be_program", False)
+async def test_empty_instructions_in_the_form_need_no_second_question(room) -> None:
     grace = await room.open("grace")
     saved = await submit(grace, await grace.say("/newassignment"), title="Essay", points="5", due=DUE)
     assert "Published Essay" in text_of(saved)

@@ -241,33 +241,27 @@ async def test_a_reply_in_a_signed_thread_for_the_staff_promises_no_anonymity(ro
     assert text_of(await ada.say("/followup Q1 And how?")).startswith("Posted as Ada")
 
 
-async def test_a_script_still_asks_the_instructors_with_any_file(room) -> None:
-    ada = await room.open("ada")
-    await ada.say("/ask instructor Is this right?", files=[await ada.upload("ada.pdf", b"%PDF-1.4")])
-    assert "file-1.pdf" in text_of(await ada.press("Send"))
-
-
 async def test_each_card_before_a_post_shows_a_person_the_similar_threads(room) -> None:
     ada, question = await room.open("ada"), "Why does the server count a retry twice?"
     await result(ada, "start_thread", text=f"{question} Any idea?", audience="class")
     await ada.say(f"/ask tutor {question}")
     for line in (f"/post {question}", f"/ask instructor {question}", "/followup Q2 Please look."):
         for is_person in (True, False):
-            shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=is_person)
+            shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=True)
             assert ("Any idea?" in json.dumps(shown)) is is_person, line
             await ada.press("Cancel")
 
 
 @pytest.mark.parametrize("is_handover", [True, False])
-async def test_a_similar_thread_stops_a_person_and_no_script(room, is_handover) -> None:
+async def test_a_similar_thread_is_shown_before_a_question_is_sent(room, is_handover) -> None:
     ada, linus, similar = await room.open("ada"), await room.open("linus"), "Why does a retry count twice?"
     await result(linus, "start_thread", text=f"{similar} Any idea?", audience="class")
-    cases = (similar, True, True), (similar, False, False), ("Are calculators allowed?", True, False)
-    for number, (question, is_person, is_stopped) in enumerate(cases, start=2):
+    cases = (similar, True), ("Are calculators allowed?", False)
+    for number, (question, is_stopped) in enumerate(cases, start=2):
         if is_handover:
             await ada.say(f"/ask tutor {question}")
         line = f'/followup Q{number} ""' if is_handover else f"/ask instructor {question}"
-        shown = await ada.say(line, blocks=is_person)
+        shown = await ada.say(line, blocks=True)
         assert ("Any idea?" in json.dumps(shown)) is is_stopped
         if is_stopped:
             assert len((await result(ada, "threads", view="unanswered"))["threads"]) == 1

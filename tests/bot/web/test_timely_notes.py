@@ -30,14 +30,14 @@ async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):
     assert not (await grace.say("/gradebook csv drafts=no"))["files"]
 
 
-async def test_a_program_releases_with_one_press_and_a_page_gets_the_card(room):
+async def test_the_button_for_a_release_leads_to_its_card(room):
     grace = await room.open("grace")
     await confirm(grace, "/newassignment Exam 100 +1h paper=yes Room 1.")
     await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nada,77\n")
-    for fields, reply in ({"blocks": True}, "Release 1 grade of Exam?"), ({}, "Released 1 grade"):
+    for fields in {"blocks": True}, {}:
         await grace.say("/cancel")
         await grace.say("/pending", **fields)
-        assert reply in text_of(await grace.press("Release 1"))
+        assert "Release 1 grade of Exam?" in text_of(await grace.press("Release 1"))
 
 
 async def test_a_dropped_file_is_named_also_beside_a_new_one(room):

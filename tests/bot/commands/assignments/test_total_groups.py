@@ -19,7 +19,6 @@ from bot.commands.gradebook import new_columns
 from bot.commands.places.gradebook import WhichRows, gradebook_rows
 from bot.core.declarations.confirmation import PREPARED
 from bot.core.errors import BadArgument
-from bot.core.messages import Incoming
 from tests.bot.commands.assignments.assigning import (
     DAY,
     DUE,
@@ -94,9 +93,8 @@ async def test_new_work_gets_the_group_that_its_card_shows(chat: Chats) -> None:
     assert [each.title for each in assignments if each.needs_group] == ["Piazza"]
 
 
-async def test_a_script_gets_the_same_groups_as_a_person(chat: Chats) -> None:
+async def test_a_copy_keeps_the_group_or_the_choice_not_to_count(chat: Chats) -> None:
     grace = await weighted(chat)
-    grace.incoming = Incoming("console", "chat", "1")
     await create(grace, "Lab 1")
     await create(grace, "Survey", group="none")
     await confirmed(grace, "copyassignment", assignment="A1", title="Trees", due=DUE)

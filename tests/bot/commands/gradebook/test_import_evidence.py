@@ -3,7 +3,6 @@
 from dataclasses import replace
 
 import pytest
-from bot.commands.for_scripts.gradebook import bold_guesses
 
 from bot.client import User
 from bot.content.tables import csv_files
@@ -60,10 +59,6 @@ def test_no_assignment_is_proposed_without_evidence(columns: str, titles: str) -
 )
 def test_a_shorter_or_longer_title_is_proposed(column: str, title: str) -> None:
     assert proposed(column, f"Homework 2,Lab 1,{title}") == [title]
-
-
-def test_a_script_keeps_the_guess_to_which_it_answers_yes() -> None:
-    assert proposed("HW 2", "Clocks,Logs", guess_assignments=bold_guesses) == ["Logs"]
 
 
 @pytest.mark.parametrize(

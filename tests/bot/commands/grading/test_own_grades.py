@@ -7,7 +7,6 @@ import pytest
 from bot.commands.places.grades import CALCULATION, grades
 from bot.commands.places.views import PlaceRequest
 from bot.core.blocks import Badge, Listing, Tone
-from bot.core.messages import Incoming
 from tests.bot.commands.assignments.assigning import DUE, Chats, confirmed, create, score
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
@@ -43,17 +42,6 @@ async def test_the_grades_come_first_and_the_calculation_is_one_press_away(chat:
     assert reply.buttons[2][0].data == "progress:about=total"
     calculation = (await ada.run("progress", about="total")).text.plain
     assert all(words in calculation for words in ("94.44%", "Formula", "Full credit at 90%", "Minimums"))
-
-
-async def test_a_script_gets_the_former_rows_buttons_and_calculation(chat: Chats) -> None:
-    ada = await course(chat, "minimum Exam: 50%", 9, 8)
-    ada.incoming = Incoming("console", "chat", "1")
-    reply = await ada.run("grades")
-    assert labels(reply) == ["One", "Two", "Progress"]
-    headline, one, two, *calculation = reply.text.plain.splitlines()
-    assert (headline, one[:5], two[:5]) == ("Course total: 85%", "• One", "• Two")
-    assert "Formula: 17/20 = 85%" in calculation
-    assert calculation == (await ada.run("progress")).text.plain.splitlines()[1 : 1 + len(calculation)]
 
 
 @pytest.mark.parametrize(

@@ -1,7 +1,5 @@
 """The search in the chat, and what its buttons open."""
 
-from dataclasses import replace
-
 import pytest
 
 from bot.client import ListSlice, NewMaterial, NewReply, NewThread, SearchHit, ThreadAudience
@@ -77,15 +75,13 @@ async def test_a_hit_in_a_recording_opens_at_its_second(chat) -> None:
         assert "at 1:10\nA heron wades." in shown.text.plain
 
 
-async def test_a_title_opens_its_material_and_a_script_keeps_its_positions(client, chat) -> None:
+async def test_a_title_opens_its_material(client, chat) -> None:
     course, ada = Course(client), await chat("ada")
     await course.publish("ponds.md", "A heron wades.", "Ponds")
     await course.publish("heron.md", "It is grey.", "Heron")
     reply = await ada.run("materials", which="heron")
     assert (reply.place.address, reply.buttons[-1][0].data) == ("materials/M2", "materials:page=1:heron")
     assert labels(await ada.run("materials", which="heron", page=1)) == ["Heron", "Ponds"]
-    ada.incoming = replace(ada.incoming, adapter="console")
-    assert labels(await ada.run("materials", which="hero")) == ["Ponds", "Heron"]
 
 
 async def test_an_invalid_spot_is_refused() -> None:

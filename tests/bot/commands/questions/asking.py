@@ -2,14 +2,12 @@
 
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import timedelta
-from pathlib import Path
 
 from bot.client import Answer, Citation, LmsClient, NewMaterial
 from bot.core.messages import NOTIFICATION_MARK, Reply
 from bot.core.richtext import Style
 from protos.tutor_pb2 import Passage
 from tests.bot.commands.chatting import Chat
-from tests.bot.consoles import Pipe
 from tests.bot.everybody import NOW, Conversations
 from tests.solo.real_tutor import PAGE
 from tests.world import PEOPLE
@@ -72,13 +70,6 @@ def last_reply(everybody: Conversations, speaker: str) -> str:
     """Skips notifications, which can arrive at any time."""
     texts = (each.text.plain for each in reversed(everybody.told(speaker)))
     return next(text for text in texts if not text.startswith(NOTIFICATION_MARK))
-
-
-async def pipe_as_ada(everybody: Conversations, folder: Path, *lines: str) -> str:
-    script = "\n".join(["/login ada", PEOPLE["ada"].password, *lines, ""])
-    ended = await Pipe(everybody.classroom, folder).console(script, "--user", "ada", "--strict")
-    assert ended.status == 0, ended.replies
-    return ended.replies
 
 
 async def client_of(everybody: Conversations, name: str) -> LmsClient:

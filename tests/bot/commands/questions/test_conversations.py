@@ -8,7 +8,7 @@ import pytest
 from bot.client import NewMaterial, Submission
 from bot.core.messages import NOTIFICATION_MARK
 from bot.replies import code_check
-from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply, pipe_as_ada
+from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
 from tests.released_client import Released
 from tests.solo.real_tutor import real_tutor
@@ -171,28 +171,3 @@ async def test_the_bot_says_what_is_missing_instead_of_quoting(
             await everybody.say("ada", message)
             assert reply in last_reply(everybody, "ada")
             assert "Bread" not in last_reply(everybody, "ada")
-
-
-@pytest.mark.parametrize(
-    "lines", [['/followup Q2 ""'], ["/followup Q2 Please help.", "/questions"], ["/rate Q2 wrong"]]
-)
-async def test_a_script_that_skips_the_card_passes_on_no_earlier_message(
-    tmp_path: Path, lines: list[str]
-) -> None:
-    async with conversations(tmp_path, real_tutor) as everybody:
-        await ask_about_sourdough(everybody)
-        await everybody.say("ada", "/ask tutor why is it sour")
-        assert "these earlier messages" in await pipe_as_ada(everybody, tmp_path, *lines)
-        passed = await Released(await instructor(everybody)).query("Q2")
-        assert (passed.text, passed.earlier) == ("why is it sour", ())
-
-
-async def test_each_question_of_a_script_is_stored_as_typed_and_answered(tmp_path: Path) -> None:
-    texts = ["my upload keeps failing", "help with homework 1", "summarise week 9", "summarise Bread"]
-    async with conversations(tmp_path, real_tutor) as everybody:
-        await ask_about_sourdough(everybody)
-        await everybody.say("grace", '/newassignment "Homework 1" 10 +7d Mix (5 points). Bake (5 points).')
-        await everybody.press("grace", "Confirm")
-        await pipe_as_ada(everybody, tmp_path, *(f"/ask tutor {each}" for each in texts))
-        ada = everybody.classroom.client.as_user(everybody.classroom.open_session("ada"))
-        assert [each.text for each in await Released(ada).queries() if each.answers][1:] == texts

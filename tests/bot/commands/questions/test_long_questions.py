@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from bot.client import FaqEntry, Thread
-from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply, pipe_as_ada
+from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply
 from tests.bot.everybody import conversations
 from tests.long_question import LONG_QUESTION, PROGRAM
 from tests.solo.real_tutor import real_tutor
@@ -71,10 +71,3 @@ async def test_the_tutor_answers_a_pasted_one_and_the_staff_get_all_of_it(
         await everybody.say("linus", '/followup Q2 ""')
         await everybody.hears("grace", "asks for an instructor")
         assert (await (await instructor(everybody)).get(Thread, "Q2")).posts[0].text == question
-
-
-async def test_a_script_sends_it(tmp_path: Path) -> None:
-    line = " ".join(LONG_QUESTION.split())
-    async with conversations(tmp_path) as everybody:
-        await pipe_as_ada(everybody, tmp_path, f"/ask instructor {line}")
-        assert (await (await instructor(everybody)).get(Thread, "Q1")).posts[0].text == line
