@@ -90,8 +90,7 @@ def ask_credentials(username: str) -> Credentials:
 
 
 def creator_teaches() -> bool:
-    """A script may set the course up for somebody else, and teaching cannot be undone. Released scripts also
-    answer the question of /teach by position."""
+    """A script may set the course up for somebody else, and teaching cannot be undone."""
     return sys.stdin.isatty()
 
 

@@ -25,7 +25,6 @@ from bot.core.messages import (
     Capabilities,
     FileRef,
     FileUnavailable,
-    Incoming,
     Mark,
     OutgoingFile,
     Reply,
@@ -132,7 +131,7 @@ class RecentMessages:
         self._buttons.extend(buttons)
         self._messages.append((message, reply.text.plain, reply.on_reply))
 
-    def button(self, press: Press, incoming: Incoming) -> Button:
+    def button(self, press: Press, *, for_script: bool = False) -> Button:
         """Raises NotPressed."""
         labelled = next((each for each in reversed(self._buttons) if each.label == press.button), None)
         if labelled is not None:
@@ -141,7 +140,7 @@ class RecentMessages:
         if index is None:
             raise NotPressed(_("There is no button {button}.", button=press.button))
         button = self._numbered[index]
-        if incoming.cannot_be_asked and is_release(button):
+        if for_script and is_release(button):
             raise NotPressed(
                 _(
                     "Nothing was released. To release grades, a script uses /release or the label: {line}",

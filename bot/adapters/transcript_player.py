@@ -216,7 +216,8 @@ class ScriptAdapter(local.LocalAdapter):
                 return replace(incoming, text=action.caption, files=self._files(action.paths))
             case Press():
                 try:
-                    return replace(incoming, press=messages.button(action, incoming).data)
+                    button = messages.button(action, for_script=incoming.cannot_be_asked)
+                    return replace(incoming, press=button.data)
                 except local.NotPressed as error:
                     raise TranscriptFailed(str(error)) from None
             case ReplyTo():

@@ -80,15 +80,13 @@ def points_after_lateness(
     return f"{result_word(score_hundredths, maximum, pass_percent)}: {text}" if pass_percent else text
 
 
-def grading_buttons(
-    label: str, submission_id: str, grade: Grade | None, typed_label: str = ""
-) -> list[Button]:
+def grading_buttons(label: str, submission_id: str, grade: Grade | None) -> list[Button]:
     """Feedback typed in /gradenext becomes a comment for the whole class, so one grade is typed in /grade.
     Each sender gets one of the buttons."""
     desk = button(label, "gradenext", f"submission={submission_id}")
     if grade and grade.marks:
         return [desk]
-    return [desk.in_page, button(typed_label or label, "grade", submission_id).outside_page]
+    return [desk.in_page, button(label, "grade", submission_id).outside_page]
 
 
 def grade_details(

@@ -109,7 +109,7 @@ async def test_transcript_holds_over_real_nodes(
 
 
 async def test_a_course_week_holds_in_telegram_over_real_nodes(
-    cluster: LocalCluster, tutored: LocalCluster, client: LmsClient, tmp_path: Path, monkeypatch
+    cluster: LocalCluster, tutored: LocalCluster, client: LmsClient, tmp_path: Path
 ) -> None:
     transcript = Transcript.read(FOLDER / "a_course_week.txt")
     async with BotApiServer() as server:

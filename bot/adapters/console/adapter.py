@@ -207,7 +207,8 @@ class ConsoleAdapter(local.LocalAdapter):
                 return replace(incoming, text=parsed.text, message=incoming.request_id)
             case Press():
                 try:
-                    return replace(incoming, press=messages.button(parsed, incoming).data)
+                    button = messages.button(parsed, for_script=incoming.cannot_be_asked)
+                    return replace(incoming, press=button.data)
                 except local.NotPressed as error:
                     self._refuse(str(error))
             case SendFiles():

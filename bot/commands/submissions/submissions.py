@@ -657,9 +657,8 @@ def _instructor_buttons(
     attempts_max = extra.get(
         submission.student, submission.attempt if is_final else assignment.rules.attempts_max
     )
-    # Console scripts of 0.5.0 press "Grade it" on graded work too.
     label = _("Change the grade") if grade else _("Grade it")
-    grade_it = grading_buttons(label, submission.id, grade, typed_label=_("Grade it"))
+    grade_it = grading_buttons(label, submission.id, grade)
     another = button(_("Allow another attempt"), "allowattempt", assignment.id, submission.student)
     return [
         *decisions,

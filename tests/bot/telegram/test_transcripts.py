@@ -49,7 +49,7 @@ async def play(path: Path, server: BotApiServer, classroom: SoloClassroom, tmp_p
 
 @pytest.mark.parametrize("path", transcripts(IN_EVERY_RUN))
 async def test_transcript_holds_in_telegram(
-    path: Path, server: BotApiServer, classroom: SoloClassroom, tmp_path: Path, monkeypatch
+    path: Path, server: BotApiServer, classroom: SoloClassroom, tmp_path: Path
 ) -> None:
     await play(path, server, classroom, tmp_path)
 
@@ -61,7 +61,7 @@ async def test_people_get_the_cards_and_buttons_that_scripts_lack(
 
 
 async def test_a_transcript_holds_when_updates_are_sent(
-    server: BotApiServer, classroom: SoloClassroom, tmp_path: Path, monkeypatch
+    server: BotApiServer, classroom: SoloClassroom, tmp_path: Path
 ) -> None:
     transcript = Transcript.read(next(path for path in TRANSCRIPTS if path.stem == "files_and_captions"))
     webhook = webhook_at(*free_ports(1))

@@ -138,8 +138,7 @@ class WebStage:
                 files = [await speaker.page.upload(path.name, path.read_bytes()) for path in paths]
                 return {"text": action.caption, "files": files}
             case Press():
-                if (button := speaker.recent.button(action)) is None:
-                    raise TranscriptFailed(f"there is no button {action.button}")
+                button = speaker.recent.button(action)
                 return {"press": button.data, "pressedOn": speaker.messages_by_data[button.data]}
             case ReplyTo():
                 if (found := speaker.recent.replied_to(action)) is None:
