@@ -54,12 +54,6 @@ async def test_transcript_holds_in_telegram(
     await play(path, server, classroom, tmp_path)
 
 
-async def test_people_get_the_cards_and_buttons_that_scripts_lack(
-    server: BotApiServer, classroom: SoloClassroom, tmp_path: Path
-) -> None:
-    await play(Path(__file__).with_name("for_people.txt"), server, classroom, tmp_path)
-
-
 async def test_a_transcript_holds_when_updates_are_sent(
     server: BotApiServer, classroom: SoloClassroom, tmp_path: Path
 ) -> None:
