@@ -131,11 +131,6 @@ def _percent_cell(word: str) -> int:
     return arguments.whole_number(1, 100)(word.removesuffix("%"))
 
 
-def _from_released(row: Cells) -> Cells:
-    """Release 0.7.0 had only a rate: its percent, number and unit."""
-    return ("every", row[1], row[2], row[0]) if len(row) == 3 else row
-
-
 _WHEN = {"every": N_("For every"), "once": N_("At once"), "after": N_("After more than")}
 _UNITS = (("minute", N_("Minutes")), ("hour", N_("Hours")), ("day", N_("Days")), ("week", N_("Weeks")))
 _TIMED = ("every", "after")
@@ -158,7 +153,6 @@ ROWS = Rows(
     N_("Add a penalty"),
     LATE_STEPS_MAX,
     hint=N_("Deduct per day or hour, or in steps. Example: 10% after one day, 25% after three."),
-    from_released=_from_released,
 )
 
 

@@ -52,7 +52,6 @@ _REPLACED = {
 _UNITS = {"%": N_("Percent"), "points": N_("Points")}
 _PERCENT_MINIMUMS = ("minimum_each", "minimum")
 _MINIMUMS = (*_PERCENT_MINIMUMS, "missed", "passed")
-_RELEASED_CELLS = 15
 
 
 class _Row(NamedTuple):
@@ -136,14 +135,7 @@ def rule_rows(names: Names) -> Rows:
         "Only if your syllabus has them. A rule is either for groups or for single assignments. "
         "You see who gains and who loses before anything is saved."
     )
-    return Rows(columns, read, _typed, N_("Add a rule"), TOTAL_RULES_MAX, hint, from_released=_from_released)
-
-
-def _from_released(row: Cells) -> Cells:
-    """The rows of 0.7.0 lack the columns from `floor` to `exam`."""
-    if len(row) != _RELEASED_CELLS:
-        return row
-    return (*row[:-1], *[""] * (len(_Row._fields) - _RELEASED_CELLS), row[-1])
+    return Rows(columns, read, _typed, N_("Add a rule"), TOTAL_RULES_MAX, hint)
 
 
 def _choice(label: LazyText, choices: dict[str, LazyText], *kinds: str) -> Column:

@@ -1,7 +1,7 @@
 """How a package of `bot.commands` declares its commands and notifications, and how they are found."""
 
 import pkgutil
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field, replace
 from functools import cache
 from importlib import import_module
@@ -13,7 +13,6 @@ from bot.commands.topics import Topic
 from bot.core.command import Command, Present, Run, SubmitLabel
 from bot.core.dates import Calendar
 from bot.core.declarations.actions import Action, Adapt, Perform
-from bot.core.declarations.arg_kinds import ButtonOption
 from bot.core.declarations.args import Arg, Declared
 from bot.core.declarations.collecting import DraftCollector
 from bot.core.declarations.confirmation import Confirmation
@@ -23,7 +22,6 @@ from bot.core.messages import (
     Button,
     Reply,
     Role,
-    StreamedReply,
     Unfinished,
 )
 from bot.core.richtext import Text
@@ -80,19 +78,6 @@ class Options(TypedDict, total=False):
     begun_by_question: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Translating:
-    """The handler of a command from which options of earlier releases were removed."""
-
-    handler: Run
-    translation: Run
-    options: tuple[ButtonOption, ...]
-
-    async def __call__(self, chat: Chat, values: Mapping[str, object]) -> Reply | StreamedReply:
-        is_earlier = any(values[option.name] is not None for option in self.options)
-        return await (self.translation if is_earlier else self.handler)(chat, values)
-
-
 @dataclass(slots=True)
 class Router:
     """Each package has one, named `router`, in its `__init__.py`."""
@@ -117,19 +102,6 @@ class Router:
             command = Command(name, summary, example, handler, roles, topic=self.topic.key, **options)
             self._declared.append((command, args))
             return handler
-
-        return declare
-
-    def released[Handler: Run](self, name: str, *options: ButtonOption) -> Callable[[Handler], Handler]:
-        """Keeps options of `/name` working that only earlier releases send. A call with one of them goes to
-        the function, which translates it. The command must have been declared."""
-
-        def declare(translation: Handler) -> Handler:
-            place = [command.name for command, _args in self._declared].index(name)
-            command, args = self._declared[place]
-            run = Translating(command.run, translation, options)
-            self._declared[place] = (replace(command, run=run), (*args, *options))
-            return translation
 
         return declare
 

@@ -49,8 +49,6 @@ class When:
     zone: str = ""
     """Follows a time of day. A page leaves it out while the chat's time zone is `zone_key`."""
     zone_key: str = ""
-    offset_minutes: int = 0
-    """From UTC. Clients of 0.6.0 read it instead of `zone_key`."""
     course_time: str = ""
 
     def __str__(self) -> str:

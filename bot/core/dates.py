@@ -129,8 +129,7 @@ class Calendar:
         "tomorrow"."""
         local = self._local(moment)
         words = f"{word} {self.weekday_and_day(moment)} {local:%H:%M}".strip()
-        offset = (local.utcoffset() or timedelta()) // timedelta(minutes=1)
-        return When(words, zone_name(local, self.zone), self.zone.key, offset)
+        return When(words, zone_name(local, self.zone), self.zone.key)
 
     def when_due(self, moment: datetime, word: str = "") -> When:
         """Like `when`, with the course's time."""

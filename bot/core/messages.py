@@ -428,16 +428,12 @@ class Document:
     """Changes with its content, so that a page which shows it reads it again."""
     student_view: bool = False
     """Its files are downloaded as students get them."""
-    grading: bool = False
-    """The user's next message is a comment on it. Only the page of 0.5.0 reads this."""
     quotes: tuple[str, ...] = ()
     """The passages at which it opens."""
     position: float = 0.0
     """Where the first of them is, as a share of the text. A text can have the same words twice."""
     page: int = 1
     """Of a PDF."""
-    sections: tuple[str, ...] = ()
-    """Those of the gradebook's students; empty for the whole class."""
     at_report: bool = False
     """It opens at the report of the tests."""
     mark: str = ""
@@ -606,7 +602,7 @@ class Reply:
     hands_in: str = field(default="", compare=False)
     """Of a draft's card: the id of its assignment, whose hand-in sheet Telegram's Mini App can open."""
     result: object = None
-    """A dataclass for the fields that have sent the command. Their page gets it instead of a message."""
+    """The dataclass that an action returns to the page."""
 
     # For adapters.
     in_group: InGroup = InGroup()

@@ -28,11 +28,11 @@ from bot.adapters.web.timelines import NEWEST, Timelines
 from bot.client import Event, LivePoll, LmsClient
 from bot.client.classmates import ON_CLASSMATES
 from bot.client.reads import READS
-from bot.core.chat_state import NEXT_MESSAGE, ChatState, Session
+from bot.core.chat_state import ChatState, Session
 from bot.core.context import PROGRESS_LINE
 from bot.core.declarations.arg_kinds import SecretArg
 from bot.core.dialogs import access
-from bot.core.dispatch import dispatcher, prompts
+from bot.core.dispatch import dispatcher
 from bot.core.dispatch.action_runner import ActionCall, ActionOutcome
 from bot.core.dispatch.progress import ONCE_BUTTONS, own_messages, works_once
 from bot.core.drafts import draft_versions
@@ -90,8 +90,6 @@ class _Turn:
     """The replies are not shown."""
     opens: str = ""
     """The press, if it only asks for a list or an item."""
-    is_from_fields: bool = False
-    result: Json | None = None
     """What the fields get instead of a message."""
     is_transient: bool = False
     has_saved: bool = False
@@ -239,13 +237,6 @@ class WebAdapter:
         call = dispatcher.parse_command(text.strip())
         return call is not None and call.name in self.registry.commands
 
-    def answers_unseen(self, incoming: Incoming, state: ChatState) -> bool:
-        """Whether the core would hold the text instead of passing it to a Reply.next_message."""
-        if self.is_command(incoming.text):
-            return False
-        known = prompts.prompts_of(self.registry, state, self.store.on_reply(incoming.chat, NEXT_MESSAGE))
-        return bool(known[-1].call and prompts.other_prompt(self.registry, state, known, incoming))
-
     def with_own_parts(self, press: Incoming, state: ChatState, requests: Container[str]) -> Incoming:
         """Hand in can be pressed while messages of the same tab are on their way, and then includes them.
         The press has waited behind them, which must not make it late. `requests` are the ids of the tab's
@@ -276,9 +267,9 @@ class WebAdapter:
 
     def receive(
         self, incoming: Incoming, *, hides_replies: bool = False, page_task: str = ""
-    ) -> asyncio.Task[Json | None]:
+    ) -> asyncio.Task[None]:
         """Has the core handle a message, while no other of the chat is running. The task goes on if the
-        connection is lost. It returns the result for the fields that have written the message, if any."""
+        connection is lost."""
         chat, state = incoming.chat, self.store.load(incoming.chat)
         replied, turn = self._find(chat, incoming.reply_to), _Turn(self.timelines.new_id(), hides_replies)
         command = self.registry.command_of(incoming.press)
@@ -297,8 +288,7 @@ class WebAdapter:
         if source and forms.is_in(source):
             incoming = replace(incoming, form=SentForm(forms.zone_of(source), forms.present_in(source)))
             turn.form = incoming.pressed_on
-        turn.is_from_fields = bool(incoming.text and incoming.pressed_on)
-        if turn.is_from_fields and incoming.files:
+        if incoming.text and incoming.pressed_on and incoming.files:
             self._sheet_requests[f"{chat} {incoming.message}"] = incoming.request_id
         is_typed = incoming.message and not (incoming.pressed_on or hides_replies)
         if is_typed and not self._may_be_secret(state, incoming.text):
@@ -334,7 +324,7 @@ class WebAdapter:
         task.add_done_callback(forget)
         return task
 
-    async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> Json | None:
+    async def _answer(self, incoming: Incoming, before: ChatState, turn: _Turn) -> None:
         chat = incoming.chat
         _turn.set(turn)
         READS.set({})
@@ -360,9 +350,7 @@ class WebAdapter:
         finally:
             turn.step = None  # work in the background inherits the turn
             self._syncing.discard(chat)
-            if turn.result is None:
-                self.timelines.wake(chat)
-        return turn.result
+            self.timelines.wake(chat)
 
     def _show_progress(self, chat: str, line: str) -> None:
         if line:
@@ -422,9 +410,6 @@ class WebAdapter:
     async def send(self, chat: str, reply: Reply) -> tuple[str, ...]:
         turn = _turn.get()
         if turn is not None and turn.is_hidden and not reply.refused:
-            return ()
-        if turn is not None and turn.is_from_fields and reply.result is not None:
-            turn.result = drawing.result(reply)
             return ()
         message = await self._message(chat, reply)
         if turn is None and tasks.shows_draft(message):

@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-import math
 import re
 import secrets
 import time
@@ -15,7 +14,7 @@ from bot.adapters.web import forms, limits, provider_routes, short_sessions, sta
 from bot.adapters.web.action_data import decoded
 from bot.adapters.web.adapter import WebAdapter
 from bot.adapters.web.browsers import digest
-from bot.adapters.web.field_times import FieldTimes, typed_at
+from bot.adapters.web.field_times import typed_at
 from bot.adapters.web.limits import Rate
 from bot.adapters.web.named_commands import command_titles
 from bot.adapters.web.responses import Refusal, bad_request, body_of, field_of, json_response
@@ -83,7 +82,6 @@ class ChatRoutes:
         self._wrong_for_user = Rate(limits.WRONG_PASSWORDS_FOR_USER_MAX, adapter.clock)
         self._to_repeat = RecentValues[tuple[int, float]](adapter.clock)
         """The hash and the time of a message that the page has to repeat."""
-        self._field_times = FieldTimes(adapter.clock)
 
     def add_to(self, routes: web.RouteTableDef) -> None:
         routes.get("/api/chat", allow_head=False)(self._snapshot)
@@ -254,7 +252,6 @@ class ChatRoutes:
         if "pressed" in body and (press := await self._press_for(request, body)):
             sent_at, body = press.at, {**body, "waitedMs": int(1000 * (press.at - press.claimed_at))}
         self._adapter.browsers.note_use(browser)
-        fields: Json = {}
         try:
             async with asyncio.timeout(ANSWER_SECONDS):
                 # One message at a time, so that the guards see the state in which it will be handled.
@@ -263,21 +260,18 @@ class ChatRoutes:
                         await asyncio.wait([earlier])
                         continue
                     task = self._receive(request, body, state, sent_at)
-                    task.add_done_callback(lambda done: self._note_outage(chat, sent_at, done))
                     await asyncio.wait([task])
                     if task.cancelled():
                         raise limits.too_busy()
-                    result = task.result()
-                    fields = {"result": result} if "line" in body else {}
+                    task.result()
                     break
                 else:  # an earlier request has brought the message, and may still wait for the disk
                     await self._store.sync()
         except TimeoutError:
-            if "line" in body and not body.get("files"):  # an answer can wait behind a large hand-in
-                self._keep_time(chat, body, sent_at)
             return json_response({}, 202)
         state, line = self._store.load(chat), Incoming(self._adapter.name, chat, request_id)
         self._refuse_copy(request, state, request_id)
+        fields: Json = {}
         if body.get("adds"):
             fields["addedTo"] = self._adapter.added_to(chat, state, request_id)
         if self._adapter.engine.held_lines.has(line, state.token):
@@ -288,11 +282,11 @@ class ChatRoutes:
         """Raises Refusal after this process has hung: the user may have gone on elsewhere, and an old draft
         must not replace their newer work. The page repeats the message, which keeps its time."""
         now, age = self._adapter.clock(), self._adapter.arrivals.age_seconds()
-        key, content = _repetition(chat, body)
-        earlier = self._to_repeat.pop(key, None)
+        content = hash(json.dumps({**body, "waitedMs": 0, "wasOffline": 0}, sort_keys=True))
+        earlier = self._to_repeat.pop(chat, None)
         sent_at = earlier[1] if earlier and earlier[0] == content else now - age
         if age > GIVEN_UP_SECONDS:
-            self._keep_time(chat, body, sent_at)
+            self._to_repeat[chat] = (content, sent_at)
             raise limits.too_busy()
         return sent_at
 
@@ -313,15 +307,6 @@ class ChatRoutes:
         except FileUnavailable:
             return None
 
-    def _keep_time(self, chat: str, body: Json, sent_at: float) -> None:
-        key, content = _repetition(chat, body)
-        self._to_repeat[key] = (content, sent_at)
-
-    def _note_outage(self, chat: str, sent_at: float, task: asyncio.Task[Json | None]) -> None:
-        """For the quiz page of 0.6.0. The nodes can take longer to fail than the page's request waits."""
-        if not (task.cancelled() or task.exception()) and (task.result() or {}).get("repeats"):
-            self._field_times.note_outage(chat, sent_at)
-
     def _refuse_copy(self, request: web.Request, state: ChatState, request_id: str) -> None:
         """Another tab of the same browser has the new cookie when it tries again."""
         if self._adapter.browsers.may_be_copy(browser_of(request), state, request_id):
@@ -329,7 +314,7 @@ class ChatRoutes:
 
     def _receive(
         self, request: web.Request, body: Json, state: ChatState, sent_at: float
-    ) -> asyncio.Task[Json | None]:
+    ) -> asyncio.Task[None]:
         """Raises Refusal."""
         adapter, chat = self._adapter, browser_of(request).chat
         if adapter.is_stopping:
@@ -355,8 +340,7 @@ class ChatRoutes:
             if values := field_of(body, "values", dict[str, object]()):
                 line = forms.call_of(adapter.registry.commands.get(line[1:]), values)
             files = self._uploads(field_of(body, "files", list[object]()), state.username)
-            incoming = self._field_times.dated(replace(incoming, files=files), body)
-            incoming = self._from_fields(incoming, line, _message_id(body, "pressedOn"))
+            incoming = self._from_fields(replace(incoming, files=files), line, _message_id(body, "pressedOn"))
         elif query := field_of(body, "provider", ""):
             incoming = provider_routes.returned(request, incoming, query)
         else:
@@ -369,8 +353,6 @@ class ChatRoutes:
             seconds = adapter.arrivals.take_delay(file.handle for file in files)
             delay = replace(incoming.delay, upload_seconds=seconds)
             incoming = replace(incoming, sent_at=sent_at - seconds, delay=delay)
-            if "view" not in body and adapter.answers_unseen(incoming, state):  # as pages of 0.5.0 expect
-                raise Refusal(409, _("I have moved on since you wrote that. Please check if it still fits."))
         # The fields of a card add the lines that one could type below it.
         press_max = LINE_CHARACTERS_MAX if press.startswith(f"{AMEND}:") else PRESS_CHARACTERS_MAX
         if len(press) > press_max or not (press or incoming.text or incoming.files):
@@ -389,7 +371,7 @@ class ChatRoutes:
             raise bad_request()
         return replace(incoming, text=line, pressed_on=message)
 
-    def _attempt_sign_in(self, incoming: Incoming, address: str, username: str) -> asyncio.Task[Json | None]:
+    def _attempt_sign_in(self, incoming: Incoming, address: str, username: str) -> asyncio.Task[None]:
         """The core limits the attempts of a chat, but anybody can begin a new one. An attempt counts as wrong
         while it runs."""
         counted = (self._wrong_passwords, address), (self._wrong_for_user, (address, username))
@@ -460,13 +442,6 @@ def _count(rate: Rate, address: str) -> None:
     rate.count(address)
 
 
-def _repetition(chat: str, body: Json) -> tuple[str, int]:
-    """Returns the key and the hash by which a repeated request is known. A page can repeat one message and
-    one field at a time."""
-    is_field = "line" in body and not body.get("files")
-    return f"{chat} {is_field}", hash(json.dumps({**body, "waitedMs": 0, "wasOffline": 0}, sort_keys=True))
-
-
 def _text_in(body: Json, state: ChatState) -> str:
     """A visitor's link becomes its command, whose code is not kept. Raises Refusal for a text that the core
     would not read, so that it is not kept either."""
@@ -487,10 +462,8 @@ def _task_in(body: Json) -> str:
 
 
 def _view_in(body: Json) -> View | None:
-    """Pages of 0.5.0 name only the last message that they had when the user sent this one."""
     if "view" not in body:
-        seen = _message_id(body, "seen")
-        return View(Moment(int(seen), math.inf), Moment(int(seen), math.inf)) if seen else None
+        return None
     view = field_of(body, "view", dict[str, object]())
 
     def moment(name: str) -> Moment:

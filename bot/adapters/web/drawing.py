@@ -71,10 +71,6 @@ def blocks(text: Text) -> list[Json]:
     return _blocks(text) if any(isinstance(part, Block) for part in text.parts) else []
 
 
-def result(reply: Reply) -> Json:
-    return {**_fields(reply.result), "refusal": reply.text.plain if reply.refused else ""}
-
-
 def _blocks(text: Text) -> list[Json]:
     found: list[Json] = []
     for is_span, group in groupby(text.parts, lambda part: isinstance(part, Span)):

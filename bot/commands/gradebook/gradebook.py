@@ -1,6 +1,5 @@
 """/gradebook: all scores of the class, in the chat or as a CSV file."""
 
-import secrets
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -209,8 +208,8 @@ async def _in_the_chat(chat: Chat, page: int | None, words: str) -> Reply:
         *shown.place,
         *drafts_included(drafts),
     ]
-    # Any grade can have changed since the last request. The panel has its own search.
-    document = None if words else Document(GRADEBOOK, secrets.token_hex(4), sections=SECTIONS.get())
+    # The page opens the grid, which has its own search.
+    document = None if words else Document(GRADEBOOK)
     summary = facts(
         (_("Graded"), str(sum(each.graded for each in book.assignments))),
         (_("Not released yet"), str(drafts) if drafts else None),

@@ -4,7 +4,7 @@ A piece is a submission, or one part of it. The steps of grading do not know the
 
     /gradenext, a button -> calls ---------+                                +-> screens (the chat)
     a typed line ---------> line_handling -+-> request -> step -> outcome --+-> desk (an action's result)
-    the desk -------------> desk_actions --+                                +-> released_desk (0.6.0)
+    the desk -------------> desk_actions --+
 
 - A request names the submission, the part and the version of the grade. So the button of an ungraded piece
   never replaces a grade that was given since.

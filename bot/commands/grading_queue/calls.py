@@ -1,5 +1,4 @@
-"""Translates the options of /gradenext that nobody types into requests. They come from buttons, and from the
-pages and scripts of earlier releases."""
+"""Translates the options of /gradenext that nobody types into requests. They come from buttons."""
 
 from typing import get_args
 
@@ -7,14 +6,13 @@ from bot import arguments
 from bot.arguments.piece_scope import Scope
 from bot.arguments.places import place_word
 from bot.chat import Chat
-from bot.client import Comment, LmsError
-from bot.commands.grading_queue import marking, regrading, released_desk, saving, unapplied_lines
+from bot.client import Comment
+from bot.commands.grading_queue import marking, regrading, saving, unapplied_lines
 from bot.commands.grading_queue.line_handling import TypedLine, handle_line
-from bot.commands.grading_queue.outcomes import GONE, OUTAGES, Outcome, same_work
+from bot.commands.grading_queue.outcomes import Outcome, same_work
 from bot.commands.grading_queue.parts import part_called
 from bot.commands.grading_queue.piece_cards import refused
 from bot.commands.grading_queue.requests import (
-    AdjustPoints,
     AnswerRegrade,
     Decision,
     GiveComment,
@@ -60,15 +58,8 @@ OPTIONS = (
     ButtonOption("meaning", arguments.bounded(8)),
     ButtonOption("file", FILE_NUMBER.parse),
     PAGE,
-    # No button has these. The desk of 0.6.0 sends them.
-    ButtonOption("only_here", arguments.yes_or_no),
-    ButtonOption("same", arguments.one_of(*get_args(Decision))),
-    ButtonOption("not_at", arguments.bounded(5_000)),
-    ButtonOption("adjust", marking.signed_points),
-    ButtonOption("feedback", arguments.bounded(FEEDBACK_CHARACTERS_MAX)),
-    ButtonOption("once", large_number),
 )
-_CHANGES = frozenset({"comment", "add", "remove", "forget", "adjust", "feedback", "clear", "take"})
+_CHANGES = frozenset({"comment", "add", "remove", "forget", "clear", "take"})
 _STEPS = _CHANGES | {"text", "save", "then", "answer", "close", "meaning"}
 
 
@@ -94,12 +85,6 @@ class CallArgs(Prepared):
     meaning: str | None
     file: int | None
     page: int | None
-    only_here: bool | None
-    same: str | None
-    not_at: str | None
-    adjust: int | None
-    feedback: str | None
-    once: str | None
 
 
 def steps_in(values: CallArgs) -> set[str]:
@@ -111,13 +96,12 @@ def check_options(values: CallArgs) -> None:
     """Refuses a line of which some options would be ignored. The buttons of a question repeat its line."""
     if values.get(PREPARED):
         return
-    steps, together = steps_in(values), ({"add", "comment"}, {"save", "meaning"}, {"save", "answer", "close"})
+    steps, together = steps_in(values), ({"save", "meaning"}, {"save", "answer", "close"})
     if len(steps) > 1 and not any(steps <= each for each in together):
         raise BadValue(_("Send these one after the other: {options}.", options=", ".join(sorted(steps))))
-    needs = {"points": "comment", "only_here": "comment", "same": "comment", "not_at": "add"}
-    for name, needed in (needs | {"at": "add" if "add" in steps else "comment"}).items():
-        if values.get(name) is not None and needed not in steps:
-            raise BadValue(_("{option}= needs {other}= too.", option=name, other=needed))
+    for name in ("points", "at"):
+        if values.get(name) is not None and "comment" not in steps:
+            raise BadValue(_("{option}= needs {other}= too.", option=name, other="comment"))
 
 
 async def take_step(chat: Chat, work: Work, values: CallArgs) -> Outcome | Reply:
@@ -137,21 +121,20 @@ async def take_step(chat: Chat, work: Work, values: CallArgs) -> Outcome | Reply
 
 
 async def _change(chat: Chat, work: Work, values: CallArgs) -> Outcome:
-    if values["comment"] or values["add"]:
+    if values["comment"]:
         return await _comment(chat, work, values)
+    if values["add"]:
+        return await marking.give_comment(chat, work, GiveComment(work.key, values["add"]))
     if values["remove"]:
         # The words of a comment that was typed are still in the chat.
-        request = TakeBackComment(work.key, values["remove"], stays_offered=released_desk.has_sent(chat))
+        request = TakeBackComment(work.key, values["remove"], stays_offered=False)
         return await marking.take_back_comment(chat, work, request)
     if values["forget"]:
         return await marking.forget_comment(chat, work, values["forget"])
-    if values["adjust"] is not None:
-        adjustment = AdjustPoints(work.key, values["adjust"], is_beside_parts=True)
-        return await marking.adjust_points(chat, work, adjustment)
     if values["take"] or values["clear"] == "changes":
         step = marking.take_over if values["take"] else marking.discard_changes
         return await step(chat, work, PieceRequest(work.key))
-    feedback = SetFeedback(work.key, values["feedback"] or "", values["shown"])
+    feedback = SetFeedback(work.key, "", values["shown"])
     return await marking.set_feedback(chat, work, feedback)
 
 
@@ -161,12 +144,7 @@ async def _comment(chat: Chat, work: Work, values: CallArgs) -> Outcome:
     if values["criterion"] and not (criterion := part_called(values["criterion"], work.assignment)):
         raise BadValue(phrases.not_a_choice(values["criterion"]))
     wording = Wording(values["comment"] or "", values["points"] or 0, criterion)
-    if values["add"]:
-        removed = await marking.place_called(chat, work, values["not_at"]) if values["not_at"] else None
-        known = GiveComment(work.key, values["add"], places, removed, wording if wording.words else None)
-        return await marking.give_comment(chat, work, known)
-    chosen = "here" if values["only_here"] else values.get(PREPARED) or values["same"]
-    decision = next((each for each in get_args(Decision) if each == chosen), None)
+    decision = next((each for each in get_args(Decision) if each == values.get(PREPARED)), None)
     new = WriteComment(work.key, wording, places, decision, values["shown"] or "0")
     return await marking.write_comment(chat, work, new)
 
@@ -191,16 +169,7 @@ async def _save(chat: Chat, work: Work, values: CallArgs, earned: int) -> Outcom
         return unapplied_lines.save_question(chat, work, earned, (part or work.assignment).maximum)
     stamp = digest_in(chat.incoming.press)
     request = SavePiece(work.key, earned, str(stamp) if stamp else values["shown"])
-    if not (values["once"] and released_desk.has_sent(chat)):
-        return await saving.save_piece(chat, work, request)
-    try:
-        # After an outage, that desk sends its line again as a new message.
-        return await saving.save_piece(chat, work, request, f"desk-{int(values['once']):020}")
-    except LmsError as error:
-        if error.reason in GONE or error.code in {"ABORTED", *OUTAGES}:
-            raise
-        # The nodes store a refusal, so the next attempt needs a new `once`.
-        return same_work(await current_piece(chat, work), work, str(error.message))
+    return await saving.save_piece(chat, work, request)
 
 
 async def _answer(chat: Chat, work: Work, values: CallArgs) -> Outcome | Reply:
@@ -214,6 +183,6 @@ async def _answer(chat: Chat, work: Work, values: CallArgs) -> Outcome | Reply:
         work.key, earned, values["shown"], alone=alone, answer=text, messages_read=int(values["read"])
     )
     outcome = await regrading.answer_regrade(chat, work, request)
-    if outcome.refusal and not released_desk.has_sent(chat):
+    if outcome.refusal:
         return refused(outcome.refusal, await regrading.confirmation(chat, work, text))
     return outcome

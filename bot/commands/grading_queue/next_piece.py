@@ -14,7 +14,6 @@ from bot.commands.grading_queue import (
     checking,
     marking,
     opening,
-    released_desk,
     router,
     saving,
     screens,
@@ -76,8 +75,6 @@ keep_section_in_buttons(COMMAND, unless=("submission=", "request=", "others=", "
 async def grade_next(chat: Chat, values: GradeNextArgs) -> Reply:
     if values["names"]:
         chat.state = replace(chat.state, hides_names=values["names"] == "hidden")
-    if released_desk.has_sent(chat):
-        return without_names(chat, await released_desk.as_reply(chat, _run(chat, values)))
     try:
         reply = await _run(chat, values)
         if not isinstance(reply, Reply):
@@ -109,8 +106,6 @@ async def _run(chat: Chat, values: GradeNextArgs) -> Outcome | Reply:
     if values["request"]:
         return await opening.open_request(chat, values["request"])
     part = values["part"] or (values["of"].part if values["of"] else None)
-    if part is None and released_desk.has_sent(chat):
-        part = 0  # For that desk, no part means whole submissions.
     sections = await chosen_sections(chat, values["section"]) if values["section"] else None
     opened = await opening.begin(
         chat,

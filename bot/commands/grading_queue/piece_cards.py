@@ -69,7 +69,7 @@ async def work_card(chat: Chat, piece: Piece, work: Work) -> Reply:
 
 
 def _document(chat: Chat, submission: Submission) -> Document | None:
-    return None if chat.hides_names else work_document(submission, grading=True)
+    return None if chat.hides_names else work_document(submission)
 
 
 async def about_work(chat: Chat, work: Work) -> list[Content]:

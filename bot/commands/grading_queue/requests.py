@@ -154,8 +154,8 @@ class SeenMarks:
     adjustment: Points
     feedback: str
     comments: tuple[Wording, ...]
-    members: tuple[str, ...] | None = None
-    """As in `DeskWork`. A page of 0.6.0 sends none."""
+    members: tuple[str, ...]
+    """As in `DeskWork`."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -50,18 +50,17 @@ async def leave_piece(chat: Chat, work: Work, request: LeavePiece) -> Outcome:
 
 
 def is_as_expected(piece: Piece, work: Work, expected: SeenMarks) -> bool:
-    def compared(marks: SeenMarks) -> tuple[int, int, str, set[Wording]]:
+    def compared(marks: SeenMarks) -> tuple[int, int, str, set[Wording], set[str]]:
         comments = {replace(each, words=bare(each.words)) for each in marks.comments}
-        return marks.maximum, marks.adjustment, bare(marks.feedback), comments
+        return marks.maximum, marks.adjustment, bare(marks.feedback), comments, set(marks.members)
 
-    if expected.members is not None and set(expected.members) != set(piece.submission_ids):
-        return False
     maximum = (open_part(piece) or work.assignment).maximum
     chosen = tuple(Wording.of(each.comment) for each in piece.marks)
-    return compared(SeenMarks(maximum, piece.adjustment, piece.own_feedback, chosen)) == compared(expected)
+    stored = SeenMarks(maximum, piece.adjustment, piece.own_feedback, chosen, tuple(piece.submission_ids))
+    return compared(stored) == compared(expected)
 
 
-async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str = "") -> Outcome:
+async def save_piece(chat: Chat, work: Work, request: SavePiece) -> Outcome:
     earned, shown = request.earned, int(request.shown) if request.shown else None
     if request.expected:
         # A claim's outcome is stored, so a repetition compares the same piece and reaches its save.
@@ -71,7 +70,7 @@ async def save_piece(chat: Chat, work: Work, request: SavePiece, request_id: str
         earned, shown = piece.earned, piece.effects_digest
     agree_to(shown)
     try:
-        return await save(chat, work, earned, request_id, stops=request.stops, alone=request.alone)
+        return await save(chat, work, earned, stops=request.stops, alone=request.alone)
     except EffectsChanged as changed:
         saved = changed.preview.effect("SAVES_COMMENTS")
         if saved is None or not shown or shown == saved.digest:
@@ -83,13 +82,12 @@ async def save(
     chat: Chat,
     work: Work,
     given: GivenGrade | int,
-    request_id: str = "",
     *,
     stops: bool = False,
     alone: bool | None = None,
 ) -> Outcome:
     saved = await chat.lms.grade_piece(
-        request_id or chat.request_id,
+        chat.request_id,
         work.key,
         given,
         stop=stops,

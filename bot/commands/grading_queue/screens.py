@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from bot.chat import Chat
-from bot.commands.grading_queue import calls, piece_cards, released_desk, unapplied_lines
+from bot.commands.grading_queue import calls, piece_cards, unapplied_lines
+from bot.commands.grading_queue.desk import desk_of
 from bot.commands.grading_queue.hidden_names import without_names
 from bot.commands.grading_queue.outcomes import NoPiece, Outcome, PriceQuestion, ShownPiece
 from bot.core import phrases
@@ -28,7 +29,7 @@ async def as_reply(chat: Chat, outcome: Outcome, page: int = 1, *, explain: bool
 async def _piece(chat: Chat, shown: ShownPiece, page: int, *, explain: bool) -> Reply:
     if chat.incoming.draws_blocks:
         # The desk moves on without a message, so a line in the chat must not reach its first piece.
-        return Reply(lines(await released_desk.block(chat, shown))).ending_question()
+        return Reply(lines(await desk_of(chat, shown))).ending_question()
     if shown.is_new:
         await chat.send(without_names(chat, await piece_cards.work_card(chat, shown.piece, shown.work)))
     return await piece_cards.points_card(chat, shown.piece, shown.work, page, explain=explain)

@@ -159,16 +159,6 @@ async def list_materials(chat: Chat, values: MaterialsArgs) -> Reply:
     return card(_("There are no materials yet."), buttons=[menu_button(next_step)])
 
 
-class EarlierArgs(MaterialsArgs):
-    pdf: bool | None
-
-
-@router.released("materials", ButtonOption("pdf", arguments.yes_or_no))
-async def _pdf_as_file(chat: Chat, values: EarlierArgs) -> Reply:
-    values = {**values, "file": values["file"] or values["pdf"]}
-    return await list_materials(chat, values)
-
-
 async def _search(chat: Chat, words: str, values: MaterialsArgs) -> Reply:
     """The whole title of a material opens it, unless a page of the results is wanted."""
     page = None if values["preview"] else values["page"]

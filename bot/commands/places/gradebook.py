@@ -11,7 +11,6 @@ from bot.arguments.sections import chosen_sections, only_sections, with_section_
 from bot.chat import Chat
 from bot.client import (
     Assignment,
-    CellState,
     CellVersion,
     GradeGrid,
     GridCell,
@@ -21,13 +20,12 @@ from bot.client import (
     GridStudent,
     NewScores,
     ScoreEdit,
-    Selection,
 )
 from bot.commands.assignments.staff_tasks import release_assignment_button, to_release
 from bot.commands.gradebook.gradebook import export_buttons
 from bot.commands.gradebook.open_work import open_work
 from bot.commands.places import router
-from bot.commands.places.student_filters import AppliedFilter, ReadCondition, StudentFilter, applied_filter
+from bot.commands.places.student_filters import ReadCondition, StudentFilter, applied_filter
 from bot.commands.places.views import SectionChoice, past_term_reminder, section_choices
 from bot.core.declarations.actions import SignedInt
 from bot.core.declarations.roles import INSTRUCTORS, MAY_RELEASE, STAFF
@@ -44,11 +42,6 @@ AssignmentId = Annotated[str, item_id("A")]
 @dataclass(frozen=True, slots=True)
 class GridRequest(StudentFilter):
     row_count: int = 0
-    words: str = ""
-    """Released pages send this and the following fields instead of `conditions`."""
-    section: str = ""
-    assignment: str = ""
-    states: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,23 +73,10 @@ class GridView(GridRows):
     """The only column, if the filter names one."""
 
 
-async def _released_filter(chat: Chat, request: GridRequest) -> AppliedFilter:
-    states = tuple(state for place, state in enumerate(CellState) if request.states >> place & 1)
-    selection = Selection(
-        words=request.words,
-        assignment_id=request.assignment if states else "",
-        states=states,
-        sort_by=request.sort_by,
-        descending=request.descending,
-    )
-    return AppliedFilter(selection, await chosen_sections(chat, request.section or None))
-
-
 @router.query("gradebook", STAFF)
 async def gradebook(chat: ChatConversation, request: GridRequest) -> GridView:
-    is_released = request.words or request.section or request.assignment or request.states
-    applied = await (_released_filter(chat, request) if is_released else applied_filter(chat, request))
-    assignment_id = request.assignment or applied.selection.assignment_id
+    applied = await applied_filter(chat, request)
+    assignment_id = applied.selection.assignment_id
     with only_sections(applied.sections):
         reading = chat.lms.get_only(
             GradeGrid,

@@ -8,7 +8,7 @@ from string import ascii_lowercase
 
 from bot.client import Assignment, Quiz, QuizAnswer, QuizQuestion
 from bot.commands.quizzes.answer_results import answer_remark, result_badge
-from bot.commands.quizzes.text_answers import answer_call, present_answers
+from bot.commands.quizzes.text_answers import present_answers
 from bot.content.quiz_formats.display import (
     OPINION,
     choices_by_item,
@@ -46,8 +46,6 @@ class Kind(Enum):
 class Question(Verbatim):
     """It has no field for a key."""
 
-    call: str
-    """For a page of 0.6.0 that is still open."""
     kind: Kind
     content: Text
     points: str
@@ -107,7 +105,7 @@ def page_card(
         quiz.attempt,
         assignment.version,
         ends_at,
-        [_question(assignment, quiz, place) for place in range(len(quiz.questions))],
+        [_question(quiz, place) for place in range(len(quiz.questions))],
         field_answers(quiz),
         deadlines_ms(assignment),
         again,
@@ -129,7 +127,7 @@ def deadlines_ms(assignment: Assignment) -> list[int]:
     ]
 
 
-def _question(assignment: Assignment, quiz: Quiz, place: int) -> Question:
+def _question(quiz: Quiz, place: int) -> Question:
     question = quiz.questions[place]
     hints = [
         *([str(OPINION)] if question.opinion else []),
@@ -137,7 +135,6 @@ def _question(assignment: Assignment, quiz: Quiz, place: int) -> Question:
         *([_("Capitals matter.")] if question.match_case else []),
     ]
     return Question(
-        answer_call(assignment, place, quiz.attempt),
         _kind_of(question),
         question_text(question),
         points_of(question),

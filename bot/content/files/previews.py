@@ -132,9 +132,9 @@ async def preview_of(chat: Chat, submission: Submission, shown_path: Callable[[s
     return preview
 
 
-def work_document(submission: Submission, *, grading: bool = False) -> Document | None:
+def work_document(submission: Submission) -> Document | None:
     """None for work that was not handed in here."""
-    document = Document(submission.id, grading=grading, label=_("Open the work"))
+    document = Document(submission.id, label=_("Open the work"))
     return document if submission.text or submission.files else None
 
 

@@ -8,7 +8,6 @@ from bot.arguments import EXCUSED
 from bot.arguments.pass_or_fail import result_word
 from bot.chat import Chat
 from bot.client import (
-    PAGE_SIZE,
     Assignment,
     CourseRules,
     CourseTotal,
@@ -19,7 +18,7 @@ from bot.client import (
     User,
 )
 from bot.core import phrases
-from bot.core.i18n import _, ngettext
+from bot.core.i18n import ngettext
 from bot.replies import minimum_lines
 from bot.replies.grade_lines import total_and_letter
 from bot.replies.people_lists import users_in_order
@@ -28,9 +27,6 @@ Place = tuple[str, str]
 """A student's username and an assignment's id."""
 _NONE = "–"
 """Shown if there is no grade."""
-_CELLS = 800
-"""About this many scores are read at once, whatever the size of the class."""
-_STUDENTS_MIN = 20
 _READS_AT_ONCE = 4
 
 
@@ -114,10 +110,6 @@ async def with_minimums(chat: Chat, book: Gradebook) -> Gradebook:
     return replace(book, minimums=minimums)
 
 
-def students_at_once(assignments: Sequence[Assignment]) -> int:
-    return min(PAGE_SIZE, max(_STUDENTS_MIN, _CELLS // max(1, len(assignments))))
-
-
 async def read_scores(
     chat: Chat, assignments: Sequence[Assignment], students: Sequence[Progress]
 ) -> Gradebook:
@@ -128,20 +120,6 @@ async def read_scores(
     totals = {each.student: each.draft_total for each in students if each.draft_total is not None}
     book = Gradebook((), assignments, {}, totals=totals)
     return without_withdrawn(with_grades(book, [each for group in grades for each in group]))
-
-
-def grades_table(book: Gradebook, students: Sequence[Progress]) -> list[list[str]]:
-    """Returns the header and a row for each student. The columns that have scores come first: the total,
-    then the assignments by due date."""
-    assignments = sorted(book.assignments, key=lambda each: each.due)
-    titles = [f"{each.title} ({phrases.format_points(each.maximum)})" for each in assignments]
-    rows = [[_("Student"), _("Total"), *titles]]
-    for student in students:
-        username = student.student
-        scores = (score_with_draft_mark(book.grades.get((username, each.id))) for each in assignments)
-        name = f"{student.student_name.removesuffix(f' ({username})')} ({username})"
-        rows.append([name, total_with_draft_mark(book, username), *scores])
-    return rows
 
 
 def score_text(grade: Grade | None) -> str:

@@ -87,8 +87,6 @@ class Rows:
     """A form adds empty rows until it has so many."""
     is_for: Callable[[str], bool] = lambda word: True
     """Whether a form shows this value as rows. Otherwise it has the plain field."""
-    from_released: Callable[[Cells], Cells] = tuple
-    """Converts a sent row if it has the columns of an earlier release."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +97,7 @@ class Input:
     time: str = ""
     """A form fills in this time, such as "08:00", when the user gives only a day."""
     rows: Rows | None = None
-    """They take the place of the field, which remains for the pages of 0.6.0."""
+    """A form shows them instead of the plain field."""
     meaning: Meaning | None = None
     """For all arguments with this field."""
     autocomplete: str = "off"

@@ -116,8 +116,7 @@ def _are_rows(value: object) -> bool:
 def _sent_rows(rows: Rows, word: str) -> list[Cells] | None:
     with suppress(ValueError, RecursionError):
         sent = json.loads(word) if word.startswith('[["') else []
-        sent = [*map(rows.from_released, sent)] if _are_rows(sent) else []
-        if sent and all(len(row) == len(rows.columns) for row in sent):
+        if sent and _are_rows(sent) and all(len(row) == len(rows.columns) for row in sent):
             return [
                 [
                     _BLANKS.sub(" ", each.shown(cell, row)).strip()

@@ -108,8 +108,6 @@ class Form(Block):
     fields: Sequence[Field]
     kept: Sequence[tuple[str, str]]
     """The names and words of the given arguments that have no field."""
-    last: str
-    """The argument that takes the rest of the line, which a page of 0.6.0 writes last."""
     zone: str
     submit: str
     is_change: bool
@@ -304,7 +302,6 @@ class Forms:
             title=command.page_title,
             fields=fields,
             kept=[(arg.name, dialog.words[arg.name]) for arg in others if arg.name in sent],
-            last=next((arg.name for arg in command.args if arg.rest), ""),
             zone=self._conversation.calendar.zone.key,
             submit=str(own_label or submit),
             is_change=present is not None,

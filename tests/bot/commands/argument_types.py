@@ -6,7 +6,6 @@ from functools import partial
 from types import NoneType, UnionType
 from typing import Any, Literal, TypeVar, Union, get_args, get_origin, get_type_hints, is_typeddict
 
-from bot.commands.routing import Translating
 from bot.core.command import Command
 from bot.core.declarations.arg_kinds import FilesArg, SecretArg
 from bot.core.declarations.args import Arg, CountedChoices
@@ -65,9 +64,7 @@ def _hooks(owner: Command | Confirmation | Arg) -> Iterator[Function]:
         Arg: ("choices", "other_ways", "parts", "known"),
     }
     for hook in filter(None, (getattr(owner, name) for name in names.get(type(owner), names[Arg]))):
-        if isinstance(hook, Translating):
-            yield from (hook.handler, hook.translation)
-        elif isinstance(hook, CountedChoices):
+        if isinstance(hook, CountedChoices):
             yield from (hook.read, hook.count)
         else:
             yield hook

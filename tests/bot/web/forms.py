@@ -1,6 +1,5 @@
 """Opens, fills in and confirms forms, in a page without a browser."""
 
-from bot.core.parsing.parser import quote
 from tests.bot.web.client import Json, Page, buttons_of, text_of
 
 TASK = "a-task-of-a-place"
@@ -35,9 +34,8 @@ def column(message: Json, key: str) -> dict[str, str]:
 
 async def submit(page: Page, message: Json, files: tuple[str, ...] = (), **words: str | None) -> Json:
     form = form_of(message)
-    names = sorted((name for name in words if words[name]), key=lambda name: name == form["last"])
-    line = " ".join([f"/{form['command']}", *(f"{name}={quote(words[name])}" for name in names)])
-    await page.post(line=line, pressedOn=message["id"], files=files)
+    values = {name: word for name, word in words.items() if word}
+    await page.post(line=f"/{form['command']}", values=values, pressedOn=message["id"], files=files)
     await page.poll()
     return page.last
 

@@ -48,12 +48,15 @@ def test_any_name_stays_as_typed(seed: int) -> None:
 
 @pytest.mark.parametrize(
     ("cells", "typed"),
-    [(("10", "1", "day"), "10%/day"), (("5", "12", "hour"), "5%/12h"), (("20", "2", "week"), "20%/336h")],
+    [
+        (("every", "1", "day", "10"), "10%/day"),
+        (("every", "12", "hour", "5"), "5%/12h"),
+        (("every", "2", "week", "20"), "20%/336h"),
+    ],
 )
 def test_the_parts_of_a_late_penalty(cells: tuple[str, ...], typed: str) -> None:
     rows = late_penalties.ROWS
-    row = rows.from_released(cells)
-    assert (rows.write([row]), rows.read(typed)) == (typed, [row])
+    assert (rows.write([cells]), rows.read(typed)) == (typed, [cells])
     assert as_typed(Arg("late", "", input=LATE_PENALTY.input), sent_word([list(cells)])) == typed
 
 

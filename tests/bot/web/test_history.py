@@ -319,19 +319,6 @@ async def test_the_page_speaks_the_language_of_the_browser_and_then_of_the_setti
     assert (page.chat["language"], page.chat["texts"]) == ("en", {})
 
 
-async def test_a_text_answers_no_question_that_its_page_had_not_shown(room: Room) -> None:
-    grace, ada = await room.open("grace"), await room.open("ada")
-    await grace.say("/newquiz Sums +7d", files=[await grace.upload("q.txt", b"One?\n= 1\n\nTwo?\n= 2\n")])
-    await grace.press("Confirm")
-    first = (await ada.say("/quiz Sums"))["id"]
-    await ada.say("/quiz Sums")  # the same question again
-    assert "Two?" in text_of(await ada.say("1", seen=first))
-    with pytest.raises(Refused, match=r"409.*moved on"):
-        await ada.say("1", seen=first)
-    await ada.say("/whoami", seen=first)
-    assert "2 / 2" in text_of(await ada.say("2", seen=ada.last["id"]))
-
-
 async def test_the_next_owner_of_an_erased_user_name_gets_no_history(room: Room) -> None:
     await room.restart(follows_erasures=True)
     root, ada = await room.open("root"), await room.open("ada")

@@ -1,6 +1,7 @@
-"""What the actions of a quiz's page add to the cases of test_quiz_fields.py."""
+"""The actions of a quiz's page."""
 
 import asyncio
+import json
 import time
 
 import pytest
@@ -8,13 +9,21 @@ import pytest
 from bot.adapters.web import action_routes
 from bot.client import LmsError, NewQuizAnswer, Quiz, Submission
 from bot.core.context import MADE_AT
-from protos.limits import QUIZ_POOL_MAX
+from protos.limits import QUIZ_CHOICES_MAX, QUIZ_POOL_MAX, QUIZ_QUESTIONS_MAX
 from tests.bot.client.intercepting import intercept
 from tests.bot.quiz_formats.exams import pool
-from tests.bot.web.client import Refused, text_of
+from tests.bot.web.client import Json, Page, Refused, text_of
 from tests.bot.web.quizzes import SHOWN, essay, opened
 
 pytestmark = pytest.mark.slow
+
+
+async def save(page: Page, question: int, kind: str, words: str, **more: object) -> Json:
+    return await page.act("save_answer", essay(words) | {"question": question, "kind": kind} | more)
+
+
+async def saved_words(page: Page) -> list[str]:
+    return [each["words"] for each in (await page.act("quiz_attempt", SHOWN))["result"]["answers"]]
 
 
 async def test_a_save_passes_a_slow_message_and_hides_the_password(room) -> None:
@@ -111,3 +120,65 @@ async def test_the_largest_pool_is_published_answered_and_corrected(room) -> Non
     assert f"Question {QUIZ_POOL_MAX}" in text_of(await grace.say("/quiz Raft"))
     result = text_of(await ada.say("/quiz Raft"))
     assert ("3 / 3" in result, result.count("Think.")) == (True, 3)
+
+
+async def test_a_save_adds_no_message_and_shows_no_key(room) -> None:
+    ada, page = await opened(room)
+    results = [await save(ada, 0, "one", "a"), await save(ada, 1, "line", "word")]
+    results.append(await ada.act("quiz_attempt", SHOWN))
+    assert await saved_words(ada) == ["a", "word", "", ""]
+    await ada.load()
+    assert ada.last["id"] == page["id"]
+    shown = json.dumps([results, page["blocks"], page["spans"]]).lower()
+    assert not [key for key in ("hidden", '4711"', "right", "wrong") if key in shown]
+
+
+async def test_a_message_beside_the_page_is_an_answer_only_after_a_press(room) -> None:
+    ada, _page = await opened(room)
+    await ada.say("b", blocks=True)
+    assert "Not saved yet" in text_of(await ada.say("Any two majorities share a server.", blocks=True))
+    assert not any(await saved_words(ada))
+
+
+async def test_a_practice_page_shows_a_key_only_with_its_final_answer(room) -> None:
+    ada, page = await opened(room, options="practice=yes")
+    assert "idden" not in json.dumps(page)
+    checked = (await save(ada, 0, "one", "a", checks=True))["result"]["answer"]
+    assert "".join(each["text"] for each in checked["feedback"]) == "Wrong: one. Right: two\n> Hidden reason."
+    assert (checked["tone"], checked["solution"]) == ("bad", [1])
+    assert (await save(ada, 0, "one", "b", replaces=checked["revision"]))["refusal"]
+    assert "hiddenword" not in json.dumps(await ada.act("quiz_attempt", SHOWN))
+
+
+async def test_a_quiz_that_has_changed_is_not_handed_in_unseen(room) -> None:
+    ada, page = await opened(room)
+    revisions = [(await save(ada, 0, "one", "a"))["result"]["answer"]["revision"], 0, 0, 0]
+    grace = await room.open("grace")
+    await grace.say("/changeassignment Raft attempts=2")
+    await grace.press("Confirm")
+    for version, reply in (0, "Not handed in: the quiz has changed"), (1, "Receipt"):
+        data = {"shown": SHOWN | {"version": version}, "revisions": revisions, "message": page["id"]}
+        await ada.act("hand_in_quiz", data)
+        await ada.load()
+        page = ada.last
+        assert reply in text_of(page)
+
+
+async def test_a_quiz_at_its_limits_is_one_page(room) -> None:
+    choices = "".join(f"{'-' if at else '*'} {at:02} {'word ' * 39}\n" for at in range(QUIZ_CHOICES_MAX))
+    questions = "".join(f"{'Why ' * 240}{at}?\n{choices}\n" for at in range(QUIZ_QUESTIONS_MAX - 1))
+    ada, _page = await opened(room, f"{questions}Why?\n[essay]")
+    text = "Long. " * 3_300
+    assert "refusal" not in await save(ada, 48, "one", "l")
+    assert "refusal" not in await save(ada, 49, "essay", text)
+    assert (await saved_words(ada))[48:] == ["l", text]
+
+
+async def test_an_answer_whose_response_was_lost_is_called_saved_after_the_hand_in(room) -> None:
+    ada, page = await opened(room)
+    answers = [(0, "one", "a"), (1, "line", "word"), (2, "number", "1.50"), (3, "essay", "Why")]
+    revisions = [(await save(ada, *each))["result"]["answer"]["revision"] for each in answers]
+    await ada.act("hand_in_quiz", {"shown": SHOWN, "revisions": revisions, "message": page["id"]})
+    assert [(await save(ada, *each)).get("refusal") for each in answers] == [None] * 4
+    assert "Your instructors have it" in (await save(ada, 0, "one", "b"))["refusal"]
+    assert (await save(ada, 3, "essay", "How"))["refusal"].endswith("decide whether it counts.")

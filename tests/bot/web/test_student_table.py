@@ -41,8 +41,6 @@ async def test_the_table_and_the_grid_apply_the_same_conditions_and_name_a_bad_o
         assert usernames(students["rows"]) == usernames(grid["students"]) == expected
         assert students["conditions"] == grid["conditions"]
         assert [read["name"] for read in students["conditions"] if not read["isValid"]] == invalid
-    released = await result(grace, "gradebook", assignment="A1", states=1, sortBy="A1")
-    assert usernames(released["students"]) == ["linus", "edsger", "ada"]
     with pytest.raises(Refused):
         await table(await room.open("ada"))
 

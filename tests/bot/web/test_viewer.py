@@ -672,24 +672,6 @@ async def test_nobody_reads_what_the_nodes_deny_them(room: Room) -> None:
                         assert response.status in {403, 404} or (item[0], reader) == ("A", room.linus)
 
 
-async def test_the_gradebook_is_a_table_only_for_staff(room: Room) -> None:
-    work = await room.handed_in({}, "Done.")
-    await room.grace.say(f"/gradenext submission={work}")
-    await room.grace.say("17/20: Well done.")
-    document = (await room.grace.say("/gradebook"))["document"]
-    response = await content(room.grace, **document)
-    rows = [[*map(words, row["children"])] for row in every(response["view"], "row")]
-    assert [row[0] for row in rows] == ["Student", "Ada (ada)", "Edsger (edsger)", "Linus (linus)"]
-    # Earlier tests have left assignments with the same title.
-    newest = max(at for at, title in enumerate(rows[0]) if title == "Sorting (20)")
-    assert (rows[0][1], rows[1][1], rows[1][newest]) == ("Total", "17 / 20*", "17*")
-    assert "draft" in response["notes"][0]
-    assert "total 17 / 20*" in "".join(span["text"] for span in room.grace.last["spans"])
-    for paging in ({}, {"search": ""}):
-        with pytest.raises(Refused, match="403"):
-            await content(room.linus, **document, **paging)
-
-
 async def test_a_file_of_a_message_opens_only_in_its_chat_and_has_no_copy_in_the_history(room: Room) -> None:
     material = await room.course.publish("attached.csv", "a,b\n1,2\n")
     message = await room.ada.say(f"/materials {material}")
@@ -712,7 +694,7 @@ async def test_a_file_of_a_message_opens_only_in_its_chat_and_has_no_copy_in_the
         {"item": "A1", "page": -1},
         {"item": "A1", "position": float("nan")},
         {"item": "A1", "quotes": [1]},
-        {"item": "gradebook", "sections": "a"},
+        {"item": "gradebook"},
         {"message": 10**30},
     ],
 )

@@ -94,11 +94,3 @@ def test_a_time_in_an_error_of_the_nodes_has_the_browsers_zone() -> None:
     assert str(text) == "2037-11-06 18:00 UTC"
     with using_locale(ChatState(browser_zone="Asia/Tokyo")):
         assert str(text) == "2037-11-07 03:00 JST"
-
-
-async def test_a_row_has_the_offset_that_released_clients_read(room: Room) -> None:
-    grace = await room.open("grace")
-    await set_assignment(grace)
-    await grace.say("/settings zone=Asia/Kolkata")
-    (listing,) = (each for each in (await grace.say("/assignments"))["blocks"] if each["kind"] == "Listing")
-    assert listing["rows"][0]["when"]["offsetMinutes"] == 330

@@ -179,8 +179,6 @@ async function readSnapshot() {
   needsSnapshot = false;
   shown.cursor = snapshot.cursor;
   const generation = known.generation + (continues(snapshot, known) ? 0 : 1);
-  snapshot.storageKey ??= ""; // from a server of 0.5.0
-  snapshot.sessionKey ??= "";
   clearTimeout(askingForKey);
   if (snapshot.user && !snapshot.storageKey) askingForKey = setTimeout(refresh, NO_KEY_SECONDS * 1000);
   chat.set({ ...snapshot, news, generation, loaded: true, failure: null });

@@ -140,7 +140,7 @@ function valueIn({ name, value }, { edits }) {
 }
 
 /**
- * Nothing if the field has no rows, or a page of 0.6.0 has edited it as a text.
+ * Nothing if the field has no rows.
  * @param {Field} field
  * @param {Filled} entered
  */

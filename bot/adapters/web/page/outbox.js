@@ -31,7 +31,6 @@ const WITH_CREDENTIALS = /^\s*\/((login\s+\S+|password|start)\s+\S|(login|adduse
  * @property {import("./draft.js").Addressee} [to] the question of a task that it answers
  * @property {boolean} [adds] it is for the text or the files of the open dialog, whatever it says
  * @property {number} [card] with `adds`: the message that showed the dialog
- * @property {number} [seen] the last message that the page had when the user sent this one, for 0.5.0
  * @property {string} [account] of the demo, to sign in
  * @property {string} [provider] the query with which the OpenID provider has sent the browser back
  * @property {boolean} [secret] from the password field
@@ -124,16 +123,15 @@ function postDraft(adds) {
     if (editedForms.size > 0 && !confirm(question)) return;
   }
   const hidden = mayHoldCredentials(text);
-  const seen = chat.state.messages.at(-1)?.id;
   const view = endView(draft.state.view ?? beginView());
   const sentMs = timeOfSending(draft.state);
-  if (add({ text, files, replyTo, seen, view, adds, hidden, signsIn: hidden, sentMs, task: "" }))
+  if (add({ text, files, replyTo, view, adds, hidden, signsIn: hidden, sentMs, task: "" }))
     draft.set(EMPTY);
 }
 
 /** @param {string} text which is sent to the chat as if it was typed */
 export function sendText(text) {
-  add({ text, seen: chat.state.messages.at(-1)?.id, view: endView(beginView()), task: "" });
+  add({ text, view: endView(beginView()), task: "" });
 }
 
 /** @param {Content} content */
@@ -401,7 +399,7 @@ function request(item) {
 
 /** @param {Item} item */
 function bodyOf(item) {
-  const { id, account, provider, press, line, pressedOn, text, files, replyTo, seen, view, secret } = item;
+  const { id, account, provider, press, line, pressedOn, text, files, replyTo, view, secret } = item;
   if (account) return { username: account };
   if (provider) return { id, provider };
   const waitedMs = item.sentMs && Date.now() - item.sentMs;
@@ -422,6 +420,6 @@ function bodyOf(item) {
   const wasOffline = isSignOut(item) && item.status === "waiting" ? true : undefined;
   const content = press
     ? { press, pressedOn, view }
-    : { text, files: ids, replyTo: replyTo?.id, seen, view, secret, adds: item.adds || undefined };
+    : { text, files: ids, replyTo: replyTo?.id, view, secret, adds: item.adds || undefined };
   return { id, task, ...content, pressed: item.pressed, waitedMs, wasOffline, blocks: true };
 }

@@ -154,7 +154,6 @@ export interface MessageDocument {
   quotes: string[];
   position: number;
   page: number;
-  sections: string[];
   at_report?: boolean;
   mark?: string;
   label?: string;

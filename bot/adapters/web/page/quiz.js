@@ -13,7 +13,6 @@ import {
   discardSaves,
   fieldOf,
   noteWithoutFields,
-  ofRelease,
   saveOf,
   saves,
   sendNow,
@@ -64,7 +63,8 @@ const LAST_READ_MILLISECONDS = 10_000;
 
 /** @param {Quiz} block */
 function shownOf({ quiz, attempt, version, questions }) {
-  return version === undefined ? ofRelease(questions[0].call).shown : { quiz, attempt, version };
+  const stored = questions[0]?.call?.split("/").at(-1); // as in "quiz:A1:question=2/1/0"
+  return { quiz, attempt, version: version ?? Number(stored) };
 }
 
 /**

@@ -10,7 +10,7 @@ import { html } from "./ui.js";
 
 /**
  * @typedef {object} Question
- * @property {string} call
+ * @property {string} [call] only in messages that earlier releases have stored
  * @property {"one" | "several" | "pairs" | "number" | "line" | "essay"} kind
  * @property {Span[]} content
  * @property {string} points

@@ -162,19 +162,9 @@ export function discardSaves(field) {
 export function resumeSaves(left) {
   for (const save of left) {
     if (save.status === "delayed") save.status = "queued";
-    Object.assign(save, { wasOffline: true, position: 0 }, "call" in save && ofRelease(`${save.call}`));
+    Object.assign(save, { wasOffline: true, position: 0 });
   }
   if (left.length > 0) saves.replace([...left, ...saves.state.items]);
-}
-
-/**
- * Reads the command that 0.6.0 has stored with a save or a question.
- * @param {string} call such as "quiz:A1:question=2/1/0:field=one"
- */
-export function ofRelease(call) {
-  const [, quiz, asked, kind, step] = call.split(":").map((each) => each.replace(/.*=/, ""));
-  const [number, attempt, version] = asked.split("/").map(Number);
-  return { shown: { quiz, attempt, version }, target: { question: number - 1, kind, checks: Boolean(step) } };
 }
 
 /** What was changed before a deadline goes before all that was changed after it. */

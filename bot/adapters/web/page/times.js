@@ -17,9 +17,9 @@ export function browserZone() {
   return Intl.DateTimeFormat().resolvedOptions().timeZone ?? "";
 }
 
-/** @param {{own: string, course: string} | undefined} named a server of 0.6.0 names none */
+/** @param {{own: string, course: string}} named */
 export function setZones(named) {
-  if (named && (named.own !== zones.state.own || named.course !== zones.state.course)) zones.set(named);
+  if (named.own !== zones.state.own || named.course !== zones.state.course) zones.set(named);
 }
 
 /**

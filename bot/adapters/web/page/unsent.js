@@ -440,14 +440,9 @@ async function settleCopies() {
   }
 }
 
-/** Only a page of 0.5.0 has left more than the name of its copy. */
 function restoreOwn() {
   try {
-    const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "{}");
-    reloaded = saved.tab;
-    interrupted = saved.interrupted ? { ...EMPTY, ...saved.interrupted } : null;
-    if (saved.draft && isCurrent(saved)) takeOver(saved, Date.now(), true);
-    else if (saved.draft && !wasSignedOut(saved)) keepInterrupted(saved, [...saved.items, saved.draft]);
+    reloaded = JSON.parse(sessionStorage.getItem(KEY) ?? "{}").tab;
   } catch {
     // The chat works without the browser's storage.
   }

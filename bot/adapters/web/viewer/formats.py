@@ -20,7 +20,7 @@ from bot.adapters.web.viewer.pictures import (
 from bot.adapters.web.viewer.prose import Prose
 from bot.adapters.web.viewer.quotes import mark, quoted_page
 from bot.adapters.web.viewer.recordings import transcript_element
-from bot.adapters.web.viewer.tables import csv_table, table_element, workbook_table
+from bot.adapters.web.viewer.tables import csv_table, workbook_table
 from bot.content.files.code_pages import remark_about
 from bot.content.files.office_pages import NoPages
 from bot.content.files.previews import by_path, own_work_in, text_in
@@ -72,7 +72,7 @@ def show(job: Job) -> Shown:
         raise
     except Exception:  # libraries fail in many ways on a broken file, and their messages quote it
         root = element("nothing", _("I cannot read this file: it may be damaged. Download it to open it."))
-    is_users_file = not (job.is_for_class or job.origin or job.rows)
+    is_users_file = not (job.is_for_class or job.origin)
     if root.kind not in _AS_IN_FILE and (is_users_file or view.is_only_text):
         view.notes.insert(
             0,
@@ -116,9 +116,6 @@ class _View:
 
     def root(self) -> Element:
         job = self._job
-        if job.rows:
-            table, self.is_cut = table_element(job.rows)
-            return table
         if job.origin == INSTRUCTIONS:
             return self.prose.convert(instruction_parts(decoded(self._content()), job.included))
         if job.origin == TYPED:

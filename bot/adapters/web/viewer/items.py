@@ -31,7 +31,7 @@ from bot.content.files.office_pages import convert_ahead
 from bot.content.files.stored_content import content_of
 from bot.content.reading.display import Display
 from bot.core.i18n import _
-from bot.core.messages import ATTACHMENT_BYTES_MAX, GRADEBOOK, OutgoingFile, Role, StoredFile
+from bot.core.messages import ATTACHMENT_BYTES_MAX, OutgoingFile, Role, StoredFile
 from bot.core.references import plain_titles, reference
 from documents.addresses import FIGURES, is_picture, path_key, recording_type, written_paths
 from documents.errors import TOO_BIG, ExtractionError
@@ -50,8 +50,6 @@ OWN, AS_STUDENT = "own", "student"
 
 async def describe(chat: Chat, item_id: str) -> Json:
     """The title, and the parts between which the reader can switch. A part without `sha256` is no file."""
-    if item_id == GRADEBOOK:
-        return {"title": _("Gradebook"), "parts": [{"name": _("Gradebook"), "sha256": ""}]}
     if is_item_id(item_id, _TRIAL):
         views = {OWN: _("All tests"), AS_STUDENT: _("Student view")}
         return {"title": _("Trial"), "parts": [_report_part(name, view) for view, name in views.items()]}

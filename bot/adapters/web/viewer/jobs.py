@@ -48,8 +48,6 @@ class Job:
     """The text that the nodes found in a material."""
     headings: tuple[Heading, ...] = ()
     included: Mapping[str, str] = field(default_factory=dict)
-    rows: tuple[tuple[str, ...], ...] = ()
-    """A table, instead of a file."""
     is_for_class: bool = False
     """It has no student's words, which an erasure would have to remove, so its result may be kept."""
     is_work: bool = False

@@ -24,7 +24,6 @@ from bot.adapters.web.responses import (
 )
 from bot.adapters.web.viewer import drafts, items
 from bot.adapters.web.viewer.comments import comments_on
-from bot.adapters.web.viewer.gradebook import gradebook_view
 from bot.adapters.web.viewer.jobs import Place
 from bot.adapters.web.viewer.workers import WORKERS
 from bot.adapters.web.visitors import ADAPTER, signed_in
@@ -34,11 +33,9 @@ from bot.content.files.covered_names import covered_paper
 from bot.content.files.office_pages import NOT_READY, WAIT_SECONDS, Converting
 from bot.core.bad_values import BadValue
 from bot.core.i18n import _
-from bot.core.messages import GRADEBOOK, StoredFile
+from bot.core.messages import StoredFile
 from bot.core.turn.conversation import ChatConversation
-from bot.replies import PAGES_MAX
 from documents.errors import ExtractionError
-from protos.limits import DISPLAY_NAME_CHARACTERS_MAX
 from protos.tutor_index import INDEXED_CHARS_MAX
 
 TURNS = WORKERS + 1
@@ -53,7 +50,7 @@ _GZIP_BITS = 31
 _NUMBER_MAX = 2**62
 _SHA256 = re.compile(r"(?:[0-9a-f]{64})?")
 _ENDING = re.compile(r"\.(?:[a-z0-9]{1,4}|ipynb)$", re.IGNORECASE)
-_ID = re.compile(rf"[A-Z][0-9]{{1,9}}|{GRADEBOOK}")
+_ID = re.compile(r"[A-Z][0-9]{1,9}")
 
 
 class PanelRoutes:
@@ -173,10 +170,7 @@ async def _view(adapter: WebAdapter, chat: ChatConversation, body: dict[str, Any
         message, number = _number(body, "message"), _number(body, "file")
         file = await message_file(adapter, chat, message, number)
         return await items.file_view(chat, file, place, f"api/messages/{message}/files/{number}")
-    if (item_id := _matching(_ID, body, "item")) == GRADEBOOK:
-        return await gradebook_view(
-            chat, _texts(body, "sections"), min(_place(body).page, PAGES_MAX), _search(body)
-        )
+    item_id = _matching(_ID, body, "item")
     if view := field_of(body, "report", ""):
         return await items.tests_view(chat, item_id, view)
     return await items.part_view(chat, item_id, _matching(_SHA256, body, "sha256"), _place(body))
@@ -198,14 +192,6 @@ def _place(body: dict[str, Any]) -> Place:
         layer=field_of(body, "layer", False),
         find=field_of(body, "find", "")[:QUOTE_CHARACTERS_MAX],
         excerpt=field_of(body, "excerpt", "")[:INDEXED_CHARS_MAX].encode(errors="replace").decode(),
-    )
-
-
-def _search(body: dict[str, Any]) -> str | None:
-    if "search" not in body:
-        return None
-    return (
-        field_of(body, "search", "")[:DISPLAY_NAME_CHARACTERS_MAX].encode(errors="replace").decode().strip()
     )
 
 

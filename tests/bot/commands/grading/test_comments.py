@@ -328,7 +328,7 @@ async def test_gradenext_offers_only_what_it_takes(course: Course) -> None:
     shown = await course.say("/help gradenext")
     assert ("[part=]" in shown, "once=" in shown, "[save=]" in shown) == (True, False, False)
     places = "\n".join(["line 1"] * 11)
-    assert "at most 10 places" in await course.say(f'/gradenext submission=S1 add=C1 at="{places}"')
+    assert "at most 10 places" in await course.say(f'/gradenext submission=S1 comment=Gap at="{places}"')
     essays = [
         QuizQuestion(text=text, points=n, essay=True) for n, text in enumerate(("Fun?", "Why?", "How?"))
     ]

@@ -519,7 +519,6 @@ EARLIER_QUIZ = b"Who?\n- me\n* you\n\nFar?\n= 5 km\n\nName?\n= Bo\n\nLast?\n= 1"
 DELAYED = (
     ("you", "5 km", "ask=yes Bo", "1"),
     ("b)", "5", "Bo", "1"),
-    ("field=one b", "field=number 5 km", "field=line Bo", "field=number 1"),
 )
 
 

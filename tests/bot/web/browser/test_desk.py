@@ -287,7 +287,7 @@ async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(si
     course = await pile(site)
     tab, laptop = await at_desk(site), await site.other("grace")
     feedback = tab.page.get_by_role("textbox", name="Feedback")
-    await laptop.say("/gradenext submission=S1 feedback=Laptop.")
+    await laptop.act("set_feedback", {"piece": {"submissionId": "S1"}, "words": "Laptop.", "replaces": [""]})
     for typed, stored in ("Office.", "Laptop.\nOffice."), ("Both.", "Both."), ("", ""):
         await feedback.fill(typed)
         await feedback.press("Escape")

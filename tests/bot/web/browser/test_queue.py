@@ -1,14 +1,11 @@
 """Actions, messages and fields in the page's one queue."""
 
-from hashlib import sha256
-
 import pytest
 from playwright.async_api import Route, expect
 
 from bot.client import Announcement
 from tests.bot.web.browser.conftest import Site
 from tests.bot.web.browser.tabs import PHONE, Tab
-from tests.bot.web.documents import SORT, Course
 from tests.bot.web.sample_actions import add_samples
 from tests.waiting import eventually
 
@@ -83,27 +80,3 @@ async def test_actions_outlive_a_reload_once_and_in_order_and_a_failure_stays_un
     await tab.check_screen("failed-action")
     await failure.get_by_role("button", name="Discard").click()
     await expect(failure).to_have_count(0)
-
-
-async def test_the_desk_sends_the_choices_that_a_page_of_0_6_0_has_stored(site) -> None:
-    course = Course(site.client)
-    await course.hand_in("ada", await course.assign(), {"sort.py": SORT})
-    tab = await site.open("grace")
-    await tab.send("/gradenext A1")
-    await tab.desk_shows("S1")
-    score = tab.page.locator(".desk-save[aria-busy=false]")
-    for keys, points in (("-2 Gap\n", " 18 / "), ("-1 Slow\n", " 17 / ")):
-        await tab.page.keyboard.type(keys)
-        await expect(score).to_contain_text(points)
-    call = "gradenext:A1:submission=S1"
-    choices = [
-        {"call": call, "add": "C1", "at": f"{sha256(SORT.encode()).hexdigest()}:1-2"},
-        *({"call": other, "remove": "C1"} for other in (f"{call}:of=v1", f"{call}:of=1", f"{call}2")),
-        {"call": call, "remove": "C2"},
-    ]
-    await tab.page.evaluate(
-        "async (entries) => (await import(new URL('static/desk/typed.js', location))).keepTyped(...entries)",
-        [{"key": str(at), "words": "", "choice": choice} for at, choice in enumerate(choices)],
-    )
-    await expect(score).to_contain_text(" 18 / ")
-    await expect(tab.page.locator(".desk-place")).to_contain_text("sort.py")

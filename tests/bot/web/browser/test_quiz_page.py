@@ -125,15 +125,7 @@ async def test_answers_are_saved_changed_and_handed_in_as_shown(site) -> None:
         await grace.press("Cancel")
 
 
-RESUME_SAVE_OF_0_6_0 = """async () => {
-  const { src } = document.querySelector("script[type=module]");
-  const { resumeSaves } = await import(new URL("saves.js", src));
-  const call = "quiz:A1:question=2/1/0:field=essay";
-  resumeSaves([{ field: "A1 1 1 essay Why?", call, words: "Typed before", replaces: 0, status: "delayed" }]);
-}"""
-
-
-async def test_a_quiz_and_an_unsent_answer_of_0_6_0_continue(site) -> None:
+async def test_a_quiz_in_a_message_that_0_6_0_has_stored_continues(site) -> None:
     grace = await site.other("grace")
     await grace.say(
         "/newquiz Raft +7d", files=[await grace.upload("q.txt", b"Which?\n- one\n* two\n\nWhy?\n[essay]")]
@@ -146,12 +138,13 @@ async def test_a_quiz_and_an_unsent_answer_of_0_6_0_continue(site) -> None:
         snapshot = await (await route.fetch()).json()
         (quiz,) = (each for message in snapshot["messages"] for each in message["blocks"] if "quiz" in each)
         del quiz["version"], quiz["endsAt"]
+        for number, question in enumerate(quiz["questions"], start=1):
+            question["call"] = f"quiz:A1:question={number}/1/0"
         await route.fulfill(json=snapshot)
 
     await ada.intercept("api/chat", without_new_fields)
     await ada.page.reload()
     await page.get_by_label("two").check()
-    await ada.page.evaluate(RESUME_SAVE_OF_0_6_0)
-    await expect(page.locator(".quiz-saved")).to_have_count(2)
+    await expect(page.locator(".quiz-saved")).to_have_count(1)
     stored = await site.client.as_user(site.classroom.open_session("ada")).get(Quiz, "A1")
-    assert [each.choices or each.text for each in stored.answers] == [(1,), "Typed before"]
+    assert [each.choices for each in stored.answers] == [(1,)]

@@ -6,7 +6,6 @@ import { _ } from "../texts.js";
 import { neighbour } from "./checked_work.js";
 import { entrance, setBookmark } from "./entrance.js";
 import { readPoints } from "./points.js";
-import { releasedChoices } from "./released.js";
 import {
   expectedWork,
   failedSave,
@@ -102,7 +101,6 @@ export function resumeChoices() {
   const { desk, interruption, problem, isRefused } = sitting.state;
   if (steps().length > 0 || interruption || failedSave() || !desk?.work) return;
   const { piece } = desk.work;
-  for (const entry of releasedChoices(typed.state.entries, desk.work)) keepTyped(entry);
   const left = typed.state.entries.filter(
     ({ choice }) => nameOf(choice?.piece) === nameOf(piece) && choice?.piece.version === piece.version,
   );

@@ -175,11 +175,11 @@ function sentPart({ name, url, stored }) {
  * @param {ItemPart[]} parts
  * @returns {Part[]}
  */
-function itemParts({ item, student_view, quotes, position, sections }, parts = []) {
+function itemParts({ item, student_view, quotes, position }, parts = []) {
   return parts.map(({ name, sha256, report }, at) => {
     const query = new URLSearchParams({ item, sha256, ...(student_view && { student: "yes" }) });
     // The tutor quotes an assignment's instructions, not its files.
-    const source = { item, sha256, sections, report, ...(at === 0 && { quotes, position }) };
+    const source = { item, sha256, report, ...(at === 0 && { quotes, position }) };
     return { name, source, download: sha256 && `api/view/download?${query}` };
   });
 }

@@ -77,8 +77,6 @@ export interface Content {
   links: Record<string, string>;
   notes: string[];
   byStaff: boolean;
-  /** Only the gradebook has them. */
-  pages?: number;
 }
 
 /** A file or a text in the panel. */
