@@ -45,7 +45,6 @@ def entries_of(draft: Dialog, service: str) -> list[lms.DraftEntry]:
             lms.File(sha256=file.sha256, name=file.name, media_type=file.media_type, size=max(0, file.size))
         )
         each.handle, each.photo, each.turns = _encodable(file.handle), file.photo, file.turns
-        each.pressed_before_upgrade = file.pressed_before_upgrade
         for criterion, page in file.answers:
             each.answer_places.add(criterion=criterion, place=lms.MarkPlace(page=page))
     return entries
@@ -129,7 +128,6 @@ def as_dialog(draft: lms.Draft, username: str, service: str, own_handles: Contai
             sha256=entry.file.sha256,
             is_elsewhere=not is_near,
             turns=entry.turns % 4,
-            pressed_before_upgrade=entry.pressed_before_upgrade,
             answers=tuple((each.criterion, each.place.page) for each in entry.answer_places),
         )
 

@@ -267,12 +267,6 @@ class Dialog:
     def with_shown(self, **changes: Any) -> Dialog:
         return replace(self, shown=replace(self.shown, **changes))
 
-    def upgraded(self) -> Dialog:
-        """Marks the files of a draft that 0.6.0 has stored, if the nodes may know its press."""
-        if not (self.origin and (self.timing.refused or self.timing.first_sent)):
-            return self
-        return replace(self, files=tuple(replace(each, pressed_before_upgrade=True) for each in self.files))
-
     def with_timing(self, **changes: Any) -> Dialog:
         return replace(self, timing=replace(self.timing, **changes))
 

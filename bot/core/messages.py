@@ -89,8 +89,6 @@ class FileRef:
     """The student has rotated the picture by so many quarter turns, clockwise."""
     answers: tuple[tuple[str, int], ...] = ()
     """The criteria of the rubric that the student has marked in it, each with a page."""
-    pressed_before_upgrade: bool = False
-    """0.6.0 has sent a hand-in with it. That keeps its time only with the files that 0.6.0 made."""
 
     @property
     def is_editable(self) -> bool:

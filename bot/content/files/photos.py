@@ -33,7 +33,6 @@ from documents.photo_pages import (
     pdf_of,
     ready_page,
 )
-from documents.released_photos import with_page
 from documents.without_metadata import write_without_metadata
 from protos.limits import CHUNK_BYTES, FILE_BYTES_MAX, FILES_MAX, PHOTOS_MAX
 from protos.shared.text_caches import text_cache
@@ -128,7 +127,7 @@ async def is_readable(file: FileRef, content: Content) -> bool:
 async def reduced(file: FileRef, content: Content) -> tuple[str, Content]:
     """The media type and the content to store. A photo loses its metadata. HEIC and huge photos become a JPEG
     when they arrive, so that they delay no hand-in."""
-    if not is_photo(file) or file.pressed_before_upgrade:
+    if not is_photo(file):
         return file.media_type, content
     page = await _ready_page(content)
     if page is None and (_is_heic(file) or len(content) > PAGE_BYTES_MAX or content.startswith(START)):
@@ -196,8 +195,6 @@ def _without_metadata(file: FileRef, content: Content) -> tuple[str, Content]:
 
 async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
     """The PDF takes the place of the first photo. One that is no good as a page stays a file."""
-    if _is_as_pressed(files):
-        return await _released_work(chat, files)
     pages, work = await _fitting(chat, await _pages(chat, files), {}), Work([], [], [])
     for at, file in enumerate(files):
         if at not in pages:
@@ -222,9 +219,6 @@ async def ready_work(chat: Chat, files: Sequence[FileRef]) -> Work:
 
 async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
     """Describes each file that replaces the PDF if the student removes any one photo, or the last ones."""
-    if _is_as_pressed(files):
-        photos = [file for file in files if file.photo]
-        return [(await _released_work(chat, photos[:count])).files[-1] for count in range(1, len(photos))]
     pages, shorter = await _pages(chat, files), []
     order, converted = tuple(pages), dict[int, Page]()
     remains = {rest for at in range(len(order)) for rest in (order[:at], order[:at] + order[at + 1 :])}
@@ -236,38 +230,6 @@ async def with_fewer_photos(chat: Chat, files: Sequence[FileRef]) -> list[File]:
             digest = await asyncio.to_thread(_pdf_digest, list(fitting.values()))
             shorter.append(File(sha256=digest, name=PDF_NAME))
     return shorter
-
-
-def _is_as_pressed(files: Sequence[FileRef]) -> bool:
-    """Whether 0.6.0 has sent all the files, and none was rotated since."""
-    return 0 < len(files) <= FILES_MAX and all(
-        each.pressed_before_upgrade and not each.turns for each in files
-    )
-
-
-async def _released_work(chat: Chat, files: Sequence[FileRef]) -> Work:
-    """In 0.6.0 the PDF came last. If one photo was no good as a page, all stayed as they were."""
-    photos, pdf, resolution = [file for file in files if file.photo], b"", 0.0
-    for photo in photos if len(photos) > 1 else ():
-        job = partial(with_page, (await ready_file(chat, photo)).content, pdf, resolution)
-        try:
-            pdf, resolution = await asyncio.wrap_future(_converting.submit(worker.run, job))
-        except ExtractionError as error:  # other files would lose the time
-            raise FileUnavailable(_("Your photos could not be joined. Please try again.")) from error
-        if not pdf:
-            break
-    singles = [file for file in files if not (pdf and file.photo)]
-    uploads = [await ready_file(chat, file) for file in singles]
-    answers = [list(file.answers) for file in singles]
-    if pdf:
-        uploads.append(ReadyFile(await described(PDF_NAME, "application/pdf", pdf), pdf, None))
-        answers.append([(name, page) for page, each in enumerate(photos, 1) for name, _one in each.answers])
-    places = [
-        AnswerPlace(criterion=name, place=MarkPlace(sha256=each.file.sha256, page=page))
-        for each, marked in zip(uploads, answers, strict=True)
-        for name, page in marked
-    ]
-    return Work([each.file for each in uploads], uploads, places)
 
 
 async def _single(chat: Chat, file: FileRef) -> tuple[File, Content]:
@@ -292,19 +254,9 @@ async def _pages(chat: Chat, files: Sequence[FileRef]) -> dict[int, tuple[Page, 
         if file in photos:
             async with chat.lms.room_for(min(file.size, FILE_BYTES_MAX)):
                 content = await spooled(await chat.content_of(file))
-            if page := await _page(file, content):
+            if page := await _ready_page(content) or await _converted_page(content):
                 pages[at] = page, file.turns
     return pages if len(pages) > 1 else {}
-
-
-async def _page(file: FileRef, content: Content) -> Page | None:
-    """0.8.0 has converted every photo with metadata. In its drafts that still happens, because the nodes know
-    an earlier press by the digest of the PDF."""
-    page = await _ready_page(content)
-    if page and file.sha256 and is_photo(file):
-        stored = await asyncio.to_thread(lambda: digest_of(as_file(page)))
-        return page if stored == file.sha256 else await _converted_page(content)
-    return page or await _converted_page(content)
 
 
 async def _fitting(

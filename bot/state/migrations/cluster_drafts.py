@@ -70,4 +70,4 @@ def _draft(command: Command, content: dict[str, Any], digests: dict[str, str]) -
         origin=content["origin"],
         timing=Timing(**{each.name: content[each.name] for each in fields(Timing) if each.name in content}),
     )
-    return with_texts(command, draft.upgraded(), content["texts"])
+    return with_texts(command, draft, content["texts"])
