@@ -142,7 +142,6 @@ def _parser() -> argparse.ArgumentParser:
 
     train = add_training("train", _train, "fine-tune GPT-2 on short answers")
     train.add_argument("--from", dest="start", type=Path, metavar="FILE", help="an adapter to continue from")
-    train.add_argument("--size", help="ignored; accepted for old scripts")
     train.add_argument("--device", choices=("cpu", "cuda"), default="cpu")
     tune = add_training("tune", _tune, "fine-tune the reranker")
     tune.add_argument("--from", dest="start", type=Path, metavar="DIR", help="a reranker to continue from")

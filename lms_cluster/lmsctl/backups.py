@@ -37,7 +37,7 @@ BACKUPS: Final = f"classroom-{'[0-9]' * 8}-{'[0-9]' * 6}"
 
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
-    command = areas.add_parser("backup", aliases=["snapshot"], help="copy the classroom with its files")
+    command = areas.add_parser("backup", help="copy the classroom with its files")
     command.add_argument(
         "file", metavar="FILE", help="a new file, or a folder for backups named after the time"
     )

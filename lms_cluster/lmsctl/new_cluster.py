@@ -120,8 +120,6 @@ def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
         metavar="URL",
         help="let certbot get and renew the certificate for HTTPS, from Let's Encrypt by default",
     )
-    # nginx always listens on IPv6. Scripts may still pass this.
-    command.add_argument("--ipv6", action="store_true", help=argparse.SUPPRESS)
     command.add_argument("--local", action="store_true", help="deploy to loopback addresses without SSH")
     command.set_defaults(run=_prepare)
 

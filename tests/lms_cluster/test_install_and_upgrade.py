@@ -28,7 +28,7 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def folder(tmp_path):
     nodes = [f"--node=n{number}=127.0.0.{number}" for number in (1, 2, 3)]
-    others = "--title=T --tutor=127.0.0.3 --web=127.0.0.1 --url=https://a.example --acme --ipv6"
+    others = "--title=T --tutor=127.0.0.3 --web=127.0.0.1 --url=https://a.example --acme"
     write_folder(tmp_path / "cluster", [*nodes, *others.split()])
     return tmp_path / "cluster"
 

@@ -46,7 +46,7 @@ def _filters(story: Story, collection: Collection) -> Iterator[dict[str, Any]]:
         **dict.fromkeys(("student", "state_of", "person", "object"), student),
         **dict.fromkeys(("assignment_id", "without_team", "without_work"), task),
         "comment_id": "C1",
-        "grid": {"sort_by": "total", "row_count": 100},
+        "grid": {"row_count": 100},
         "selection": {"assignment_id": task, "sort_by": "total"},
         "subject_id": task,
         "task": "1",
@@ -115,11 +115,13 @@ def read_everything(story: Story, reader: Person) -> None:
         if collection.ids is None:
             _get(story, reader, kind, id=story.pick(story.students).username)
         # Names are also found by similar ones, and all markers are similar.
-        if "words" in collection.filters and kind != lms.KIND_USER:
+        if kind == lms.KIND_GRADE_GRID or ("words" in collection.filters and kind != lms.KIND_USER):
             for word in story.random.sample(hidden, min(SAMPLE, len(hidden))):
-                found = _get(story, reader, kind, filter={"words": word}).items
                 if kind == lms.KIND_GRADE_GRID:  # Its only item lists the matches.
-                    found = [each for item in found for each in item.grade_grid.students]
+                    grids = _get(story, reader, kind, filter={"selection": {"words": word}}).items
+                    found = [each for item in grids for each in item.grade_grid.students]
+                else:
+                    found = _get(story, reader, kind, filter={"words": word}).items
                 assert not found, f"{reader.username} finds {word} ({story.markers[word].origin}) in {found}"
     _search(story, reader, hidden)
     # Little else is hidden from staff, and their items take longest to read.

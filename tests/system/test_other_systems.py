@@ -126,7 +126,6 @@ def test_each_dependency_has_one_exact_version_within_its_range(system: str, mac
 
     pins = applying((ROOT / "constraints.txt").read_text().splitlines())
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    assert project["optional-dependencies"]["tutor"] == project["optional-dependencies"]["telegram"] == []
     for wanted in applying(project["dependencies"]):
         ((exact,),) = [
             pin.specifier for pin in pins if canonicalize_name(pin.name) == canonicalize_name(wanted.name)

@@ -34,7 +34,7 @@ VERSIONS_MAX = 100
     noun="gradebook",
     see_all=STAFF,
     action="see the gradebook",
-    filters=["assignment_id", "grid", "people", "sections", "selection", "student", "words"],
+    filters=["assignment_id", "grid", "people", "sections", "selection", "student"],
 )
 def find_grid(search: Search) -> list[lms.Item]:
     return [lms.Item(id=GRID_ID, grade_grid=_grid(search))] if search.includes(GRID_ID) else []
@@ -52,11 +52,8 @@ def _grid(search: Search) -> lms.GradeGrid:
     grid.has_released_grades = not wanted.people and released.exists()
     if wanted.people:
         shown = values(class_list(term).where(among(User.username, wanted.people)))
-    elif wanted.grid.states and not grid.columns:
-        shown = []
     else:
-        selection = wanted.selection if wanted.HasField("selection") else _as_selection(wanted)
-        students = select(selection, search).records.students
+        students = select(wanted.selection, search).records.students
         names = shown_names(students)
         for student in students:
             grid.students.add(username=student, name=names[student])
@@ -77,18 +74,6 @@ def column_of(assignment: Assignment) -> lms.GridColumn:
         title=assignment.title,
         maximum=assignment.maximum,
         pass_percent=assignment.pass_percent,
-    )
-
-
-def _as_selection(wanted: lms.Filter) -> lms.Selection:
-    """Translates the fields that clients of 0.7.0 send."""
-    states = [state for state in lms.CellState.values() if state & wanted.grid.states]
-    return lms.Selection(
-        words=wanted.words,
-        assignment_id=wanted.assignment_id if states else "",
-        states=states,
-        sort_by=wanted.grid.sort_by,
-        descending=wanted.grid.descending,
     )
 
 

@@ -61,8 +61,6 @@ class Settings:
     """The addresses of the web chats."""
     acme: str
     """The certificate authority that certbot asks. Empty if the folder has a certificate."""
-    has_ipv6: bool
-    """An option of 0.8.0, which an upgrade needs to find the operator's edits."""
     is_local: bool
     """Loopback addresses mean the machine that deploys, which needs no SSH."""
 
@@ -179,7 +177,6 @@ def read_settings(path: Path) -> Settings:
                 data,
                 webs,
                 acme=str(table.get("acme", "")),
-                has_ipv6=table.get("ipv6") is True,
                 is_local=table.get("local") is True,
             )
     raise CommandFailed(f'{path}: expected the folders bin and data, and web with a list of "host:port"')

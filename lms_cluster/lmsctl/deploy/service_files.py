@@ -26,10 +26,9 @@ def options_of(folder: Path) -> list[str]:
         "url": config.web_url,
         "acme": settings.acme,
     }
-    flags = {"no-tls": config.tls is None, "ipv6": settings.has_ipv6}
     return [
         *(f"--{name}={value}" for name, value in values.items() if value),
-        *(f"--{name}" for name, is_set in flags.items() if is_set),
+        *(["--no-tls"] if config.tls is None else []),
         *(f"--node={node.id}={node.address}" for node in config.nodes),
         *(f"--tutor={address}" for address in config.tutors),
         *(f"--web={address}" for address in settings.webs),

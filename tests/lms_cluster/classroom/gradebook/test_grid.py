@@ -174,17 +174,17 @@ def test_missing_work_is_missing_again_after_an_undo(course: Course) -> None:
 
 def test_the_grid_sorts_by_the_score_after_the_late_penalty_and_filters_by_state(course: Course) -> None:
     def order(**wanted) -> str:
-        return " ".join(each.username for each in grid(course, grid=wanted).students)
+        return " ".join(each.username for each in grid(course, selection=wanted).students)
 
     course.add("cyd", lms.ROLE_STUDENT)
     course.submission("ann", assign(course, late={"percent": 10, "interval_seconds": 86_400}))
     course.now_ms += DAY_MS + 120_000
     course.submission("cyd", "A1")
-    assert order(states=lms.CELL_STATE_UNGRADED) == "ann cyd"
+    assert order(states=[lms.CELL_STATE_UNGRADED]) == "ann cyd"
     enter(course, edit(course, 1700), edit(course, 1800, "cyd"))
     assert (cell(course, "cyd").value, cell(course, "cyd").deducted) == (1800, 200)
     assert order(sort_by="A1") == order(sort_by="total") == "cyd ann bob"
-    assert (order(states=lms.CELL_STATE_LATE), order(states=lms.CELL_STATE_MISSING)) == ("cyd", "bob")
+    assert (order(states=[lms.CELL_STATE_LATE]), order(states=[lms.CELL_STATE_MISSING])) == ("cyd", "bob")
     course.accepted(
         "grace", set_grade_weights={"groups": [{"name": "All", "weight": 100, "assignment_ids": ["A1"]}]}
     )
