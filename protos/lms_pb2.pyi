@@ -1604,7 +1604,7 @@ class Filter(_message.Message):
     def grid(self) -> _class_lists_pb2.GridFilter: ...
     @_builtins.property
     def selection(self) -> _class_lists_pb2.Selection:
-        """For KIND_STUDENT_LIST and KIND_GRADE_GRID. For the grid, it replaces `words`, and the states and the order of `grid`."""
+        """For KIND_STUDENT_LIST and KIND_GRADE_GRID."""
 
     @_builtins.property
     def total_question(self) -> _gradebook_pb2.TotalQuestion:

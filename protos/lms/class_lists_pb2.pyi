@@ -156,28 +156,17 @@ Global___GradeGrid: _TypeAlias = GradeGrid  # noqa: Y015
 class GridFilter(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
-    SORT_BY_FIELD_NUMBER: _builtins.int
-    DESCENDING_FIELD_NUMBER: _builtins.int
-    STATES_FIELD_NUMBER: _builtins.int
     ROW_COUNT_FIELD_NUMBER: _builtins.int
-    sort_by: _builtins.str
-    """The id of an assignment, "total", or empty for the family name. Students without a score come last."""
-    descending: _builtins.bool
-    states: _builtins.int
-    """Only students who have a cell with one of these CellState bits."""
     row_count: _builtins.int
     """The number of rows, at most 100."""
     def __init__(
         self,
         *,
-        sort_by: _builtins.str = ...,
-        descending: _builtins.bool = ...,
-        states: _builtins.int = ...,
         row_count: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["descending", b"descending", "row_count", b"row_count", "sort_by", b"sort_by", "states", b"states"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["row_count", b"row_count"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

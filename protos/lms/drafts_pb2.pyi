@@ -87,7 +87,7 @@ class DraftEntry(_message.Message):
     message_id: _builtins.str
     handle: _builtins.str
     pressed_before_upgrade: _builtins.bool
-    """A bot up to 0.6.0 has sent a hand-in with this file. Its time is kept only for the files that that release made."""
+    """Has no effect. Stored drafts and log entries can have it."""
     @_builtins.property
     def file(self) -> _files_pb2.File:
         """Its digest is empty until the student has uploaded it. Download has it with `own_data`."""

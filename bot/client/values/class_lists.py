@@ -113,9 +113,6 @@ class GridColumn:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class GridFilter:
-    sort_by: str = ""
-    descending: bool = False
-    states: int = 0
     row_count: int = 0
 
 

@@ -427,11 +427,9 @@ export interface Document {
   item: string;
   version: string;
   studentView: boolean;
-  grading: boolean;
   quotes: string[];
   position: number;
   page: number;
-  sections: string[];
   atReport: boolean;
   mark: string;
   label: string;
@@ -660,10 +658,6 @@ export interface GridRequest {
   sortBy?: string;
   descending?: boolean;
   rowCount?: number;
-  words?: string;
-  section?: string;
-  assignment?: string;
-  states?: number;
 }
 
 export interface GridRows {
@@ -1319,7 +1313,7 @@ export interface SeenMarks {
   adjustment: number;
   feedback: string;
   comments: WordingData[];
-  members?: string[] | null;
+  members: string[];
 }
 
 export interface SetFeedback {
@@ -1607,7 +1601,6 @@ export interface When {
   words: string;
   zone: string;
   zoneKey: string;
-  offsetMinutes: number;
   courseTime: string;
 }
 
