@@ -76,7 +76,7 @@ def _permissions(commands: list[CommandType], collections: list[Collection]) -> 
     for each in commands:
         if each.roles is None:
             cluster.append([f"{each.action} (`{each.name}`)", each.audit.value])
-        else:
+        elif not each.only_in_old_logs:
             allowed = [_allowed(each, role) for role in ROLES]
             writing.append([f"{each.action} (`{each.name}`)", *allowed, each.audit.value])
     return PERMISSIONS.format(

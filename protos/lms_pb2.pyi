@@ -906,10 +906,8 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """The caller's own account."""
     KIND_EXTENSION: _Kind.ValueType  # 10
     KIND_REGRADE: _Kind.ValueType  # 11
-    KIND_FAQ: _Kind.ValueType  # 12
-    """Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
     KIND_THREAD: _Kind.ValueType  # 1500
-    """Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+    """Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ_ENTRY are narrower views of the same threads, with the same ids."""
     KIND_FAQ_ENTRY: _Kind.ValueType  # 2110
     """What everybody reads of the threads with an endorsed answer, also administrators and groups. With Filter.words, the best match first."""
     KIND_TUTOR_TURN: _Kind.ValueType  # 2111
@@ -1016,10 +1014,8 @@ KIND_ACCOUNT: Kind.ValueType  # 9
 """The caller's own account."""
 KIND_EXTENSION: Kind.ValueType  # 10
 KIND_REGRADE: Kind.ValueType  # 11
-KIND_FAQ: Kind.ValueType  # 12
-"""Questions with an answer that an instructor published, endorsed or corrected. Visible to everyone."""
 KIND_THREAD: Kind.ValueType  # 1500
-"""Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ are narrower views of the same threads, with the same ids."""
+"""Pinned threads first, then by their newest post. KIND_QUERY and KIND_FAQ_ENTRY are narrower views of the same threads, with the same ids."""
 KIND_FAQ_ENTRY: Kind.ValueType  # 2110
 """What everybody reads of the threads with an endorsed answer, also administrators and groups. With Filter.words, the best match first."""
 KIND_TUTOR_TURN: Kind.ValueType  # 2111
@@ -1729,7 +1725,6 @@ class PostRequest(_message.Message):
     REGRADE_FIELD_NUMBER: _builtins.int
     REGRADE_REPLY_FIELD_NUMBER: _builtins.int
     REGRADE_WITHDRAWAL_FIELD_NUMBER: _builtins.int
-    FOLLOW_UP_FIELD_NUMBER: _builtins.int
     THREAD_FIELD_NUMBER: _builtins.int
     REPLY_FIELD_NUMBER: _builtins.int
     POST_EDIT_FIELD_NUMBER: _builtins.int
@@ -1740,8 +1735,6 @@ class PostRequest(_message.Message):
     FORUM_MODE_FIELD_NUMBER: _builtins.int
     STAFF_MESSAGE_FIELD_NUMBER: _builtins.int
     RESOLUTION_FIELD_NUMBER: _builtins.int
-    ENDORSEMENT_FIELD_NUMBER: _builtins.int
-    CORRECTION_FIELD_NUMBER: _builtins.int
     RATING_FIELD_NUMBER: _builtins.int
     REVEAL_FIELD_NUMBER: _builtins.int
     ROSTER_FIELD_NUMBER: _builtins.int
@@ -1752,7 +1745,6 @@ class PostRequest(_message.Message):
     TUTORING_FIELD_NUMBER: _builtins.int
     MODEL_CONSENT_FIELD_NUMBER: _builtins.int
     EXPLANATION_FIELD_NUMBER: _builtins.int
-    WITHDRAWAL_FIELD_NUMBER: _builtins.int
     TEACHING_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_CHANGE_FIELD_NUMBER: _builtins.int
     ASSIGNMENT_WITHDRAWAL_FIELD_NUMBER: _builtins.int
@@ -1782,7 +1774,6 @@ class PostRequest(_message.Message):
     EXTRA_ATTEMPT_FIELD_NUMBER: _builtins.int
     TERM_FIELD_NUMBER: _builtins.int
     ANNOUNCEMENT_EDIT_FIELD_NUMBER: _builtins.int
-    ANSWER_EDIT_FIELD_NUMBER: _builtins.int
     WORDING_FIELD_NUMBER: _builtins.int
     NAME_FIELD_NUMBER: _builtins.int
     EXACT_GRADE_FIELD_NUMBER: _builtins.int
@@ -1816,7 +1807,6 @@ class PostRequest(_message.Message):
     DIVISION_FIELD_NUMBER: _builtins.int
     REGION_FIELD_NUMBER: _builtins.int
     COMMENT_CHANGE_FIELD_NUMBER: _builtins.int
-    PERSONAL_MESSAGE_FIELD_NUMBER: _builtins.int
     TIME_DECISION_FIELD_NUMBER: _builtins.int
     SUPPORT_CONTACT_FIELD_NUMBER: _builtins.int
     COURSE_DETAILS_FIELD_NUMBER: _builtins.int
@@ -1883,7 +1873,7 @@ class PostRequest(_message.Message):
     preview name these students. Ignored until all nodes know it.
     """
     copy_anonymous_files: _builtins.bool
-    """For `query` and `follow_up`; `thread` and `reply` always do it. A post under a pseudonym gets a copy of each file with padding at
+    """For `query`; `thread` and `reply` always do it. A post under a pseudonym gets a copy of each file with padding at
     its end, so that its digest and size match no other post or submission. The client must remove the metadata.
     """
     check_solutions: _builtins.bool
@@ -1928,8 +1918,6 @@ class PostRequest(_message.Message):
     @_builtins.property
     def regrade_withdrawal(self) -> _grading_pb2.NewRegradeWithdrawal: ...
     @_builtins.property
-    def follow_up(self) -> _questions_pb2.NewFollowUp: ...
-    @_builtins.property
     def thread(self) -> _threads_pb2.NewThread:
         """The item in the responses of these has only its id. Get returns the thread."""
 
@@ -1952,10 +1940,6 @@ class PostRequest(_message.Message):
     @_builtins.property
     def resolution(self) -> _questions_pb2.NewResolution: ...
     @_builtins.property
-    def endorsement(self) -> _questions_pb2.NewEndorsement: ...
-    @_builtins.property
-    def correction(self) -> _questions_pb2.NewCorrection: ...
-    @_builtins.property
     def rating(self) -> _questions_pb2.NewRating: ...
     @_builtins.property
     def reveal(self) -> _privacy_pb2.NewReveal: ...
@@ -1975,8 +1959,6 @@ class PostRequest(_message.Message):
     def model_consent(self) -> _tutoring_pb2.NewModelConsent: ...
     @_builtins.property
     def explanation(self) -> _questions_pb2.NewExplanation: ...
-    @_builtins.property
-    def withdrawal(self) -> _questions_pb2.NewWithdrawal: ...
     @_builtins.property
     def teaching(self) -> _people_pb2.NewTeaching: ...
     @_builtins.property
@@ -2043,8 +2025,6 @@ class PostRequest(_message.Message):
     def term(self) -> _course_pb2.NewTerm: ...
     @_builtins.property
     def announcement_edit(self) -> _course_pb2.NewAnnouncementEdit: ...
-    @_builtins.property
-    def answer_edit(self) -> _questions_pb2.NewAnswerEdit: ...
     @_builtins.property
     def wording(self) -> _questions_pb2.NewWording: ...
     @_builtins.property
@@ -2117,8 +2097,6 @@ class PostRequest(_message.Message):
     def region(self) -> _grading_queue_pb2.NewRegion: ...
     @_builtins.property
     def comment_change(self) -> _grading_queue_pb2.NewCommentChange: ...
-    @_builtins.property
-    def personal_message(self) -> _questions_pb2.NewPersonalMessage: ...
     @_builtins.property
     def time_decision(self) -> _questions_pb2.NewTimeDecision: ...
     @_builtins.property
@@ -2223,7 +2201,6 @@ class PostRequest(_message.Message):
         regrade: _grading_pb2.NewRegrade | None = ...,
         regrade_reply: _grading_pb2.NewRegradeReply | None = ...,
         regrade_withdrawal: _grading_pb2.NewRegradeWithdrawal | None = ...,
-        follow_up: _questions_pb2.NewFollowUp | None = ...,
         thread: _threads_pb2.NewThread | None = ...,
         reply: _threads_pb2.NewReply | None = ...,
         post_edit: _threads_pb2.NewPostEdit | None = ...,
@@ -2234,8 +2211,6 @@ class PostRequest(_message.Message):
         forum_mode: _threads_pb2.NewForumMode | None = ...,
         staff_message: _threads_pb2.NewStaffMessage | None = ...,
         resolution: _questions_pb2.NewResolution | None = ...,
-        endorsement: _questions_pb2.NewEndorsement | None = ...,
-        correction: _questions_pb2.NewCorrection | None = ...,
         rating: _questions_pb2.NewRating | None = ...,
         reveal: _privacy_pb2.NewReveal | None = ...,
         roster: _people_pb2.NewRoster | None = ...,
@@ -2246,7 +2221,6 @@ class PostRequest(_message.Message):
         tutoring: _tutoring_pb2.NewTutoring | None = ...,
         model_consent: _tutoring_pb2.NewModelConsent | None = ...,
         explanation: _questions_pb2.NewExplanation | None = ...,
-        withdrawal: _questions_pb2.NewWithdrawal | None = ...,
         teaching: _people_pb2.NewTeaching | None = ...,
         assignment_change: _assignments_pb2.NewAssignmentChange | None = ...,
         assignment_withdrawal: _assignments_pb2.NewAssignmentWithdrawal | None = ...,
@@ -2276,7 +2250,6 @@ class PostRequest(_message.Message):
         extra_attempt: _assignments_pb2.NewExtraAttempt | None = ...,
         term: _course_pb2.NewTerm | None = ...,
         announcement_edit: _course_pb2.NewAnnouncementEdit | None = ...,
-        answer_edit: _questions_pb2.NewAnswerEdit | None = ...,
         wording: _questions_pb2.NewWording | None = ...,
         name: _people_pb2.NewName | None = ...,
         exact_grade: _grading_pb2.NewGrade | None = ...,
@@ -2310,7 +2283,6 @@ class PostRequest(_message.Message):
         division: _grading_queue_pb2.NewDivision | None = ...,
         region: _grading_queue_pb2.NewRegion | None = ...,
         comment_change: _grading_queue_pb2.NewCommentChange | None = ...,
-        personal_message: _questions_pb2.NewPersonalMessage | None = ...,
         time_decision: _questions_pb2.NewTimeDecision | None = ...,
         support_contact: _course_pb2.NewSupportContact | None = ...,
         course_details: _course_pb2.NewCourseDetails | None = ...,
@@ -2348,13 +2320,13 @@ class PostRequest(_message.Message):
         sent_with: _abc.Iterable[_files_pb2.File] | None = ...,
         then_read: _abc.Iterable[Global___GetRequest] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "correction", b"correction", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "claim", b"claim", "comment_change", b"comment_change", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "answer_edit", b"answer_edit", "approved_files", b"approved_files", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "correction", b"correction", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "endorsement", b"endorsement", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "follow_up", b"follow_up", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "personal_message", b"personal_message", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "sent_with", b"sent_with", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "withdrawal", b"withdrawal", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest", "added_time", b"added_time", "announcement", b"announcement", "announcement_edit", b"announcement_edit", "answer", b"answer", "approved_files", b"approved_files", "assignment", b"assignment", "assignment_change", b"assignment_change", "assignment_withdrawal", b"assignment_withdrawal", "attendance", b"attendance", "attendance_grades", b"attendance_grades", "attendance_list", b"attendance_list", "autograder", b"autograder", "calendar_feed", b"calendar_feed", "check_held_work", b"check_held_work", "check_solutions", b"check_solutions", "claim", b"claim", "comment_change", b"comment_change", "copy_anonymous_files", b"copy_anonymous_files", "counted_attempt", b"counted_attempt", "course_details", b"course_details", "course_rules", b"course_rules", "data", b"data", "disabling", b"disabling", "division", b"division", "effects_digest", b"effects_digest", "erasure", b"erasure", "exact_grade", b"exact_grade", "exact_grade_import", b"exact_grade_import", "explanation", b"explanation", "extension", b"extension", "extension_list", b"extension_list", "extra_attempt", b"extra_attempt", "extra_late_days", b"extra_late_days", "extra_time", b"extra_time", "final_grade", b"final_grade", "first_sent", b"first_sent", "forum_mode", b"forum_mode", "grade", b"grade", "grade_correction", b"grade_correction", "grade_hiding", b"grade_hiding", "grade_import", b"grade_import", "grade_weights", b"grade_weights", "group", b"group", "invitation", b"invitation", "join_decisions", b"join_decisions", "keep_scores", b"keep_scores", "link_codes", b"link_codes", "made_at", b"made_at", "mail_invitations", b"mail_invitations", "mail_setting", b"mail_setting", "material", b"material", "material_version", b"material_version", "material_withdrawal", b"material_withdrawal", "model_consent", b"model_consent", "moderation", b"moderation", "name", b"name", "outage", b"outage", "own_link", b"own_link", "paper_change", b"paper_change", "paper_match", b"paper_match", "papers", b"papers", "password", b"password", "password_replacement", b"password_replacement", "password_reset", b"password_reset", "peer_review", b"peer_review", "piece_grade", b"piece_grade", "poll", b"poll", "poll_change", b"poll_change", "post_deletion", b"post_deletion", "post_edit", b"post_edit", "post_report", b"post_report", "prepared_poll", b"prepared_poll", "preview", b"preview", "preview_effects", b"preview_effects", "publication", b"publication", "push_subscription", b"push_subscription", "query", b"query", "quiz", b"quiz", "quiz_answer", b"quiz_answer", "quiz_hand_in", b"quiz_hand_in", "quiz_start", b"quiz_start", "rating", b"rating", "rating_grades", b"rating_grades", "reading", b"reading", "reconnection", b"reconnection", "refused_request_id", b"refused_request_id", "region", b"region", "register", b"register", "regrade", b"regrade", "regrade_reply", b"regrade_reply", "regrade_withdrawal", b"regrade_withdrawal", "release", b"release", "reply", b"reply", "request_id", b"request_id", "rerun", b"rerun", "resolution", b"resolution", "reveal", b"reveal", "review_claim", b"review_claim", "review_grades", b"review_grades", "review_hiding", b"review_hiding", "reviewer", b"reviewer", "roster", b"roster", "schedule_change", b"schedule_change", "scheduled_announcement", b"scheduled_announcement", "scheduled_material", b"scheduled_material", "scores", b"scores", "section_due", b"section_due", "sections", b"sections", "sent_time_acceptance", b"sent_time_acceptance", "sent_with", b"sent_with", "staff_change", b"staff_change", "staff_message", b"staff_message", "staff_submission", b"staff_submission", "submission", b"submission", "support_contact", b"support_contact", "sync_records", b"sync_records", "teaching", b"teaching", "team_grade", b"team_grade", "team_membership", b"team_membership", "team_rating", b"team_rating", "team_submission", b"team_submission", "teams", b"teams", "term", b"term", "then_read", b"then_read", "thread", b"thread", "thread_mark", b"thread_mark", "time_decision", b"time_decision", "trial", b"trial", "tutoring", b"tutoring", "undo", b"undo", "user", b"user", "vote", b"vote", "week_change", b"week_change", "week_order", b"week_order", "week_publication", b"week_publication", "wording", b"wording", "work_arrived_at", b"work_arrived_at", "work_shown_at", b"work_shown_at"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__effects_digest: _TypeAlias = _typing.Literal["effects_digest"]  # noqa: Y015
     _WhichOneofArgType__effects_digest: _TypeAlias = _typing.Literal["_effects_digest", b"_effects_digest"]  # noqa: Y015
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "follow_up", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "endorsement", "correction", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "withdrawal", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "answer_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "counted_attempt", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "personal_message", "time_decision", "support_contact", "course_details", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "reviewer", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "release", "grade_hiding", "query", "answer", "announcement", "user", "reading", "extension", "extension_list", "grade_import", "scores", "regrade", "regrade_reply", "regrade_withdrawal", "thread", "reply", "post_edit", "thread_mark", "post_report", "post_deletion", "moderation", "forum_mode", "staff_message", "resolution", "rating", "reveal", "roster", "link_codes", "password", "password_reset", "disabling", "tutoring", "model_consent", "explanation", "teaching", "assignment_change", "assignment_withdrawal", "material_withdrawal", "material_version", "quiz", "quiz_answer", "quiz_hand_in", "quiz_start", "outage", "poll", "poll_change", "vote", "attendance", "attendance_grades", "prepared_poll", "register", "attendance_list", "added_time", "extra_time", "team_submission", "team_grade", "team_membership", "teams", "team_rating", "rating_grades", "extra_attempt", "term", "announcement_edit", "wording", "name", "exact_grade", "exact_grade_import", "grade_weights", "password_replacement", "own_link", "reconnection", "group", "sent_time_acceptance", "counted_attempt", "staff_submission", "sections", "staff_change", "section_due", "erasure", "course_rules", "extra_late_days", "final_grade", "scheduled_material", "scheduled_announcement", "schedule_change", "week_change", "week_order", "week_publication", "publication", "invitation", "join_decisions", "claim", "piece_grade", "division", "region", "comment_change", "time_decision", "support_contact", "course_details", "grade_correction", "sync_records", "autograder", "rerun", "trial", "review_claim", "peer_review", "review_hiding", "review_grades", "reviewer", "papers", "paper_change", "paper_match", "mail_invitations", "mail_setting", "calendar_feed", "push_subscription", "undo"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__effects_digest) -> _WhichOneofReturnType__effects_digest | None: ...

@@ -37,7 +37,8 @@ def costs_in(size: Size) -> dict[str, Cost]:
 
 
 def commands_without_case(cases: Iterable[str]) -> list[str]:
-    return sorted(COMMANDS.keys() - {name.partition(":")[0] for name in cases})
+    current = {name for name, each in COMMANDS.items() if not each.only_in_old_logs}
+    return sorted(current - {name.partition(":")[0] for name in cases})
 
 
 def print_costs(classes: Sequence[int]) -> None:

@@ -378,13 +378,19 @@ def _questions(course: LocalCourse, size: Size) -> None:
     course.send(student, request_explanation=lms.NewExplanation(query_id=id_, server_id="llm"))
     course.send(CLUSTER, record_explanation=log.RecordExplanation(query_id=id_, attempt=1, text="They vote."))
     course.send(student, rate=lms.NewRating(query_id=id_, rating=lms.RATING_HELPFUL))
-    course.send(INSTRUCTOR, endorse=lms.NewEndorsement(query_id=id_))
-    course.send(INSTRUCTOR, correct=lms.NewCorrection(query_id="Q2", text="A period."))
-    course.send(student, follow_up=lms.NewFollowUp(query_id=id_, text="And learners?"))
+    endorsement = lms.NewModeration(thread_id=id_, action=lms.MODERATION_ENDORSE, post=1)
+    course.send(INSTRUCTOR, "endorse the tutor", moderate_thread=endorsement)
+    correction = lms.NewReply(thread_id="Q2", text="A period.", corrects_tutor=True)
+    course.send(INSTRUCTOR, "correct the tutor", reply_in_thread=correction)
+    handover = lms.NewReply(thread_id=id_, text="And learners?", handover=lms.Handover())
+    course.send(student, "hand over", reply_in_thread=handover)
     course.send_confirmed(INSTRUCTOR, answer=lms.NewAnswer(query_id=id_, text="They do not.", publish=True))
-    course.send(INSTRUCTOR, edit_answer=lms.NewAnswerEdit(query_id=id_, answer=1, text="They never do."))
+    course.send(
+        INSTRUCTOR, "an answer", edit_post=lms.NewPostEdit(thread_id=id_, post=3, text="They never do.")
+    )
     course.send(INSTRUCTOR, reword_question=lms.NewWording(query_id=id_, text="Do learners vote?"))
-    course.send(INSTRUCTOR, withdraw=lms.NewWithdrawal(query_id=id_))
+    withdrawal = lms.NewModeration(thread_id=id_, action=lms.MODERATION_UNPUBLISH)
+    course.send(INSTRUCTOR, "unpublish", moderate_thread=withdrawal)
     course.send(student, resolve=lms.NewResolution(query_id=id_))
     course.send(ADMINISTRATOR, reveal=lms.NewReveal(query_id=id_, reason="The dean asked."))
 
@@ -407,8 +413,11 @@ def _threads(course: LocalCourse, size: Size) -> None:
 
 
 def _personal(course: LocalCourse, size: Size) -> None:
-    request = lms.NewPersonalMessage(text="I am ill.", assignment_id=RELEASED, due=on_day(8))
-    id_ = course.send(size.usernames[3], send_personal_message=request).item.id
+    more_time = lms.NewTimeRequest(assignment_id=RELEASED, due=on_day(8))
+    request = lms.NewThread(
+        text="I am ill.", audience=lms.THREAD_AUDIENCE_INSTRUCTORS, time_request=more_time
+    )
+    id_ = course.send(size.usernames[3], "a request for time", start_thread=request).item.id
     course.send(INSTRUCTOR, decide_time_request=lms.NewTimeDecision(query_id=id_, grant=True))
     course.send(INSTRUCTOR, set_support_contact=lms.NewSupportContact(text="Counselling, 0123 456789"))
     course.send(INSTRUCTOR, set_course_details=lms.NewCourseDetails(title="Raft", time_zone="Europe/Berlin"))

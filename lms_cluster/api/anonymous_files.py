@@ -48,7 +48,7 @@ class AnonymousFiles:
         Raises LmsError."""
         files: Sequence[lms.File] = request.thread.files or request.reply.files
         if request.copy_anonymous_files:
-            files = files or request.query.files or request.follow_up.files
+            files = files or request.query.files
         if not 0 < len(files) <= FILES_MAX or request.preview or request.preview_effects:
             return
         await self.reader.barrier(deadline)
@@ -66,7 +66,7 @@ class AnonymousFiles:
 
 
 def _shows_name(request: lms.PostRequest, student: Principal) -> bool:
-    number = ids.QUERY.number(request.reply.thread_id or request.follow_up.query_id)
+    number = ids.QUERY.number(request.reply.thread_id)
     for thread in load_threads(list(Thread.select().where(Thread.number == number))):
         if first := thread.naming_post_of(student.username):
             return first.shows_name

@@ -96,9 +96,7 @@ WITH_DRAFT_GRADES = frozenset(
     }
 )
 """Staff read these only after the calculated grades are updated."""
-SEARCHED_BY_MEANING = frozenset(
-    {lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_FAQ, lms.KIND_QUERY, lms.KIND_SEARCH_HIT}
-)
+SEARCHED_BY_MEANING = frozenset({lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_QUERY, lms.KIND_SEARCH_HIT})
 
 
 @dataclass(eq=False, repr=False)

@@ -13,7 +13,7 @@ from google.protobuf.message import Message
 from documents.language.name_order import name_list
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.names import shown_names
-from lms_cluster.classroom.operations import COMMANDS, POSTS, register
+from lms_cluster.classroom.operations import COMMANDS, register
 from lms_cluster.errors import LmsError, shortened, translatable
 from protos import lms_pb2 as lms
 from protos.effects import LISTED, TEXTS_FOR_CLASS, digest_of
@@ -65,7 +65,9 @@ def effects_of[Find: FindEffects](*commands: str) -> Callable[[Find], Find]:
 
 def require_declared_effects() -> None:
     """Raises ValueError unless each command that clients post either has effects or says that it has none."""
-    expected = {each.name for each in POSTS.values() if each.has_effects}
+    expected = {
+        each.name for each in COMMANDS.values() if each.has_effects and (each.posted or each.only_in_old_logs)
+    }
     if missing := sorted(expected - EFFECTS.keys()):
         raise ValueError(
             f'Add a function with @effects_of("{missing[0]}"), or has_effects=False to that @command.'

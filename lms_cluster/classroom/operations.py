@@ -54,6 +54,8 @@ class CommandType:
     _: KW_ONLY
     posted: str | tuple[str, ...] = ()
     """The fields of PostRequest by which clients request it. A single name becomes a tuple."""
+    only_in_old_logs: bool = False
+    """Clients have posted it in earlier releases, and cannot any more."""
     roles: Roles | None
     """Who may. CLUSTER for a command without an author."""
     assistants: Permission | None = None

@@ -894,44 +894,6 @@ class NewExplanation(_message.Message):
 Global___NewExplanation: _TypeAlias = NewExplanation  # noqa: Y015
 
 @_typing.final
-class NewPersonalMessage(_message.Message):
-    """A personal matter, under the student's name. It becomes a private Query that only instructors read, and a request for more time also
-    assistants with PERMISSION_EXTENSIONS. It never reaches the FAQ, the gaps, a search or the tutor.
-    """
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    TEXT_FIELD_NUMBER: _builtins.int
-    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
-    DUE_FIELD_NUMBER: _builtins.int
-    FILES_FIELD_NUMBER: _builtins.int
-    text: _builtins.str
-    """May be empty in a request for more time."""
-    assignment_id: _builtins.str
-    """These two make it a request for more time, which replaces the student's waiting request for the same assignment."""
-    @_builtins.property
-    def due(self) -> _timestamp_pb2.Timestamp:
-        """In the future, and after the student's due date."""
-
-    @_builtins.property
-    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]: ...
-    def __init__(
-        self,
-        *,
-        text: _builtins.str = ...,
-        assignment_id: _builtins.str = ...,
-        due: _timestamp_pb2.Timestamp | None = ...,
-        files: _abc.Iterable[_files_pb2.File] | None = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due"]  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "due", b"due", "files", b"files", "text", b"text"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewPersonalMessage: _TypeAlias = NewPersonalMessage  # noqa: Y015
-
-@_typing.final
 class NewTimeDecision(_message.Message):
     """Closes a waiting request for more time. So does any extension until the requested date or later. The response has the question as
     its item, and the student's extension in `items`. There is none if the student already had the requested date or a later one.
@@ -963,41 +925,6 @@ class NewTimeDecision(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewTimeDecision: _TypeAlias = NewTimeDecision  # noqa: Y015
-
-@_typing.final
-class NewFollowUp(_message.Message):
-    """By the student who asked. The question then goes to the instructors, even if the tutor was asked first."""
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    QUERY_ID_FIELD_NUMBER: _builtins.int
-    TEXT_FIELD_NUMBER: _builtins.int
-    FILES_FIELD_NUMBER: _builtins.int
-    WITH_EARLIER_FIELD_NUMBER: _builtins.int
-    query_id: _builtins.str
-    text: _builtins.str
-    """May be empty if a question to the tutor is forwarded to the instructors."""
-    with_earlier: _builtins.bool
-    """The staff also get the earlier turns of the question: show them to the student first. Otherwise the question leaves its conversation."""
-    @_builtins.property
-    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]:
-        """Their content may show who asks: warn the student."""
-
-    def __init__(
-        self,
-        *,
-        query_id: _builtins.str = ...,
-        text: _builtins.str = ...,
-        files: _abc.Iterable[_files_pb2.File] | None = ...,
-        with_earlier: _builtins.bool = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text", "with_earlier", b"with_earlier"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewFollowUp: _TypeAlias = NewFollowUp  # noqa: Y015
 
 @_typing.final
 class NewResolution(_message.Message):
@@ -1075,78 +1002,6 @@ class NewAnswer(_message.Message):
 Global___NewAnswer: _TypeAlias = NewAnswer  # noqa: Y015
 
 @_typing.final
-class NewWithdrawal(_message.Message):
-    """By an instructor: removes the question from the FAQ. The question itself is not changed."""
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    QUERY_ID_FIELD_NUMBER: _builtins.int
-    query_id: _builtins.str
-    def __init__(
-        self,
-        *,
-        query_id: _builtins.str = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewWithdrawal: _TypeAlias = NewWithdrawal  # noqa: Y015
-
-@_typing.final
-class NewEndorsement(_message.Message):
-    """By an instructor: confirms the tutor's answer. It is not added to the FAQ."""
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    QUERY_ID_FIELD_NUMBER: _builtins.int
-    query_id: _builtins.str
-    def __init__(
-        self,
-        *,
-        query_id: _builtins.str = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewEndorsement: _TypeAlias = NewEndorsement  # noqa: Y015
-
-@_typing.final
-class NewCorrection(_message.Message):
-    """By an instructor: corrects the tutor's answer, which leaves the FAQ."""
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    QUERY_ID_FIELD_NUMBER: _builtins.int
-    TEXT_FIELD_NUMBER: _builtins.int
-    FILES_FIELD_NUMBER: _builtins.int
-    query_id: _builtins.str
-    text: _builtins.str
-    @_builtins.property
-    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]:
-        """They are not added to the FAQ."""
-
-    def __init__(
-        self,
-        *,
-        query_id: _builtins.str = ...,
-        text: _builtins.str = ...,
-        files: _abc.Iterable[_files_pb2.File] | None = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewCorrection: _TypeAlias = NewCorrection  # noqa: Y015
-
-@_typing.final
 class NewRating(_message.Message):
     """By the student who asked: rates the tutor's answer, or the passages that may help."""
 
@@ -1173,42 +1028,6 @@ class NewRating(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewRating: _TypeAlias = NewRating  # noqa: Y015
-
-@_typing.final
-class NewAnswerEdit(_message.Message):
-    """By an instructor: replaces the text of an instructor's answer, also in the FAQ."""
-
-    DESCRIPTOR: _descriptor.Descriptor
-
-    QUERY_ID_FIELD_NUMBER: _builtins.int
-    ANSWER_FIELD_NUMBER: _builtins.int
-    TEXT_FIELD_NUMBER: _builtins.int
-    EDITS_FIELD_NUMBER: _builtins.int
-    SILENT_FIELD_NUMBER: _builtins.int
-    query_id: _builtins.str
-    answer: _builtins.int
-    """The index in Query.answers, from 0."""
-    text: _builtins.str
-    edits: _builtins.int
-    """The number of earlier corrections. Fails with ABORTED if there are more."""
-    silent: _builtins.bool
-    """The student is not notified."""
-    def __init__(
-        self,
-        *,
-        query_id: _builtins.str = ...,
-        answer: _builtins.int = ...,
-        text: _builtins.str = ...,
-        edits: _builtins.int = ...,
-        silent: _builtins.bool = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "edits", b"edits", "query_id", b"query_id", "silent", b"silent", "text", b"text"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___NewAnswerEdit: _TypeAlias = NewAnswerEdit  # noqa: Y015
 
 @_typing.final
 class NewWording(_message.Message):
@@ -1241,3 +1060,159 @@ class NewWording(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___NewWording: _TypeAlias = NewWording  # noqa: Y015
+
+@_typing.final
+class NewPersonalMessage(_message.Message):
+    """Only stored logs have the following messages. Clients cannot post them."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    TEXT_FIELD_NUMBER: _builtins.int
+    ASSIGNMENT_ID_FIELD_NUMBER: _builtins.int
+    DUE_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    text: _builtins.str
+    assignment_id: _builtins.str
+    @_builtins.property
+    def due(self) -> _timestamp_pb2.Timestamp: ...
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]: ...
+    def __init__(
+        self,
+        *,
+        text: _builtins.str = ...,
+        assignment_id: _builtins.str = ...,
+        due: _timestamp_pb2.Timestamp | None = ...,
+        files: _abc.Iterable[_files_pb2.File] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["due", b"due"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "due", b"due", "files", b"files", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewPersonalMessage: _TypeAlias = NewPersonalMessage  # noqa: Y015
+
+@_typing.final
+class NewFollowUp(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    WITH_EARLIER_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    text: _builtins.str
+    with_earlier: _builtins.bool
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]: ...
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+        text: _builtins.str = ...,
+        files: _abc.Iterable[_files_pb2.File] | None = ...,
+        with_earlier: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text", "with_earlier", b"with_earlier"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewFollowUp: _TypeAlias = NewFollowUp  # noqa: Y015
+
+@_typing.final
+class NewEndorsement(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewEndorsement: _TypeAlias = NewEndorsement  # noqa: Y015
+
+@_typing.final
+class NewCorrection(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    FILES_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    text: _builtins.str
+    @_builtins.property
+    def files(self) -> _containers.RepeatedCompositeFieldContainer[_files_pb2.File]: ...
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+        text: _builtins.str = ...,
+        files: _abc.Iterable[_files_pb2.File] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["files", b"files", "query_id", b"query_id", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewCorrection: _TypeAlias = NewCorrection  # noqa: Y015
+
+@_typing.final
+class NewWithdrawal(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["query_id", b"query_id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewWithdrawal: _TypeAlias = NewWithdrawal  # noqa: Y015
+
+@_typing.final
+class NewAnswerEdit(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    QUERY_ID_FIELD_NUMBER: _builtins.int
+    ANSWER_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    EDITS_FIELD_NUMBER: _builtins.int
+    SILENT_FIELD_NUMBER: _builtins.int
+    query_id: _builtins.str
+    answer: _builtins.int
+    text: _builtins.str
+    edits: _builtins.int
+    silent: _builtins.bool
+    def __init__(
+        self,
+        *,
+        query_id: _builtins.str = ...,
+        answer: _builtins.int = ...,
+        text: _builtins.str = ...,
+        edits: _builtins.int = ...,
+        silent: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["answer", b"answer", "edits", b"edits", "query_id", b"query_id", "silent", b"silent", "text", b"text"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___NewAnswerEdit: _TypeAlias = NewAnswerEdit  # noqa: Y015

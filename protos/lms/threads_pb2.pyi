@@ -334,7 +334,7 @@ class Thread(_message.Message):
     needs_review: _builtins.bool
     """Only for staff: a post is held or reported."""
     started_for_class: _builtins.bool
-    """Also if it is private now. KIND_QUERY does not have such a thread, and NewAnswer and NewFollowUp refuse it."""
+    """Also if it is private now. KIND_QUERY does not have such a thread, and NewAnswer refuses it."""
     student_disabled: _builtins.bool
     """Only for staff: the thread's student cannot sign in. Never set under a pseudonym, where it would show who has asked."""
     @_builtins.property
@@ -695,8 +695,9 @@ class NewPostEdit(_message.Message):
     text: _builtins.str
     remove_files: _builtins.bool
     edits: _builtins.int
-    """For a reply of staff in a thread that is not for the class, as in NewAnswerEdit."""
+    """For a reply of staff in a thread that is not for the class: the number of earlier edits. Fails with ABORTED if there are more."""
     silent: _builtins.bool
+    """The student is not notified of the edit of such a reply."""
     def __init__(
         self,
         *,

@@ -7,6 +7,7 @@ import pytest
 
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
+from tests import thread_writes
 from tests.anonymity.askers import opened
 from tests.anonymity.reachable import reached_by, tried_by
 from tests.lms_cluster.course import TUTOR, Course
@@ -39,7 +40,7 @@ def test_others_cannot_tell_which_question_a_later_turn_continues(
             for data in (
                 {"answer": lms.NewAnswer(query_id="Q3", text="Yes.")},
                 {"answer": lms.NewAnswer(query_id="Q1", same_query_ids=["Q3"], text="Yes.")},
-                {"correct": lms.NewCorrection(query_id="Q3", text="No.")},
+                {"reply_in_thread": thread_writes.correction("Q3", text="No.")},
                 {"resolve": lms.NewResolution(query_id="Q3")},
             ):
                 assert course.refused("grace", None, **data).reason == "NO_SUCH_ITEM"
@@ -54,11 +55,11 @@ def test_a_conversation_that_is_passed_on_names_nobody_and_reaches_no_classmate(
     for askers in (("ann", "bob", "ann"), ("bob", "ann", "bob")):
         with opened(tmp_path, "-".join(askers)) as course:
             converse(course, askers)
-            course.accepted(askers[2], follow_up=lms.NewFollowUp(query_id="Q3", with_earlier=True))
+            course.accepted(askers[2], reply_in_thread=thread_writes.follow_up("Q3", with_earlier=True))
             passed = course.one("grace", lms.KIND_QUERY, "Q3").query
             assert [turn.text for turn in passed.earlier] == [OPENINGS[0]]
             assert passed.pseudonym != course.one("grace", lms.KIND_QUERY, "Q1").query.pseudonym
-            course.accepted("grace", correct=lms.NewCorrection(query_id="Q3", text="More than half."))
+            course.accepted("grace", reply_in_thread=thread_writes.correction("Q3", text="More than half."))
             seen.append({name: reached_by(course, name) for name in ("grace", "cid")})
     assert seen[0] == seen[1]
     assert LATER not in str(seen[0]["cid"])

@@ -22,7 +22,7 @@ from storage.state.blobs import CHUNK_BYTES_MAX
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
 from tests.documents.signed_files import signed_mp4, signed_ogg, signed_pdf, signed_picture
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.secrecy.hidden_places import Client
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
@@ -53,15 +53,15 @@ async def send(ada: LmsClient, grace: LmsClient, way: str, named: bool, files: l
         case "hand-in":
             return (await ada.submit(last, "A1", "", files)).item.id
         case "ask":
-            return (await Released(ada).ask_staff(last, "Why?", files=files)).item.id
+            return (await Queries(ada).ask_staff(last, "Why?", files=files)).item.id
         case "from the tutor":
             asked = (await ada.ask_tutor(first, "Why?")).item.id
-            return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
+            return (await Queries(ada).follow_up(last, asked, "Look.", files)).item.id
         case "follow-up":
             asked = (
                 await ada.post(first, NewThread(text="Why?", audience=ThreadAudience.STAFF, named=named))
             ).item
-            return (await Released(ada).follow_up(last, asked, "Look.", files)).item.id
+            return (await Queries(ada).follow_up(last, asked, "Look.", files)).item.id
         case "reply" | "second reply":
             asked, chosen = (
                 (await grace.post(first, NewThread(text="Why?", audience=ThreadAudience.CLASS))).item,

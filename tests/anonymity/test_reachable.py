@@ -19,15 +19,13 @@ from protos.lms_pb2 import (
     Answer,
     Citation,
     NewAnswer,
-    NewCorrection,
-    NewEndorsement,
-    NewFollowUp,
     NewMaterialWithdrawal,
     NewQuery,
     NewRating,
     NewResolution,
     NewReveal,
 )
+from tests import thread_writes
 from tests.anonymity.askers import ASKERS, opened
 from tests.anonymity.reachable import reached_by, tried_by
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, at
@@ -48,8 +46,8 @@ def asks(text: str, recipient: int, private: bool = False) -> Step:
 
 
 def follows_up(query_id: str, text: str = "And why?") -> Step:
-    follow_up = NewFollowUp(query_id=query_id, text=text)
-    return lambda course, asker: course.outcome(asker, follow_up=follow_up)
+    follow_up = thread_writes.follow_up(query_id, text=text)
+    return lambda course, asker: course.outcome(asker, reply_in_thread=follow_up)
 
 
 def rates(query_id: str, wrong: bool) -> Step:
@@ -68,9 +66,9 @@ def staff(course: Course) -> None:
         citation = Citation(material_id=material_id, material_title="Raft", place="page 1", quote=quote)
         answer = Answer(text=quote, citations=[citation], model="small")
         course.outcome("", record_tutor_answer=RecordTutorAnswer(query_id=query_id, answer=answer))
-    course.outcome("grace", endorse=NewEndorsement(query_id="Q1"))
+    course.outcome("grace", moderate_thread=thread_writes.endorsement("Q1"))
     course.outcome("grace", answer=NewAnswer(query_id="Q1", publish=True))
-    course.outcome("alan", correct=NewCorrection(query_id="Q2", text="More than half."))
+    course.outcome("alan", reply_in_thread=thread_writes.correction("Q2", text="More than half."))
     course.outcome("grace", answer=NewAnswer(query_id="Q4", text="At noon.", publish=True))
     course.outcome("grace", answer=NewAnswer(query_id="Q5", text="Yes.", publish=True))
     course.outcome("grace", withdraw_material=NewMaterialWithdrawal(material_id="M2"))
@@ -79,9 +77,9 @@ def staff(course: Course) -> None:
 
 def write_by_name(course: Course) -> None:
     """The same personal messages in both classrooms, by students who have asked different questions."""
-    course.accepted("ann", send_personal_message={"text": "I am in hospital."})
+    course.accepted("ann", start_thread=thread_writes.personal_message(text="I am in hospital."))
     request = {"text": "I have the flu.", "assignment_id": "A1", "due": at(course.now_ms + 86_400_000)}
-    course.accepted("bob", send_personal_message=request)
+    course.accepted("bob", start_thread=thread_writes.personal_message(**request))
 
 
 def play(course: Course, steps: Sequence[tuple[Step, int]], askers: Sequence[str]) -> None:

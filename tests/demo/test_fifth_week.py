@@ -31,7 +31,7 @@ from demo.assessment.loading import load_assessment
 from demo.fifth_week.loading import load_fifth_week
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from protos.command_pb2 import Command
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom
 from tests.solo.demo_course import ACCOUNTS, fifth_week, load_folder, signed_in
 
@@ -47,7 +47,7 @@ async def counts(lms: LmsClient) -> Mapping[str, int]:
         "assignments": len(await lms.get_all(Assignment)),
         "submissions": sum(each.attempt > 0 for each in await lms.get_all(Submission)),
         **Counter("released" if each.released else "drafts" for each in grades),
-        "questions": len(await Released(lms).queries()),
+        "questions": len(await Queries(lms).queries()),
         "announcements": len(await lms.get_all(Announcement)),
     }
 
@@ -90,7 +90,7 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         assert [each.student for each in await staff.get_all(Progress) if each.assignments_graded < 3] == [
             "tavita"
         ]
-        assert len(await Released(staff).queries(pending=True)) == 2
+        assert len(await Queries(staff).queries(pending=True)) == 2
         (request,) = (await staff.get_part(Regrade, ListSlice(0, 10), pending=True)).items
         assert request.messages[0].mark.comment.text.startswith("No jitter")
         assert not any(each.claimed_by for each in waiting)

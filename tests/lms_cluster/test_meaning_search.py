@@ -219,7 +219,7 @@ async def test_a_cluster_rebuilds_a_lost_index_and_every_node_searches_it(
         entry = lms.NewAnswer(query_id="Q2", same_query_ids=["Q3"], text="Nil.", publish=True)
         shown = await grace.post(answer=entry, preview_effects=True)
         await grace.post(answer=entry, effects_digest=shown.preview.digest)
-        assert await ids(other, lms.KIND_FAQ, "And the price?", "n2") == ["Q2"]
+        assert await ids(other, lms.KIND_FAQ_ENTRY, "And the price?", "n2") == ["Q2"]
         await eventually(lambda: len(tutor.index) == 3)
         before = set(tutor.index)
         await grace.post(wording=lms.NewWording(query_id="Q2", text="Is the course free?"))

@@ -24,12 +24,12 @@ from protos.lms_pb2 import (
     GetClusterStatusRequest,
     NewAnnouncement,
     NewAnswer,
-    NewFollowUp,
     NewMaterial,
     NewQuery,
     NewTutoring,
     WatchRequest,
 )
+from tests import thread_writes
 from tests.lms_cluster.asking import answered, ask, query
 from tests.lms_cluster.cluster import RunningCluster
 from tests.lms_cluster.tutor import SmallTutor
@@ -192,7 +192,7 @@ async def test_a_question_handed_to_the_instructors_meanwhile_has_the_tutors_lat
 ) -> None:
     people = await cluster.populate()
     query_id = await ask(people["ada"], "Is anybody there?")
-    await people["ada"].post(follow_up=NewFollowUp(query_id=query_id))
+    await people["ada"].post(reply=thread_writes.follow_up(query_id))
     await tutor.start()
     late = await answered(people["ada"], query_id, "n2")
     assert [answer.by_tutor for answer in late.answers] == [True]

@@ -5,6 +5,7 @@ from random import Random
 
 from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, at
 from tests.released_logs.record import HOUR_MS, STUDENTS, record
 
@@ -83,17 +84,17 @@ class ThreadSteps:
             self.of_tutor.append(thread)
             if self.random.random() < 0.3:
                 self.post("", report_tutor_delay={"query_id": thread})
-                self.post(student, follow_up={"query_id": thread})
+                self.post(student, reply_in_thread=thread_writes.follow_up(thread))
             if self.random.random() < 0.9:
                 self.answer_as_tutor(thread, about_opened="opened_id" in asked and self.pick(True, False))
 
     def answer_as_tutor(self, thread, **fields):
         cited = {"material_id": "M1", "quote": self.pick(*QUOTES)}
-        if entry := self.pick(None, None, *self.course.get("grace", lms.KIND_FAQ).items[-3:]):
+        if entry := self.pick(None, None, *self.course.get("grace", lms.KIND_FAQ_ENTRY).items[-3:]):
             cited = {
                 "material_id": entry.id,
-                "heading": entry.query.text,
-                "quote": entry.query.answers[0].text,
+                "heading": entry.faq_entry.question,
+                "quote": entry.faq_entry.answer.text,
             }
         part = {"question": self.text(), "citation_count": 1, **self.sometimes(abstained=True)}
         answer = {"text": f"“{cited.get('heading', '')}” {cited['quote']}", "citations": [cited]}
@@ -110,7 +111,9 @@ class ThreadSteps:
     def message(self):
         student = self.pick(*self.students)
         request = {"assignment_id": "A1", "due": at(self.course.now_ms + 600 * HOUR_MS)}
-        thread = self.begin(student, send_personal_message=self.pick(self.content(student), request))
+        thread = self.begin(
+            student, start_thread=thread_writes.personal_message(**self.pick(self.content(student), request))
+        )
         if self.random.random() < 0.3:
             self.post(decide_time_request={"query_id": thread, "grant": self.pick(True, False)})
 
@@ -124,7 +127,10 @@ class ThreadSteps:
     def follow_up(self):
         asker = self.askers[thread := self.private()]
         self.post(
-            asker, follow_up={"query_id": thread, **self.content(asker), **self.sometimes(with_earlier=True)}
+            asker,
+            reply_in_thread=thread_writes.follow_up(
+                thread, **self.content(asker), **self.sometimes(with_earlier=True)
+            ),
         )
 
     def answer(self):
@@ -141,7 +147,7 @@ class ThreadSteps:
         post = self.some_post()
         edit = {"text": self.text(), **self.sometimes(silent=True)}
         if self.random.random() < 0.3:
-            self.post(edit_answer={"query_id": self.private(), "answer": self.pick(0, 1), **edit})
+            self.post(edit_post={"thread_id": self.private(), "post": self.pick(1, 2), **edit})
         else:
             author = self.pick("alan", self.askers[post["thread_id"]])
             self.post(author, edit_post=post | edit | self.sometimes(remove_files=True))
@@ -151,12 +157,16 @@ class ThreadSteps:
         self.post(self.askers[thread], rate={"query_id": thread, "rating": self.pick(1, 2)})
 
     def review(self):
-        command = self.pick("endorse", "endorse", "endorse", "correct", "withdraw")
-        content = self.content("grace") if command == "correct" else {}
-        self.post(**{command: {"query_id": self.recent(self.of_tutor), **content}})
+        thread = self.recent(self.of_tutor)
+        endorsement = {"moderate_thread": thread_writes.endorsement(thread)}
+        correction = {
+            "reply_in_thread": {"thread_id": thread, "corrects_tutor": True, **self.content("grace")}
+        }
+        withdrawal = {"moderate_thread": thread_writes.withdrawal(thread)}
+        self.post(**self.pick(endorsement, endorsement, endorsement, correction, withdrawal))
 
     def reword(self):
-        thread = self.pick(self.private(), *self.course.ids("grace", lms.KIND_FAQ)[-4:])
+        thread = self.pick(self.private(), *self.course.ids("grace", lms.KIND_FAQ_ENTRY)[-4:])
         self.post(
             reword_question={
                 "query_id": thread,

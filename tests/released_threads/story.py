@@ -247,8 +247,6 @@ def read_everything(get, readers, thread_ids):
     lists = {"list": {}, "list of the ended term": {"past_term": 1}, "search": {"words": "quorum"}}
     views = {}
     for kind in ("KIND_QUERY", "KIND_FAQ", "KIND_THREAD"):
-        if not hasattr(lms, kind):
-            continue
         for reader in readers:
             for name, wanted in lists.items():
                 found = get(reader, kind=kind, filter=wanted, page_size=100)

@@ -54,7 +54,7 @@ class Recording:
 
         def read(reader, **request):
             try:
-                items = get(lms.GetRequest(**request), readers[reader], now_ms).items
+                items = _items(request, readers[reader], now_ms)
             except LmsError as error:
                 if error.reason not in {"NO_SUCH_ITEM", "WRONG_ROLE"}:
                     raise
@@ -72,6 +72,19 @@ class Recording:
                     [event.kind, event.item.id] for event in events if event.item.id in threads
                 ]
         return views
+
+
+def _items(request, reader, now_ms):
+    """0.7.0 has recorded the entries of the FAQ as the queries of `KIND_FAQ`, which no longer exists."""
+    if hasattr(lms, request["kind"]):
+        return get(lms.GetRequest(**request), reader, now_ms).items
+    items = get(lms.GetRequest(**request | {"kind": "KIND_FAQ_ENTRY"}), reader, now_ms).items
+    for item in items:
+        text, answers = item.faq_entry.question, [item.faq_entry.answer]
+        item.query.CopyFrom(
+            lms.Query(text=text, state=lms.QUERY_STATE_ANSWERED, answers=answers, published=True)
+        )
+    return items
 
 
 def _keep_only(known_fields, message):

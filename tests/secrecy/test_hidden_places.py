@@ -22,7 +22,7 @@ from protos.tutor_pb2 import ANSWER_MODE_QUOTED, GetLLMAnswerRequest, GetLLMAnsw
 from tests.bot.commands.chatting import Chat, chat_of
 from tests.bot.web.client import Page
 from tests.bot.web.serving import serving
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.secrecy.hidden_places import MARKER, PUBLIC, Client, course_files, unpacked
 from tests.seeds import seeds
 from tests.solo.classroom import seated, time_of_day
@@ -50,11 +50,11 @@ async def publish(grace: Chat, ada: Chat, files: dict[str, bytes]) -> None:
     await ada.lms.ask_tutor("question", QUESTION)
 
     async def is_answered() -> bool:
-        return bool((await Released(ada.lms).query("Q1")).answers)
+        return bool((await Queries(ada.lms).query("Q1")).answers)
 
     await eventually(is_answered)
-    await Released(grace.lms).endorse("endorsement", "Q1")
-    await Released(grace.lms).answer("publication", "Q1", "", publish=True)
+    await Queries(grace.lms).endorse("endorsement", "Q1")
+    await Queries(grace.lms).answer("publication", "Q1", "", publish=True)
     due, rules = time_of_day() + timedelta(days=2), AssignmentRules(files=tuple(stored))
     await grace.lms.add_assignment("assignment", "Herons", files["notes.md"].decode(), 5, due, rules)
 
@@ -138,7 +138,7 @@ async def test_nothing_that_a_student_can_obtain_tells_of_a_hidden_part(seed: in
         await eventually(is_indexed)
         hits = await client.get(kind=lms.KIND_SEARCH_HIT, filter={"words": "shown"}, page_size=100)
         assert {"notes.md", "all.zip"} <= {hit.search_hit.file_name for hit in hits}
-        for kind in (lms.KIND_MATERIAL, lms.KIND_FAQ, lms.KIND_SEARCH_HIT):
+        for kind in (lms.KIND_MATERIAL, lms.KIND_FAQ_ENTRY, lms.KIND_SEARCH_HIT):
             assert await client.get(kind=kind, filter={"words": "herons"})
             assert not await client.get(kind=kind, filter={"words": MARKER})
 

@@ -11,6 +11,7 @@ from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.questions.opened_items import opened_passages
 from lms_cluster.classroom.questions.tutoring import passages_for
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.course import TUTOR, Course, at
 from tests.secrecy import reads
 from tests.secrecy.coursework_moves import index_sheet
@@ -103,7 +104,7 @@ class Items:
         for text, answer in answers:
             query = course.question("ann", TUTOR, text)
             course.accepted("", record_tutor_answer={"query_id": query, "answer": answer})
-            course.accepted("grace", endorse={"query_id": query})
+            course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
             course.accepted("grace", answer={"query_id": query, "publish": True})
             self.story.ids.append(query)
 
@@ -128,7 +129,7 @@ def test_no_way_of_reading_shows_an_unpublished_item(tmp_path: Path, way: str) -
         story, indexes = Story(course, 0), reads.Indexes()
         items = Items(story)
         indexes.check(story)
-        faq = course.get("bob", lms.KIND_FAQ).items
+        faq = course.get("bob", lms.KIND_FAQ_ENTRY).items
         assert len(faq) == 3
         assert all(map(markers_in, faq))
         assert markers_in(course.get("bob", lms.KIND_PRACTICE_SET))
@@ -145,4 +146,4 @@ def test_no_way_of_reading_shows_an_unpublished_item(tmp_path: Path, way: str) -
         story.check(items.bob, "what the tutor gets", list(items.for_tutor()))
 
         items.send("undo", undo_ids=[response.report.undo_id])
-        assert course.get("bob", lms.KIND_FAQ).items == faq
+        assert course.get("bob", lms.KIND_FAQ_ENTRY).items == faq

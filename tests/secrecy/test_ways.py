@@ -30,7 +30,7 @@ pytestmark = pytest.mark.slow
 
 SHARED_KINDS = (
     *(lms.KIND_MATERIAL, lms.KIND_ASSIGNMENT, lms.KIND_ANNOUNCEMENT, lms.KIND_WEEK),
-    *(lms.KIND_GRADE, lms.KIND_THREAD, lms.KIND_FAQ),
+    *(lms.KIND_GRADE, lms.KIND_THREAD, lms.KIND_FAQ_ENTRY),
 )
 
 

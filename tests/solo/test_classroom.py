@@ -13,7 +13,7 @@ from lms_cluster.tutor_client.client import TutorUnavailable
 from protos import lms_pb2
 from protos.tutor_pb2 import Passage
 from storage.state import idempotency
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom, seated
 from tests.world import sign_in
 
@@ -79,7 +79,7 @@ async def test_a_question_waits_for_a_tutor_that_is_away_and_its_asker_is_told_o
         assert (await anext(events)).kind == lms_pb2.EVENT_KIND_TUTOR_DELAYED
         classroom.set_tutor(_brief)
         assert (await anext(events)).kind == lms_pb2.EVENT_KIND_QUERY_ANSWERED
-        (answer,) = (await Released(classroom.client.as_user(ada)).query(asked.item.id)).answers
+        (answer,) = (await Queries(classroom.client.as_user(ada)).query(asked.item.id)).answers
         assert (answer.text, answer.by_tutor) == ("Because.", True)
 
 
@@ -101,8 +101,8 @@ async def test_a_tutor_that_was_busy_adds_nothing_to_what_an_instructor_has_answ
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         first = await client.as_user(ada).ask_tutor("question-1", "Why do clocks drift?")
         await tried.wait()
-        await Released(client.as_user(ada)).follow_up("pass-on-1", first.item.id, "")
-        await Released(client.as_user(grace)).answer("answer-1", first.item.id, "They are warm.")
+        await Queries(client.as_user(ada)).follow_up("pass-on-1", first.item.id, "")
+        await Queries(client.as_user(grace)).answer("answer-1", first.item.id, "They are warm.")
         before = tries["Why do clocks drift?"]
         events = client.as_user(ada).watch("")
         await anext(events)

@@ -6,7 +6,7 @@ import pytest
 
 from bot.client import Assignment, LmsError
 from protos import lms_pb2 as lms
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import seated, time_of_day
 from tests.world import sign_in
 
@@ -28,7 +28,7 @@ async def test_nobody_learns_who_asked_or_tries_a_quiz_answer_without_a_trace() 
     async with seated(time_of_day) as classroom:
         client = classroom.client
         ada, root = [client.as_user(await sign_in(client, name)) for name in ("ada", "root")]
-        question = (await Released(ada).ask_staff("the-question", "Who votes?")).item
+        question = (await Queries(ada).ask_staff("the-question", "Who votes?")).item
         for user, data in (
             (root, {"reveal": {"query_id": question.id, "reason": "The dean asked."}}),
             (ada, {"quiz_answer": {"assignment_id": "A1", "attempt": 1}}),

@@ -7,7 +7,7 @@ from bot.client import LmsClient
 from lms_cluster.dev_cluster.cluster import LocalCluster
 from lms_cluster.lmsctl import main
 from tests import programs
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.world import sign_in
 
 
@@ -30,8 +30,8 @@ def lmsctl(
 
 
 async def ask(client: LmsClient, text: str) -> None:
-    await Released(client.as_user(await sign_in(client, "ada"))).ask_staff(f"request-{text}", text)
+    await Queries(client.as_user(await sign_in(client, "ada"))).ask_staff(f"request-{text}", text)
 
 
 async def questions(client: LmsClient) -> list[str]:
-    return [query.text for query in await Released(client.as_user(await sign_in(client, "grace"))).queries()]
+    return [query.text for query in await Queries(client.as_user(await sign_in(client, "grace"))).queries()]

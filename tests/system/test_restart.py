@@ -6,7 +6,7 @@ import pytest
 
 from bot.client import LmsClient, LmsError
 from lms_cluster.dev_cluster.cluster import LocalCluster
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.system.conftest import connect
 from tests.world import sign_in
 
@@ -19,7 +19,7 @@ async def test_all_nodes_killed_at_once_come_back_in_any_order(
     n1, n2, n3 = cluster.nodes
     for number, order in enumerate([(n1, n2, n3), (n2, n3, n1), (n3, n1, n2)]):
         text = f"question {number}"
-        await Released(client.as_user(token)).ask_staff(f"restart-{number}", text)
+        await Queries(client.as_user(token)).ask_staff(f"restart-{number}", text)
         asked.append(text)
         for process in cluster.nodes.values():
             process.signal(signal.SIGKILL)
@@ -28,7 +28,7 @@ async def test_all_nodes_killed_at_once_come_back_in_any_order(
         for node_id in order:
             cluster.node(node_id).start()
         cluster.wait_for_leader()
-        found = await Released(client.as_user(token)).queries()
+        found = await Queries(client.as_user(token)).queries()
         assert sorted(query.text for query in found) == sorted(asked)
     cluster.wait_equal_state()
 
@@ -41,13 +41,13 @@ async def test_a_minority_cannot_write_and_says_that_nothing_was_saved(
     for node_id in others:
         cluster.node(node_id).kill()
     with pytest.raises(LmsError) as refusal:
-        await Released(client.as_user(token)).ask_staff("minority-1", "Anyone?")
+        await Queries(client.as_user(token)).ask_staff("minority-1", "Anyone?")
     assert refusal.value.reason in ("NO_QUORUM", "OUTCOME_UNKNOWN")
     for node_id in others:
         cluster.node(node_id).start()
     cluster.wait_for_leader()
-    receipt = await Released(client.as_user(token)).ask_staff("minority-1", "Anyone?")
-    found = [query.text for query in await Released(client.as_user(token)).queries()]
+    receipt = await Queries(client.as_user(token)).ask_staff("minority-1", "Anyone?")
+    found = [query.text for query in await Queries(client.as_user(token)).queries()]
     assert found.count("Anyone?") == 1
     assert receipt.item.text == "Anyone?"
 

@@ -21,7 +21,7 @@ from protos.lms_pb2 import GetClusterStatusRequest
 from protos.lms_pb2_grpc import AdminServiceStub
 from protos.shared.tls import CLIENT, TUTOR, Certificate, open_blocking_channel, open_channel
 from tests.certificates import issue
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.system.forked import ForkedCluster
 from tests.system.handing_in import PAUSE_SECONDS
 from tests.waiting import DEADLINE_SECONDS, wait_until
@@ -84,7 +84,7 @@ async def test_what_is_sent_cannot_be_read_on_the_way(cluster: LocalCluster) -> 
         address = f"127.0.0.1:{proxy.sockets[0].getsockname()[1]}"
         client = LmsClient({"n1": address}, cluster.config.certificate(CLIENT))
         ada = await sign_in(client, "ada")
-        await Released(client.as_user(ada)).ask_staff("question", ESSAY)
+        await Queries(client.as_user(ada)).ask_staff("question", ESSAY)
         await client.close()
     assert len(seen) > 1_000
     for secret in (PEOPLE["ada"].password, ada, ESSAY):

@@ -10,7 +10,7 @@ import pytest
 
 from bot.adapters.transcript_player import Transcript
 from lms_cluster.dev_cluster.cluster import LocalCluster
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.system.conftest import ask_the_tutor_at, connect
 from tests.system.forked import ForkedCluster
 from tests.system.tutor_line import TutorLine
@@ -80,6 +80,6 @@ async def test_a_student_gets_one_answer_once_though_tutor_and_leader_die_over_i
 
         told = [reply for reply in outcomes.replies if "was answered" in reply]
         assert len(told) == 1
-        (query,) = await Released(client.as_user(await sign_in(client, "ada"))).queries()
+        (query,) = await Queries(client.as_user(await sign_in(client, "ada"))).queries()
         assert [answer.by_tutor for answer in query.answers] == [True]
         await client.close()

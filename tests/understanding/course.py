@@ -37,7 +37,7 @@ from lms_cluster.config import DEFAULT_LIMITS
 from protos.command_pb2 import Command
 from protos.lms_pb2 import RECIPIENT_TUTOR
 from tests.bot.place import Place, as_shown
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom
 from tests.transcripts.quoting_tutor import quoting_tutor
 
@@ -211,9 +211,9 @@ async def _fill(classroom: SoloClassroom, clock: Clock) -> None:
     for submission, points, released in (("S1", 16, True), ("S2", 14, False), ("S3", 12, True)):
         await instructor.put_grade(request(), submission, points, "See page 1.", 0, release=released)
     await users["carmen"].post(request(), NewRegrade(assignment_id="A1", reason="The diagram is on page 2."))
-    await Released(users["bilal"]).ask_staff(request(), "Are handwritten diagrams accepted?")
-    await Released(users["amara"]).ask_staff(request(), "Is the exam open book?")
-    await Released(instructor).answer(request(), "Q2", "Yes, it is.")
+    await Queries(users["bilal"]).ask_staff(request(), "Are handwritten diagrams accepted?")
+    await Queries(users["amara"]).ask_staff(request(), "Is the exam open book?")
+    await Queries(instructor).answer(request(), "Q2", "Yes, it is.")
     await users["amara"].ask_tutor(request(), "What is partial failure?")
     await instructor.post(request(), NewAnnouncement(text="Office hours move to Thursday."))
     clock.time = NOW

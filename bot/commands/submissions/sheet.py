@@ -47,7 +47,7 @@ class HandInSheet(Block):
     """The controls on the card of a draft, with which a student orders and rotates the files, and selects the
     pages of each answer."""
 
-    name_in_page = "Sheet"  # released pages and stored histories have this name
+    name_in_page = "Sheet"  # stored messages have this name
 
     draft: str
     assignment: str

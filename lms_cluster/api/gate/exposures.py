@@ -42,7 +42,7 @@ PUBLICATIONS = ("publication", "week_publication", "schedule_change", "undo")
 ITEMS = ("material", "material_version", "scheduled_material", "assignment", "quiz", "assignment_change")
 FEEDBACK = ("grade", "exact_grade", "team_grade")
 IMPORTS = ("grade_import", "exact_grade_import")
-MESSAGES = ("thread", "reply", "answer", "correction", "follow_up", "query", "personal_message")
+MESSAGES = ("thread", "reply", "answer", "query")
 NOT_FROM_STAFF = ("submission", "team_submission", "staff_submission", "autograder", "trial")
 """Their files are the work of students, or tests, which students never get."""
 

@@ -211,9 +211,8 @@ def _reword_answer(thread: Thread, text: str, context: ApplyContext) -> lms.Post
     return context.accepted(question_item(thread))
 
 
-@collection(lms.KIND_FAQ, ids=ids.QUERY, see_all=READERS, filters=["since", "words"], windows=True)
 def find_faq(search: Search) -> list[lms.Item]:
-    """The filter `words` selects similar questions, best match first."""
+    """Returns each entry as a `Query`. The filter `words` selects similar questions, best match first."""
     rows = _matching_faq(search) if search.filter.words else _faq_page(search)
     questions = Thread.select(Thread.number).where(among(Thread.number, [row.thread_id for row in rows]))
     answers = answers_by_post(values(questions.where(~IS_FOR_CLASS)))
@@ -236,7 +235,7 @@ def find_faq(search: Search) -> list[lms.Item]:
     return items
 
 
-@collection(lms.KIND_FAQ_ENTRY, ids=ids.QUERY, see_all=READERS, filters=["words"], windows=True)
+@collection(lms.KIND_FAQ_ENTRY, ids=ids.QUERY, see_all=READERS, filters=["since", "words"], windows=True)
 def find_faq_entries(search: Search) -> list[lms.Item]:
     return [
         lms.Item(id=item.id, faq_entry=lms.FaqEntry(question=item.query.text, answer=item.query.answers[0]))

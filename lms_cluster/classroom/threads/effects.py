@@ -19,24 +19,20 @@ from lms_cluster.classroom.questions.visibility import (
 )
 from lms_cluster.classroom.rules_versions import FAQ_MODERATION_VERSION, SHOWN_FIRST_VERSION
 from lms_cluster.classroom.threads.answers import endorsed_texts
-from lms_cluster.classroom.threads.released_calls import as_reply, staff_answer_at
+from lms_cluster.classroom.threads.query_answers import as_reply
 from lms_cluster.classroom.times import utc
 from protos import lms_pb2 as lms
 from protos.effects import POST_FOR_CLASS
-from storage.state.models.faq import KnownAnswer
 from storage.state.models.threads import Thread
 
 
 @effects_of("start_thread")
 def _start_thread_effects(data: lms.NewThread, context: ApplyContext) -> Iterator[Effect]:
-    yield from _time_request_effects(data.time_request, context)
+    yield from time_request_effects(data.time_request.assignment_id, context)
 
 
-@effects_of("send_personal_message")
-def _time_request_effects(
-    data: lms.NewTimeRequest | lms.NewPersonalMessage, context: ApplyContext
-) -> Iterator[Effect]:
-    if earlier := waiting_request(ids.ASSIGNMENT.number(data.assignment_id) or 0, context.author.username):
+def time_request_effects(assignment_id: str, context: ApplyContext) -> Iterator[Effect]:
+    if earlier := waiting_request(ids.ASSIGNMENT.number(assignment_id) or 0, context.author.username):
         yield Effect("REPLACES_TIME_REQUEST", when=utc(earlier.requested_due_ms))
 
 
@@ -65,7 +61,7 @@ def _reply_in_thread_effects(data: lms.NewReply, context: ApplyContext) -> Itera
         if endorses and not data.private and readable_thread(data.thread_id, context).is_public:
             yield from entry_texts(*endorsed_texts(row, data.text))
     elif data.corrects_tutor and not endorses:
-        yield from _correcting_tutor(shared_question(data.thread_id, context.author), context)
+        yield from correction_effects(shared_question(data.thread_id, context.author), context)
     else:
         yield from _replying_as_staff(readable_question(data.thread_id, context.author), data, context)
 
@@ -85,23 +81,9 @@ def _moderate_thread_effects(data: lms.NewModeration, context: ApplyContext) -> 
         yield Effect(POST_FOR_CLASS, text=post.text)
 
 
-@effects_of("correct")
-def _correct_effects(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
-    yield from _correcting_tutor(shared_question(data.query_id, context.author), context)
-
-
-def _correcting_tutor(thread: Thread, context: ApplyContext) -> Iterator[Effect]:
+def correction_effects(thread: Thread, context: ApplyContext) -> Iterator[Effect]:
     if review_publishes(thread, context):
         yield from faq_entry_effects(thread, context, answer="")
-
-
-@effects_of("edit_answer")
-def _edit_answer_effects(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
-    thread = readable_question(data.query_id, context.author)
-    if given := staff_answer_at(thread, data.answer):
-        yield Effect("CURRENT_TEXT", text=given.text)
-        if KnownAnswer.get_or_none(KnownAnswer.thread == thread, KnownAnswer.post == given.number):
-            yield Effect("EDITS_FAQ")
 
 
 @effects_of("edit_post")

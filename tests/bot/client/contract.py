@@ -32,7 +32,7 @@ from bot.client.uploads import STUDENT_BYTES_DEFAULT
 from bot.client.values.questions import QueryState
 from protos import lms_pb2
 from tests.bot.client.contract_of_grading import GradingContract
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.world import descriptions, sign_in
 
 PAGE = b"# Quorums\n\nTwo majorities of the same servers always share a server.\n"
@@ -96,7 +96,7 @@ class LmsClientContract(GradingContract):
         for act in (
             client.as_user(token).account(),
             client.as_user(token).get_all(Material),
-            Released(client.as_user(token)).ask_staff(fresh_id(), "Hello?"),
+            Queries(client.as_user(token)).ask_staff(fresh_id(), "Hello?"),
             client.as_user(token).upload("a.md", "text/markdown", b"a"),
             client.as_user(token).logout(),
         ):
@@ -153,7 +153,7 @@ class LmsClientContract(GradingContract):
             client.as_user(ada).post(fresh_id(), NewAnnouncement(text="No homework!")),
             client.as_user(ada).put_grade(fresh_id(), "S1", 20, "", 0),
             client.as_user(root).release(fresh_id(), "A1"),
-            Released(client.as_user(ada)).answer(fresh_id(), "Q1", "Yes."),
+            Queries(client.as_user(ada)).answer(fresh_id(), "Q1", "Yes."),
             client.as_user(grace).submit(fresh_id(), "A1", "Mine.", ()),
             client.as_user(grace).ask_tutor(fresh_id(), "Why?"),
             client.as_user(ada).get_all(User),
@@ -278,7 +278,7 @@ class LmsClientContract(GradingContract):
         assignment_id = await new_assignment(client)
         submission_id = await new_submission(client, "ada", assignment_id)
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")
-        query_id = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Is this private?")).item.id
+        query_id = (await Queries(client.as_user(ada)).ask_staff(fresh_id(), "Is this private?")).item.id
         absent = "S987654321"
         for there, not_there in (
             (
@@ -288,8 +288,8 @@ class LmsClientContract(GradingContract):
             (client.as_user(linus).download(submission_id), client.as_user(linus).download(absent)),
             (client.as_user(linus).get(Grade, submission_id), client.as_user(linus).get(Grade, absent)),
             (
-                Released(client.as_user(linus)).query(query_id),
-                Released(client.as_user(linus)).query("Q987654321"),
+                Queries(client.as_user(linus)).query(query_id),
+                Queries(client.as_user(linus)).query("Q987654321"),
             ),
         ):
             one, other = await refusal(there), await refusal(not_there)
@@ -351,13 +351,13 @@ class LmsClientContract(GradingContract):
 
     async def test_an_instructor_answers_without_learning_who_asked(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
-        asked = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Is one term enough?")).item
-        waiting = {query.id: query for query in await Released(client.as_user(grace)).queries(pending=True)}
+        asked = (await Queries(client.as_user(ada)).ask_staff(fresh_id(), "Is one term enough?")).item
+        waiting = {query.id: query for query in await Queries(client.as_user(grace)).queries(pending=True)}
         assert "ada" not in repr(waiting[asked.id]).lower()
-        answered = (await Released(client.as_user(grace)).answer(fresh_id(), asked.id, "It is.")).item
+        answered = (await Queries(client.as_user(grace)).answer(fresh_id(), asked.id, "It is.")).item
         assert answered.state is QueryState.ANSWERED
-        assert asked.id not in ids(await Released(client.as_user(grace)).queries(pending=True))
-        seen = await Released(client.as_user(ada)).query(asked.id)
+        assert asked.id not in ids(await Queries(client.as_user(grace)).queries(pending=True))
+        seen = await Queries(client.as_user(ada)).query(asked.id)
         assert [(answer.text, answer.author, answer.by_tutor) for answer in seen.answers] == [
             ("It is.", "Grace", False)
         ]
@@ -379,8 +379,8 @@ class LmsClientContract(GradingContract):
 
     async def test_a_request_id_is_not_for_two_acts(self, client: LmsClient) -> None:
         ada, request_id = await sign_in(client, "ada"), fresh_id()
-        await Released(client.as_user(ada)).ask_staff(request_id, "One?")
-        error = await refusal(Released(client.as_user(ada)).ask_staff(request_id, "Two?"))
+        await Queries(client.as_user(ada)).ask_staff(request_id, "One?")
+        error = await refusal(Queries(client.as_user(ada)).ask_staff(request_id, "Two?"))
         assert (error.code, error.reason) == ("INVALID_ARGUMENT", "REQUEST_ID_REUSED")
 
     # --- lists ---
@@ -406,8 +406,8 @@ class LmsClientContract(GradingContract):
         adas, linuses = client.as_user(ada).watch(""), client.as_user(linus).watch("")
         for events in (adas, linuses):
             assert (await anext(events)).kind == 0
-        asked = (await Released(client.as_user(ada)).ask_staff(fresh_id(), "Am I heard?")).item
-        await Released(client.as_user(grace)).answer(fresh_id(), asked.id, "You are.")
+        asked = (await Queries(client.as_user(ada)).ask_staff(fresh_id(), "Am I heard?")).item
+        await Queries(client.as_user(grace)).answer(fresh_id(), asked.id, "You are.")
         announced = (await client.as_user(grace).post(fresh_id(), NewAnnouncement(text="To all."))).item
         answered, told = await anext(adas), await anext(adas)
         assert (answered.kind, told.kind) == (

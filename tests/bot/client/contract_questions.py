@@ -20,7 +20,7 @@ from bot.client import (
 )
 from bot.client.values.questions import QueryState
 from protos import lms_pb2
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.world import sign_in
 
 
@@ -36,13 +36,13 @@ async def refusal(act: Awaitable[object]) -> LmsError:
 
 async def asked(client: LmsClient, text: str = "Why odd?", private: bool = False) -> str:
     ada = await sign_in(client, "ada")
-    receipt = await Released(client.as_user(ada)).ask_staff(fresh_id(), text, private)
+    receipt = await Queries(client.as_user(ada)).ask_staff(fresh_id(), text, private)
     assert receipt.item.private == private
     return receipt.item.id
 
 
 async def waits(client: LmsClient, token: str, query_id: str) -> bool:
-    found = await Released(client.as_user(token)).queries(pending=True)
+    found = await Queries(client.as_user(token)).queries(pending=True)
     return query_id in {query.id for query in found}
 
 
@@ -51,20 +51,20 @@ class QuestionsContract:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
         query_id = await asked(client)
         assert await waits(client, grace, query_id)
-        await Released(client.as_user(grace)).answer(fresh_id(), query_id, "To overlap.")
+        await Queries(client.as_user(grace)).answer(fresh_id(), query_id, "To overlap.")
         assert not await waits(client, grace, query_id)
         followed = (
-            await Released(client.as_user(ada)).follow_up(fresh_id(), query_id, "Overlap with what?")
+            await Queries(client.as_user(ada)).follow_up(fresh_id(), query_id, "Overlap with what?")
         ).item
         assert [(each.text, each.after_answers) for each in followed.follow_ups] == [
             ("Overlap with what?", 1)
         ]
         assert (followed.state, followed.own) == (QueryState.PENDING, True)
         await client.as_user(grace).post(fresh_id(), NewResolution(query_id=query_id))
-        resolved = await Released(client.as_user(grace)).query(query_id)
+        resolved = await Queries(client.as_user(grace)).query(query_id)
         assert (resolved.state, resolved.own) == (QueryState.RESOLVED, False)
         assert not await waits(client, grace, query_id)
-        await Released(client.as_user(ada)).follow_up(fresh_id(), query_id, "Still: with what?")
+        await Queries(client.as_user(ada)).follow_up(fresh_id(), query_id, "Still: with what?")
         assert await waits(client, grace, query_id)
 
     async def test_what_is_published_is_found_by_everybody_and_says_nothing_of_who_asked(
@@ -73,7 +73,7 @@ class QuestionsContract:
         grace = await sign_in(client, "grace")
         word = "word" + secrets.token_hex(8)
         query_id = await asked(client, f"What is {word}?")
-        answered = await Released(client.as_user(grace)).answer(fresh_id(), query_id, "A word.", publish=True)
+        answered = await Queries(client.as_user(grace)).answer(fresh_id(), query_id, "A word.", publish=True)
         assert answered.item.published
         for username in ("linus", "root", "grace"):
             token = await sign_in(client, username)
@@ -82,25 +82,23 @@ class QuestionsContract:
             assert await client.as_user(token).get(FaqEntry, query_id) == found
             assert (found.answer.text, found.answer.author) == ("A word.", "Grace")
         linus = await sign_in(client, "linus")
-        assert (await refusal(Released(client.as_user(linus)).query(query_id))).code == "NOT_FOUND"
+        assert (await refusal(Queries(client.as_user(linus)).query(query_id))).code == "NOT_FOUND"
 
     async def test_an_answer_is_published_later_without_being_given_twice(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         query_id = await asked(client)
-        await Released(client.as_user(grace)).answer(fresh_id(), query_id, "To overlap.")
-        published = (
-            await Released(client.as_user(grace)).answer(fresh_id(), query_id, "", publish=True)
-        ).item
+        await Queries(client.as_user(grace)).answer(fresh_id(), query_id, "To overlap.")
+        published = (await Queries(client.as_user(grace)).answer(fresh_id(), query_id, "", publish=True)).item
         assert published.published
         assert len(published.answers) == 1
-        withdrawn = (await Released(client.as_user(grace)).withdraw(fresh_id(), query_id)).item
+        withdrawn = (await Queries(client.as_user(grace)).withdraw(fresh_id(), query_id)).item
         assert (withdrawn.published, len(withdrawn.answers)) == (False, 1)
 
     async def test_what_was_asked_privately_cannot_be_published(self, client: LmsClient) -> None:
         grace = await sign_in(client, "grace")
         query_id = await asked(client, private=True)
         error = await refusal(
-            Released(client.as_user(grace)).answer(fresh_id(), query_id, "No.", publish=True)
+            Queries(client.as_user(grace)).answer(fresh_id(), query_id, "No.", publish=True)
         )
         assert (error.code, "privately" in str(error.message)) == ("FAILED_PRECONDITION", True)
         assert await waits(client, grace, query_id)
@@ -111,8 +109,8 @@ class QuestionsContract:
         grace = await sign_in(client, "grace")
         query_id = await asked(client)
         for act in (
-            Released(client.as_user(grace)).endorse(fresh_id(), query_id),
-            Released(client.as_user(grace)).correct(fresh_id(), query_id, "No."),
+            Queries(client.as_user(grace)).endorse(fresh_id(), query_id),
+            Queries(client.as_user(grace)).correct(fresh_id(), query_id, "No."),
         ):
             assert (await refusal(act)).code == "FAILED_PRECONDITION"
 
@@ -121,9 +119,9 @@ class QuestionsContract:
         word = "word" + secrets.token_hex(8)
         query_id = await asked(client, f"What is {word}?")
         assert [
-            query.id for query in await Released(client.as_user(ada)).queries(words=f"Is {word} known?")
+            query.id for query in await Queries(client.as_user(ada)).queries(words=f"Is {word} known?")
         ] == [query_id]
-        assert await Released(client.as_user(linus)).queries(words=word) == []
+        assert await Queries(client.as_user(linus)).queries(words=word) == []
 
     async def test_a_question_is_corrected_by_the_words_of_the_course(self, client: LmsClient) -> None:
         ada, grace = await sign_in(client, "ada"), await sign_in(client, "grace")
@@ -165,7 +163,7 @@ class QuestionsContract:
         query_id = await asked(client)
         watch = client.as_user(grace).watch("")
         assert (await anext(watch)).kind == 0
-        await Released(client.as_user(ada)).follow_up(fresh_id(), query_id, "And why not even?")
+        await Queries(client.as_user(ada)).follow_up(fresh_id(), query_id, "And why not even?")
         async for event in watch:
             if isinstance(event.item, Thread) and event.item.id == query_id:
                 assert event.kind == lms_pb2.EVENT_KIND_QUERY_FOLLOWED_UP

@@ -25,7 +25,7 @@ from bot.core.declarations.confirmation import PREPARED, Card
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.grading.feedback import packed
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom
 
 pytestmark = pytest.mark.slow
@@ -221,7 +221,7 @@ async def test_choices_are_counted_as_they_are_listed(
     for student in map(chat, ("ada", "linus", "edsger")):
         person = await student
         await person.run("submit", assignment="A1", text="Ticks.")
-        await Released(client.as_user(person.token)).ask_staff("own-question", "What is a tick?")
+        await Queries(client.as_user(person.token)).ask_staff("own-question", "What is a tick?")
     arg = next(each for each in grace.command(command).args if each.name == name)
     values = {name: None}
     assert await arg.choices.count(grace, values) == len(await arg.choices(grace, values)) == 3

@@ -20,7 +20,7 @@ from tests.bot.telegram.people import Person
 from tests.bot.telegram.protocol import Json
 from tests.bot.telegram.running import Listener, adapter_for, running, webhook_at
 from tests.bot.telegram.server import BotApiServer
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.world import sign_in
 
 __all__ = ["classroom", "world"]
@@ -279,7 +279,7 @@ async def test_a_delayed_answer_to_a_replaced_question_reaches_the_instructor(
     text = (await staff.get(Submission, held.id)).text
     assert all(each in text for each in ("Answer: b)", "Which is even?", "b) two"))
     assert "horse" not in text
-    assert not await Released(staff).queries()
+    assert not await Queries(staff).queries()
 
 
 async def test_an_edit_after_the_due_date_was_not_sent_in_time(

@@ -27,7 +27,7 @@ from tests.bot.telegram.apps import APPS, App
 from tests.bot.telegram.chatting import Chatting
 from tests.bot.telegram.people import Person
 from tests.bot.telegram.server import BotApiServer
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.world import PEOPLE, sign_in
 
 pytestmark = pytest.mark.slow
@@ -82,7 +82,7 @@ async def check(say: Say, client: LmsClient, random: Random) -> None:
         assert work in await say("grace", f"/submissions S{number}")
 
         await give("ada", "/ask instructor", question)
-        assert (await Released(client.as_user(token)).query(f"Q{number}")).text == question
+        assert (await Queries(client.as_user(token)).query(f"Q{number}")).text == question
 
         await say("grace", f"/grade S{number} 18 {feedback}")
         assert (await client.as_user(token).get(Grade, f"S{number}")).feedback == feedback

@@ -8,6 +8,7 @@ from uuid import uuid4
 from bot.client import LmsClient, Material, NewMaterialVersion, NewWeekChange, NewWeekPublication
 from bot.settings.materials import content_of
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.bot.web.browser.coursework import with_essays
 from tests.bot.web.client import Page, buttons_of, text_of
 from tests.bot.web.documents import Course
@@ -225,7 +226,7 @@ SCENES = {
         [], classmates_post, written_by("linus", post_deletion={"thread_id": "Q1"}), _OF_THREAD
     ),
     "remove an entry from the FAQ": Scene(
-        [], faq_entry, written_by("grace", withdrawal={"query_id": "Q1"}), _OF_ENTRY, False
+        [], faq_entry, written_by("grace", moderation=thread_writes.withdrawal("Q1")), _OF_ENTRY, False
     ),
     "unendorse an entry": Scene([], faq_entry, by_staff("/thread Q1 unendorse"), _OF_ENTRY, False),
     "reword an entry": Scene([], faq_entry, by_staff("/rephrase Q1 When do birds boom?"), _OF_ENTRY, False),

@@ -67,4 +67,4 @@ async def test_an_entry_about_an_assignment_leaves_the_faq_if_it_is_from_after_t
         await api.post(reply=reply, effects_digest=preview.digest)
         api.times.append(api.times[-1] + timedelta(days=2))
     assert (await new_term(api)).removed_entries == ["Q2"]
-    assert [each.id for each in await api.read(lms.KIND_FAQ)] == ["Q1"]
+    assert [each.id for each in await api.read(lms.KIND_FAQ_ENTRY)] == ["Q1"]

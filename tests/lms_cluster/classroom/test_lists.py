@@ -35,6 +35,7 @@ from protos.lms_pb2 import (
     Window,
 )
 from storage.state.connection import bound_database
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, PEOPLE, TUTOR, Course, at, token
 
 pytestmark = pytest.mark.slow
@@ -274,7 +275,7 @@ def test_questions_that_wait_for_the_tutor_are_counted_as_they_are_listed(course
     course.question("ann", TUTOR)
     course.question("ann", INSTRUCTOR)
     answered = course.question("bob", TUTOR)
-    course.accepted("bob", follow_up={"query_id": answered})
+    course.accepted("bob", reply_in_thread=thread_writes.follow_up(answered))
     course.accepted("grace", answer=NewAnswer(query_id=answered, text="One a term."))
     with course.classroom.reading():
         assert count_pending_tutor_queries() == len(pending_tutor_queries()) == 1

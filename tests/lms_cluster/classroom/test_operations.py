@@ -234,7 +234,6 @@ def test_declared_versions_and_fields_exist() -> None:
         ({"assignment_change": {"assignment": {"quiz": {"questions": [{"hundredths": 50}]}}}}, 9),
         ({"query": {"text": "Why?"}}, FIRST_RULES_VERSION),
         ({"query": {"text": "Wyh?", "corrected": "Why?"}}, 10),
-        ({"personal_message": {"text": "I am ill."}}, 10),
     ],
 )
 def test_a_request_needs_the_rules_of_its_newest_part(request_: dict[str, Any], needed: int) -> None:

@@ -1,5 +1,6 @@
 """More time for students and sections."""
 
+from tests import thread_writes
 from tests.undo.scenes import Scene, Write, case
 
 RECALCULATED = ("Grade.version", "Grade.released_at", "Grade.graded_at", "Grade.regrade_until")
@@ -41,7 +42,9 @@ def extension_that_ends_a_zero(scene: Scene) -> Write:
 @case("grant_extensions")
 def extensions_that_grant_a_request(scene: Scene) -> Write:
     id_, students = scene.assignment().id, scene.students(3)
-    scene.send(students[0], send_personal_message={"assignment_id": id_, "due": scene.hour(30)})
+    scene.send(
+        students[0], start_thread=thread_writes.personal_message(assignment_id=id_, due=scene.hour(30))
+    )
     return scene.by_staff(
         grant_extensions={"assignment_id": id_, "usernames": students, "due": scene.hour(48)}
     )

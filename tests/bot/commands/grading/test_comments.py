@@ -26,7 +26,7 @@ from bot.commands.grading.comment_input import Amount, parse_amounts
 from tests.bot.commands.grading.feedback import Course
 from tests.bot.everybody import NOW, conversations
 from tests.lms_cluster.course_files import pdf
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.real_tutor import PAGE, real_tutor
 from tests.understanding.measure import MISREAD
 
@@ -231,15 +231,15 @@ async def test_only_the_student_reads_a_question_about_a_deduction(course: Cours
     await ada.ask_tutor("it-waits", "No base case", opened_id="S1", quotes_grade=True)
     for id_ in ("Q1", "Q2", "Q3"):
         with pytest.raises(LmsError, match="would show who you are"):
-            await Released(ada).follow_up(f"pass-on-{id_}", id_, "")
+            await Queries(ada).follow_up(f"pass-on-{id_}", id_, "")
         with pytest.raises(LmsError, match="no question"):
-            await Released(grace).answer(f"answer-{id_}", id_, "For the FAQ.")
+            await Queries(grace).answer(f"answer-{id_}", id_, "For the FAQ.")
     assert "would show who you are" in await course.say("/rate Q1 wrong", by="ada")
     assert "in the private chat" in await course.say("/ask instructor deduction=A1/C1", by="ada")
     for reader in (grace, linus):
         assert [
-            *await Released(reader).queries(),
-            *await Released(reader).queries(words="steam"),
+            *await Queries(reader).queries(),
+            *await Queries(reader).queries(words="steam"),
             *await reader.faq("steam"),
         ] == []
     assert not (await grace.gaps_part(ListSlice(0, 10))).items

@@ -18,7 +18,7 @@ from lms_cluster.operator_client import OperatorClient
 from raft.runtime.secret import ClusterSecret
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom
 from tests.solo.raft_node import NODE_ID
 
@@ -143,7 +143,7 @@ async def test_an_id_may_be_written_small(chat: Chats) -> None:
 
 async def test_actions_are_translated_and_what_somebody_wrote_is_not(chat: Chats, client: LmsClient) -> None:
     root, ada = await chat("root"), await chat("ada")
-    await Released(client.as_user(ada.token)).ask_staff("request-1", "Why is a quorum odd?")
+    await Queries(client.as_user(ada.token)).ask_staff("request-1", "Why is a quorum odd?")
     await root.run("disable", username="ada")
     await client.as_user(root.token).post("request-2", NewReveal(query_id="Q1", reason="disabled"))
     with using_language("de"):

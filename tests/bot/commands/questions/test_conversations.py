@@ -10,7 +10,7 @@ from bot.core.messages import NOTIFICATION_MARK
 from bot.replies import code_check
 from tests.bot.commands.questions.asking import ask_about_sourdough, instructor, last_reply
 from tests.bot.everybody import NOW, Conversations, bot_of, conversations
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.real_tutor import real_tutor
 from tests.world import PEOPLE
 
@@ -58,11 +58,11 @@ async def test_earlier_messages_reach_the_staff_only_after_the_student_has_seen_
         await everybody.say("ada", command)
         assert "what is sourdough" in last_reply(everybody, "ada")
         alan = await instructor(everybody)
-        assert [each.id for each in await Released(alan).queries()] == ["Q1"]
+        assert [each.id for each in await Queries(alan).queries()] == ["Q1"]
         await (
             everybody.press("ada", "Send without the earlier") if is_alone else everybody.say("ada", "yes")
         )
-        passed = await Released(alan).query("Q2")
+        passed = await Queries(alan).query("Q2")
         assert [turn.text for turn in passed.earlier] == ([] if is_alone else ["what is sourdough"])
 
 
@@ -88,7 +88,7 @@ async def test_a_question_that_is_passed_on_before_its_answer_goes_alone(tmp_pat
         await everybody.say("ada", '/followup Q2 ""')
         everybody.classroom.set_tutor(real_tutor)
         await everybody.hears("ada", "lactic acid")
-        assert not (await Released(await instructor(everybody)).query("Q2")).earlier
+        assert not (await Queries(await instructor(everybody)).query("Q2")).earlier
 
 
 async def test_the_same_question_again_gets_neither_the_same_reply_nor_similar_questions(

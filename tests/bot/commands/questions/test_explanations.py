@@ -21,7 +21,7 @@ from tests.bot.commands.questions.asking import (
     reply_after,
 )
 from tests.bot.everybody import NOW, Conversations, conversations
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.tutor import WholeTutor
 from tests.tutor.chat_server import ChatServer
 from tutor.__main__ import WEIGHTS
@@ -64,7 +64,7 @@ async def test_an_explanation_is_marked_has_verified_quotes_and_reaches_no_class
         assert QUOTE in shown
         assert "two hours" not in shown
         alan = await instructor(everybody)
-        await Released(alan).endorse("endorse-first", "Q1")
+        await Queries(alan).endorse("endorse-first", "Q1")
         assert not await alan.faq()
         await everybody.sign_in("linus")
         await everybody.say("linus", "/ask tutor what is sourdough")
@@ -82,7 +82,7 @@ async def test_the_model_gets_code_as_typed_and_the_conversation_until_a_new_sub
         await reply_after(everybody, "/ask tutor what is the crust of a loaf")
         assert OWN_WORDS not in model.prompts[-1]
         # A reply that knows earlier turns would show the staff that they have the same asker.
-        for_staff = await Released(await instructor(everybody)).queries()
+        for_staff = await Queries(await instructor(everybody)).queries()
         assert {each.id for each in for_staff} == {"Q1", "Q4"}
 
 

@@ -22,7 +22,7 @@ from tests.bot.commands.questions.asking import (
     reply_after,
 )
 from tests.bot.everybody import NOW, Conversations, conversations
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.real_tutor import real_tutor
 from tests.solo.tutor import WholeTutor
 from tests.world import PEOPLE
@@ -90,7 +90,7 @@ async def test_feedback_reaches_no_instructor_under_a_pseudonym(tmp_path: Path) 
         await everybody.press("ada", "Pass this conversation")
         await everybody.say("ada", "yes")
         alan = await instructor(everybody)
-        read = [await Released(alan).query(each.id) for each in await Released(alan).queries()]
+        read = [await Queries(alan).query(each.id) for each in await Queries(alan).queries()]
         assert [each.id for each in read] == ["Q1", "Q5", "Q6"]
         assert "gummy" not in str(read)
         assert not (await alan.gaps_part(ListSlice(0, 10))).items
@@ -103,7 +103,7 @@ async def test_a_message_about_feedback_is_no_request_to_study(tmp_path: Path) -
             "is that wrong? I wrote 180 degrees",
         ):
             assert FEEDBACK in await reply_after(everybody, "/grades A1", f"/ask tutor {message}")
-        assert [each.id for each in await Released(await instructor(everybody)).queries()] == ["Q1"]
+        assert [each.id for each in await Queries(await instructor(everybody)).queries()] == ["Q1"]
 
 
 async def test_a_question_that_is_passed_on_early_is_answered_without_the_feedback(tmp_path: Path) -> None:
@@ -111,10 +111,10 @@ async def test_a_question_that_is_passed_on_early_is_answered_without_the_feedba
         ada, alan = await client_of(everybody, "ada"), await instructor(everybody)
         everybody.classroom.set_tutor(None)
         await ada.ask_tutor("ask-early", "what does this mean", opened_id="S1")
-        await Released(ada).follow_up("pass-it-on", "Q2", "")
+        await Queries(ada).follow_up("pass-it-on", "Q2", "")
         everybody.classroom.set_tutor(real_tutor)
         await everybody.hears("ada", "what does this mean")
-        read = await Released(alan).query("Q2")
+        read = await Queries(alan).query("Q2")
         assert read.answers
         assert "gummy" not in str(read)
         assert "S1" not in str(read)
@@ -133,11 +133,11 @@ async def test_a_question_about_feedback_leads_to_a_personal_message(
         shown = await reply_after(everybody, "/grades A1", "/ask tutor what does this mean")
         assert ("cannot answer" if is_rejected else FEEDBACK) in shown
         alan = await instructor(everybody)
-        assert [each.id for each in await Released(alan).queries()] == ["Q1"]
+        assert [each.id for each in await Queries(alan).queries()] == ["Q1"]
         await everybody.press("ada", "Write to an instructor")
         await everybody.say("ada", "Why was my oven too cold?")
         await everybody.say("ada", "yes")
-        sent = await Released(alan).query("Q3")
+        sent = await Queries(alan).query("Q3")
         assert (sent.text, bool(sent.student)) == ("Why was my oven too cold?", True)
 
 
@@ -157,10 +157,10 @@ async def test_a_turn_that_is_passed_on_meanwhile_repeats_no_earlier_turn_on_fee
         everybody.classroom.set_tutor(WholeTutor(repeat, in_thread=True))
         await ada.ask_tutor("ask-again", "why", opened_id="S1")
         assert await asyncio.to_thread(is_asked.wait, 60)
-        await Released(ada).follow_up("pass-it-on", "Q3", "")
+        await Queries(ada).follow_up("pass-it-on", "Q3", "")
         is_passed_on.set()
         await everybody.hears("ada", "You asked")
-        assert "gummy" not in str(await Released(alan).query("Q3"))
+        assert "gummy" not in str(await Queries(alan).query("Q3"))
 
 
 async def test_the_tutor_gets_nothing_that_the_student_may_not_read(tmp_path: Path) -> None:

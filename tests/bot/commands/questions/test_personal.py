@@ -15,7 +15,7 @@ from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
-from tests.released_client import Released
+from tests.query_client import Queries
 
 pytestmark = pytest.mark.slow
 
@@ -111,7 +111,7 @@ async def test_a_typed_sentence_decides_nothing_without_a_card(chat: ChatOf, clo
 async def test_a_command_that_refuses_personal_messages_offers_none(chat: ChatOf, name: str) -> None:
     grace, ada = await chat("grace"), await chat("ada")
     await ada.run("personal", text="I am ill.")
-    await Released(ada.lms).ask_staff("question-1", "Why?")
+    await Queries(ada.lms).ask_staff("question-1", "Why?")
     choices = grace.command(name).args[0].choices
     assert choices is not None
     assert [each.value for each in await choices(cast("Any", grace), {})] == ["Q2"]
@@ -126,5 +126,5 @@ async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_
         await ada.run("personal", text="I am ill.")
     assert refusal.value.reason == "NODES_OUTDATED"
     await ada.lms.ask_tutor("question-1", "Wyh?", corrected="Why?")
-    stored = await Released(ada.lms).queries()
+    stored = await Queries(ada.lms).queries()
     assert [(each.text, each.spelling_corrected) for each in stored] == [("Wyh?", False)]

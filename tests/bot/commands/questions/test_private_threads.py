@@ -18,7 +18,7 @@ from bot.client import (
     ThreadSelection,
 )
 from bot.client.private_threads import thread_of
-from tests.released_client import Released
+from tests.query_client import Queries
 
 THREAD_UNKNOWN, POST_UNKNOWN = (re.findall(r"`(\w+)`", part) for part in Thread.__doc__.split("- of ")[1:])
 """The fields that the docstring of Thread says are not set."""
@@ -36,7 +36,7 @@ def known_part(thread: Thread) -> Thread:
 
 async def assert_same_thread(lms: LmsClient, thread_id: str) -> None:
     whole = await lms.get(Thread, thread_id)
-    assert thread_of(await Released(lms).query(thread_id)) == known_part(whole)
+    assert thread_of(await Queries(lms).query(thread_id)) == known_part(whole)
     (listed,) = await lms.threads(2, ThreadSelection.WITH_TUTOR)
     assert known_part(listed).posts == known_part(whole).posts
 

@@ -20,7 +20,7 @@ from bot.state.store import BotStore
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from tests.bot.client.scripted_node import Answer, ScriptedNode, broken_off, refused, silent
 from tests.bot.place import Place
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE, sign_in
 
@@ -61,7 +61,7 @@ class Talk:
 
     async def questions(self) -> list[str]:
         ada = await sign_in(self._classroom.client, "ada")
-        return [query.text for query in await Released(self._classroom.client.as_user(ada)).queries()]
+        return [query.text for query in await Queries(self._classroom.client.as_user(ada)).queries()]
 
 
 @pytest_asyncio.fixture
@@ -119,10 +119,8 @@ async def test_a_question_without_a_slip_is_asked_without_a_word_about_it(ada: T
 async def test_similar_questions_are_found_for_what_was_meant(ada: Talk, classroom: SoloClassroom) -> None:
     grace = await sign_in(classroom.client, "grace")
     linus = await sign_in(classroom.client, "linus")
-    known = await Released(classroom.client.as_user(linus)).ask_staff(
-        "question-1", "What is a Lamport clock?"
-    )
-    await Released(classroom.client.as_user(grace)).answer(
+    known = await Queries(classroom.client.as_user(linus)).ask_staff("question-1", "What is a Lamport clock?")
+    await Queries(classroom.client.as_user(grace)).answer(
         "answer-1", known.item.id, "A counter.", publish=True
     )
     card = await ada.say("/ask instructor What is a lampotr clock?")
@@ -156,10 +154,8 @@ async def test_a_search_that_finds_nothing_is_repeated_as_it_was_meant(
     ada: Talk, classroom: SoloClassroom, command: str
 ) -> None:
     grace, linus = await sign_in(classroom.client, "grace"), await sign_in(classroom.client, "linus")
-    known = await Released(classroom.client.as_user(linus)).ask_staff(
-        "question-1", "What is a Lamport clock?"
-    )
-    await Released(classroom.client.as_user(grace)).answer(
+    known = await Queries(classroom.client.as_user(linus)).ask_staff("question-1", "What is a Lamport clock?")
+    await Queries(classroom.client.as_user(grace)).answer(
         "answer-1", known.item.id, "A counter.", publish=True
     )
     found = await ada.say(f"/{command} lampotr")

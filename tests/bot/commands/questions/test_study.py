@@ -22,7 +22,7 @@ from bot.content.study.requests import split_exclusion
 from bot.core.previews.effects import approving
 from tests.bot.commands.questions.asking import instructor, last_reply, reply
 from tests.bot.everybody import NOW, Conversations, conversations
-from tests.released_client import Released
+from tests.query_client import Queries
 from tests.solo.real_tutor import LESSON, real_tutor
 from tests.waiting import eventually
 
@@ -46,7 +46,7 @@ async def room(tmp_path: Path) -> AsyncIterator[Conversations]:
 async def test_a_week_gets_its_own_key_sentences_and_the_reason_is_not_stored(room: Conversations) -> None:
     text = await reply(room, "i was ill, summarise week 3")
     assert [each in text for each in ("Gluten is a", "Hydration is the", "oven", "Ann")] == [1, 1, 0, 0]
-    assert [each.text for each in await Released(await instructor(room)).queries()] == ["Outline of Dough"]
+    assert [each.text for each in await Queries(await instructor(room)).queries()] == ["Outline of Dough"]
     assert "Practice on “Dough”" in await reply(room, "[Try a question]")
 
 
@@ -57,7 +57,7 @@ async def test_not_understanding_gets_something_new_each_time_and_at_last_a_pers
     for words in ("Ann mixes", "A wetter dough", "term “Gluten”:", "nothing more", "nothing more"):
         text = await reply(room, "I don't understand")
         assert (words in text, "Hydration is the" in text) == (True, False)
-    assert [each.id for each in await Released(await instructor(room)).queries()] == ["Q1"]
+    assert [each.id for each in await Queries(await instructor(room)).queries()] == ["Q1"]
     card = await reply(room, "[Ask the class]")
     assert all(each in card for each in ("Post this to the class?", "what is hydration", "“Worked example”"))
     assert "hydration.\nI don't understand.\n\nThe tutor has shown me:\n- Dough, “Hydration”\n- " in card
@@ -139,7 +139,7 @@ async def test_a_step_cannot_continue_the_question_of_a_classmate(room: Conversa
     linus = room.classroom.client.as_user(room.classroom.open_session("linus"))
     await linus.ask_tutor("foreign-step", "what", study=Study.EXAMPLE, study_ids=["Q1"])
     await room.hears("linus", "What is unclear?")
-    assert (await Released(linus).query("Q2")).earlier == ()
+    assert (await Queries(linus).query("Q2")).earlier == ()
 
 
 async def test_a_tutor_that_only_hints_quotes_nothing_for_an_earlier_button(room: Conversations) -> None:

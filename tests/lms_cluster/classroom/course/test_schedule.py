@@ -10,6 +10,7 @@ from lms_cluster.classroom.queries import file_of
 from lms_cluster.classroom.scheduled_work import scheduled_commands
 from protos import lms_pb2 as lms
 from storage.state.blobs import unused_files
+from tests import thread_writes
 from tests.lms_cluster.classroom.course.planning import HOUR_MS, TEXT, known_to, material
 from tests.lms_cluster.course import TUTOR, Course, at, token
 
@@ -125,9 +126,9 @@ def test_a_published_material_is_hidden_until_its_new_time_and_keeps_its_id(cour
     cited = lms.Answer(text=TEXT, citations=[lms.Citation(material_id="M1", quote=TEXT)])
     query = course.question("ann", TUTOR, "Which room is it?")
     course.accepted("", record_tutor_answer={"query_id": query, "answer": cited})
-    course.accepted("grace", endorse={"query_id": query})
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
     course.into_faq(query)
-    assert course.ids("bob", lms.KIND_FAQ) == [query]
+    assert course.ids("bob", lms.KIND_FAQ_ENTRY) == [query]
     course.accepted("grace", schedule_material=material(course, material_id="M1"))
     assert "zeppelin" not in str(known_to(course, "bob")).lower()
     an_hour_later(course)

@@ -13,7 +13,7 @@ from protos.lms_pb2 import (
     EVENT_KIND_TERM_STARTED,
     KIND_ANNOUNCEMENT,
     KIND_ASSIGNMENT,
-    KIND_FAQ,
+    KIND_FAQ_ENTRY,
     KIND_GRADE,
     KIND_MATERIAL,
     KIND_PROGRESS,
@@ -33,9 +33,7 @@ from protos.lms_pb2 import (
     NewAssignment,
     NewAssignmentWithdrawal,
     NewDisabling,
-    NewEndorsement,
     NewExtension,
-    NewFollowUp,
     NewGrade,
     NewGradeImport,
     NewMaterial,
@@ -52,6 +50,7 @@ from protos.lms_pb2 import (
     RubricLine,
     Window,
 )
+from tests import thread_writes
 from tests.lms_cluster.classroom.course.planning import DAY, TERM, next_term, start
 from tests.lms_cluster.course import TUTOR, Course, at
 
@@ -189,17 +188,18 @@ def test_students_of_the_past_term_can_only_read(course: Course) -> None:
     for refused in (
         {"submit": NewSubmission(assignment_id=assignment, text="Once more.")},
         {"ask": NewQuery(text="May I?", recipient=TUTOR)},
-        {"follow_up": NewFollowUp(query_id=question, text="And?")},
+        {"reply_in_thread": thread_writes.follow_up(question, text="And?")},
         {"request_regrade": NewRegrade(assignment_id=assignment, reason="Please.")},
     ):
         assert course.refused("ann", **refused).reason == "LEFT_CLASS"
     enroll(course, "ann")
     for refused in (
         {"submit": NewSubmission(assignment_id=assignment, text="Once more.")},
-        {"follow_up": NewFollowUp(query_id=question, text="And?")},
         {"request_regrade": NewRegrade(assignment_id=assignment, reason="Please.")},
     ):
         assert course.refused("ann", **refused).reason == "PAST_TERM"
+    reply = thread_writes.follow_up(question, text="And?")
+    assert course.refused("ann", reply_in_thread=reply).reason == "NO_SUCH_ITEM"
 
 
 def test_new_students_see_nothing_of_the_past_term(course: Course) -> None:
@@ -254,11 +254,11 @@ def test_the_faq_stays_without_answers_from_announcements(course: Course) -> Non
     citation = Citation(material_id=announcement, quote="No class on Friday.")
     answer = Answer(text=citation.quote, citations=[citation], by_tutor=True, model="quotes")
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=dated, answer=answer))
-    course.accepted("grace", endorse=NewEndorsement(query_id=dated))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(dated))
     course.into_faq(dated)
-    assert course.ids("grace", KIND_FAQ) == [question, dated]
+    assert course.ids("grace", KIND_FAQ_ENTRY) == [question, dated]
     start(course)
-    assert course.ids("grace", KIND_FAQ) == [question]
+    assert course.ids("grace", KIND_FAQ_ENTRY) == [question]
     assert course.one("ann", KIND_QUERY, dated).query.answers[0].text == answer.text
 
 
@@ -277,11 +277,12 @@ def test_the_faq_and_the_tutor_lose_what_comes_from_solutions(course: Course) ->
             text=quote, citations=[Citation(material_id=source, quote=quote)], by_tutor=True, model="quotes"
         )
         course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
-        course.accepted("grace", endorse=NewEndorsement(query_id=question))
+        course.accepted("grace", moderate_thread=thread_writes.endorsement(question))
+        course.into_faq(question)
     digest = course.one("grace", KIND_MATERIAL, solved).material.file.sha256
     effects = start(course, solutions=[digest]).term_effects
     assert (effects.materials, effects.removed_entries) == ([solved], ["Q2", "Q3"])
-    assert course.ids("grace", KIND_FAQ) == ["Q1"]
+    assert course.ids("grace", KIND_FAQ_ENTRY) == ["Q1"]
     with course.classroom.reading():
         assert "42" not in str([each.text for each in passages_for("What is a quorum?", course.now_ms)])
 
@@ -293,11 +294,11 @@ def test_a_student_who_has_left_reads_no_later_announcement_in_the_faq(course: C
         answer = answer_logistics("Where is the exam?", course.now_ms)
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=question, answer=answer))
     start(course)
-    course.accepted("grace", endorse=NewEndorsement(query_id=question))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(question))
     course.into_faq(question)
     course.accepted("grace", announce={"text": "The exam is in room Annex."})
-    assert "Annex" in str(course.get("grace", KIND_FAQ))
-    assert "Annex" not in str(course.get("bob", KIND_FAQ))
+    assert "Annex" in str(course.get("grace", KIND_FAQ_ENTRY))
+    assert "Annex" not in str(course.get("bob", KIND_FAQ_ENTRY))
 
 
 def test_the_preview_counts_what_is_left_and_changes_nothing(course: Course) -> None:

@@ -9,20 +9,21 @@ from protos.command_pb2 import RecordTutorAnswer
 from protos.lms_pb2 import (
     EVENT_KIND_ANNOUNCEMENT_EDITED,
     EVENT_KIND_ANSWER_EDITED,
+    EVENT_KIND_TAKEN_BACK,
     KIND_ANNOUNCEMENT,
     KIND_AUDIT,
-    KIND_FAQ,
+    KIND_FAQ_ENTRY,
     KIND_QUERY,
     OUTDATED_REPLACED,
     Answer,
     Citation,
     NewAnnouncementEdit,
     NewAnswer,
-    NewAnswerEdit,
-    NewCorrection,
+    NewPostEdit,
     NewWording,
     Query,
 )
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course
 
 pytestmark = pytest.mark.slow
@@ -39,9 +40,9 @@ def edit_announcement(course: Course, text: str = NEW, author: str = "alan", **m
     course.accepted(author, edit_announcement=new)
 
 
-def edit_answer(course: Course, text: str = NEW, **more: int) -> Query:
-    new = NewAnswerEdit(query_id="Q1", text=text, **more)
-    return course.accepted("alan", edit_answer=new).item.query
+def edit_answer(course: Course, text: str = NEW, post: int = 1, **more: int) -> Query:
+    course.accepted("alan", edit_post=NewPostEdit(thread_id="Q1", post=post, text=text, **more))
+    return course.one("alan", KIND_QUERY, "Q1").query
 
 
 def answered(course: Course, text: str = TEXT, *, publish: bool = True) -> str:
@@ -96,24 +97,26 @@ def test_everybody_who_got_the_announcement_gets_the_correction(course: Course) 
 def test_an_instructors_answer_is_corrected_in_place(course: Course) -> None:
     question = answered(course)
     assert edit_answer(course).answers[0].text == NEW
-    for username, kind in (("ann", KIND_QUERY), ("grace", KIND_QUERY), ("bob", KIND_FAQ)):
-        (answer,) = course.one(username, kind, question).query.answers
+    answers = {name: course.one(name, KIND_QUERY, question).query.answers for name in ("ann", "grace")}
+    answers["bob"] = [course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.answer]
+    for username, (answer,) in answers.items():
         assert (answer.text, answer.author, len(answer.edits)) == (NEW, "Grace", 1)
         assert answer.edits[0].before == (TEXT if username == "grace" else "")
     assert given_to_tutor(course) == [QUESTION + NEW]
-    last = course.events("ann")[-1]
-    assert (last.kind, last.item.id) == (EVENT_KIND_ANSWER_EDITED, question)
-    assert course.events("bob") == []
+    assert [each.item.id for each in course.events("ann") if each.kind == EVENT_KIND_ANSWER_EDITED] == [
+        question
+    ]
+    assert {each.kind for each in course.events("bob")} <= {EVENT_KIND_TAKEN_BACK}
 
 
 def test_corrections_of_the_tutor_can_be_corrected(course: Course) -> None:
     question = quoted(course, "M1")
-    course.accepted("grace", correct=NewCorrection(query_id=question, text=TEXT))
+    course.accepted("grace", reply_in_thread=thread_writes.correction(question, text=TEXT))
     course.into_faq(question)
-    wrong = NewAnswerEdit(query_id=question, answer=0, text=NEW)
-    assert course.refused("grace", edit_answer=wrong).reason == "NOT_AN_INSTRUCTORS_ANSWER"
-    edit_answer(course, answer=1)
-    assert course.one("bob", KIND_FAQ, question).query.answers[0].text == NEW
+    wrong = NewPostEdit(thread_id=question, post=1, text=NEW)
+    assert course.refused("grace", edit_post=wrong).reason == "POST_NOT_EDITABLE"
+    edit_answer(course, post=2)
+    assert course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.answer.text == NEW
 
 
 @pytest.mark.parametrize("of_announcement", [True, False])
@@ -141,7 +144,7 @@ def test_an_outdated_answer_is_current_again_without_its_quote(course: Course) -
     edit_announcement(course)
     for text, outdated in ((f"Yes, yes. {TEXT}", OUTDATED_REPLACED), ("In room 302.", 0)):
         edits = len(course.one("grace", KIND_QUERY, question).query.answers[1].edits)
-        assert edit_answer(course, text, answer=1, edits=edits).answers[1].outdated == outdated
+        assert edit_answer(course, text, post=2, edits=edits).answers[1].outdated == outdated
 
 
 def test_the_faq_shows_the_question_as_an_instructor_reworded_it(course: Course) -> None:
@@ -149,20 +152,20 @@ def test_the_faq_shows_the_question_as_an_instructor_reworded_it(course: Course)
     course.accepted("grace", answer=NewAnswer(query_id=question, text=TEXT))
     new = NewWording(query_id=question, text=REWORDED, publish=True)
     assert course.accepted("grace", reword_question=new).item.query.published
-    assert course.one("bob", KIND_FAQ, question).query.text == REWORDED
-    assert course.ids("bob", KIND_FAQ, filter={"words": "Bob"}) == []
+    assert course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.question == REWORDED
+    assert course.ids("bob", KIND_FAQ_ENTRY, filter={"words": "Bob"}) == []
     assert given_to_tutor(course, REWORDED) == [REWORDED + TEXT]
     thread = course.one("grace", KIND_QUERY, question).query
     assert (thread.text, thread.wording, thread.named_students) == (ABOUT_BOB, REWORDED, [])
     course.accepted("grace", answer=NewAnswer(query_id=question, text=NEW, publish=True))
-    assert course.one("bob", KIND_FAQ, question).query.text == REWORDED
+    assert course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.question == REWORDED
 
 
 def test_a_question_can_be_reworded_after_it_was_published(course: Course) -> None:
     question = answered(course)
     quoting = quoted(course, question)
     course.accepted("grace", reword_question=NewWording(query_id=question, text="Where is the exam?"))
-    assert course.one("bob", KIND_FAQ, question).query.text == "Where is the exam?"
+    assert course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.question == "Where is the exam?"
     (citation,) = course.one("ann", KIND_QUERY, quoting).query.answers[0].citations
     assert citation.heading == "Where is the exam?"
     private = course.question("ann", INSTRUCTOR, ABOUT_BOB, private=True)

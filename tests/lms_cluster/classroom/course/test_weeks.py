@@ -9,6 +9,7 @@ from lms_cluster.api.calendars import calendar_of
 from lms_cluster.classroom.course.term_dates import move_dates
 from lms_cluster.classroom.permissions import principal_of
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.classroom.course.planning import (
     DUE,
     HOUR_MS,
@@ -60,7 +61,7 @@ def test_for_students_the_course_looks_as_if_the_week_did_not_exist(course: Cour
     [
         ("ann", {"submit": {"assignment_id": "A1", "text": "Early."}}),
         ("ann", {"answer_quiz": {"assignment_id": "A2", "attempt": 1, "choices": [0]}}),
-        ("ann", {"send_personal_message": {"assignment_id": "A1", "text": "Ill.", "due": DUE}}),
+        ("ann", {"start_thread": thread_writes.personal_message(assignment_id="A1", text="Ill.", due=DUE)}),
         ("grace", {"grade": {"assignment_id": "A1", "student": "ann", "points": 1}}),
         ("grace", {"set_teams": {"assignment_id": "A1", "team_max": 2}, "version": 14}),
         ("grace", {"announce": {"without_work": "A1", "text": "Hurry."}}),

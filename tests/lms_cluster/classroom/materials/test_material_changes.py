@@ -14,7 +14,7 @@ from protos.lms_pb2 import (
     EVENT_KIND_MATERIAL_WITHDRAWN,
     EVENT_KIND_TAKEN_BACK,
     KIND_AUDIT,
-    KIND_FAQ,
+    KIND_FAQ_ENTRY,
     KIND_MATERIAL,
     KIND_PROGRESS,
     KIND_QUERY,
@@ -23,11 +23,11 @@ from protos.lms_pb2 import (
     OUTDATED_WITHDRAWN,
     Item,
     NewAnswer,
-    NewEndorsement,
     NewMaterialWithdrawal,
     NewReading,
 )
 from storage.state.blobs import unused_files
+from tests import thread_writes
 from tests.lms_cluster.classroom.materials.versions import (
     QUESTION,
     answered,
@@ -135,13 +135,13 @@ def test_an_answer_that_quotes_it_is_outdated_and_leaves_the_faq(course: Course)
     material, other = course.material("Solutions", ROOM), course.material("Raft", BOOKS)
     question, unrelated = answered(course, material, ROOM), answered(course, other, BOOKS)
     for each in (question, unrelated):
-        course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.accepted("grace", moderate_thread=thread_writes.endorsement(each))
         course.into_faq(each)
-    assert course.ids("bob", KIND_FAQ) == [question, unrelated]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [question, unrelated]
     withdraw(course, material)
     assert outdated(course, question) == [OUTDATED_WITHDRAWN]
     assert outdated(course, unrelated) == [OUTDATED_UNSPECIFIED]
-    assert course.ids("bob", KIND_FAQ) == [unrelated]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [unrelated]
     assert ROOM not in given_to_tutor(course)
 
 
@@ -152,18 +152,21 @@ def test_an_outdated_answer_cannot_return_to_the_faq(course: Course) -> None:
     course.accepted("grace", answer=NewAnswer(query_id=question, text=ROOM, publish=True))
     withdraw(course, material)
     assert outdated(course, question) == [OUTDATED_WITHDRAWN, OUTDATED_WITHDRAWN]
-    assert course.ids("bob", KIND_FAQ) == []
+    assert course.ids("bob", KIND_FAQ_ENTRY) == []
     publish = NewAnswer(query_id=question, publish=True)
     assert course.refused("grace", answer=publish).reason == "ANSWER_OUTDATED"
-    assert course.refused("grace", endorse=NewEndorsement(query_id=question)).reason == "ANSWER_OUTDATED"
+    assert (
+        course.refused("grace", moderate_thread=thread_writes.endorsement(question)).reason
+        == "ANSWER_OUTDATED"
+    )
     course.accepted("grace", answer=NewAnswer(query_id=question, text="See the notice board.", publish=True))
-    assert course.ids("bob", KIND_FAQ) == [question]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [question]
 
 
 def test_answers_that_quote_it_from_the_faq_are_outdated_too(course: Course) -> None:
     material = course.material("Solutions", ROOM)
     first = answered(course, material, ROOM)
-    course.accepted("grace", endorse=NewEndorsement(query_id=first))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(first))
     course.into_faq(first)
     second = answered(course, first, ROOM, "bob")
     withdraw(course, material)
@@ -173,7 +176,7 @@ def test_answers_that_quote_it_from_the_faq_are_outdated_too(course: Course) -> 
 def test_an_answer_that_the_tutor_began_before_is_refused_and_the_question_waits(course: Course) -> None:
     material = course.material("Solutions", ROOM)
     first = answered(course, material, ROOM)
-    course.accepted("grace", endorse=NewEndorsement(query_id=first))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(first))
     course.into_faq(first)
     question = course.question("ann", TUTOR, QUESTION)
     withdraw(course, material)
@@ -188,7 +191,7 @@ def test_an_instructors_own_answer_stays(course: Course) -> None:
     question = course.question("ann", INSTRUCTOR, QUESTION)
     course.accepted("grace", answer=NewAnswer(query_id=question, text="In room 204.", publish=True))
     withdraw(course, material)
-    assert course.ids("bob", KIND_FAQ) == [question]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [question]
 
 
 # --- replaced ---
@@ -219,13 +222,13 @@ def test_an_answer_stays_valid_if_its_quote_is_in_the_new_text(course: Course) -
     material = course.material("Syllabus", f"{ROOM} {BOOKS}")
     room, books = answered(course, material, ROOM), answered(course, material, BOOKS)
     for each in (room, books):
-        course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.accepted("grace", moderate_thread=thread_writes.endorsement(each))
         course.into_faq(each)
     text = "Bring a pen. You may\nbring one book."
     replace(course, material, "The exam is on Friday.", text)
     assert outdated(course, room) == [OUTDATED_REPLACED]
     assert outdated(course, books) == [OUTDATED_UNSPECIFIED]
-    assert course.ids("bob", KIND_FAQ) == [books]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [books]
     (cited,) = course.one("ann", KIND_QUERY, books).query.answers[0].citations
     current = course.one("ann", KIND_MATERIAL, material).material.text
     assert (current[cited.start : cited.end], cited.place) == ("You may\nbring one book.", "page 2")
@@ -301,19 +304,19 @@ def test_answers_return_with_the_last_hidden_source_unless_their_quote_is_gone(c
     answer.citations.extend(quoting(books, BOOKS).citations)
     course.accepted("", record_tutor_answer=RecordTutorAnswer(query_id=both, answer=answer))
     for each in (first, changed, both):
-        course.accepted("grace", endorse=NewEndorsement(query_id=each))
+        course.accepted("grace", moderate_thread=thread_writes.endorsement(each))
         course.into_faq(each)
     second = answered(course, first, ROOM, "bob")
     withdraw(course, rooms)
     set_state(books, "UNPUBLISHED")
     set_state(rooms, "PUBLISHED")
-    assert course.ids("bob", KIND_FAQ) == [first]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [first]
     assert outdated(course, second, "bob") == [OUTDATED_UNSPECIFIED]
     published = course.accepted(
         "grace", set_publication={"items": [{"item_id": books, "state": "PUBLICATION_STATE_PUBLISHED"}]}
     )
-    assert course.ids("bob", KIND_FAQ) == [first, changed, both]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [first, changed, both]
     course.accepted("grace", undo={"undo_ids": [published.report.undo_id]})
     replace(course, books, "Bring nothing.")
     set_state(books, "PUBLISHED")
-    assert course.ids("bob", KIND_FAQ) == [first]
+    assert course.ids("bob", KIND_FAQ_ENTRY) == [first]

@@ -7,6 +7,7 @@ import pytest
 from protos import lms_pb2 as lms
 from protos.command_pb2 import CreateSession, PutChunk
 from protos.limits import SCORE_UNIT
+from tests import thread_writes
 from tests.lms_cluster.classroom.autograding.lab import passing
 from tests.lms_cluster.classroom.grading.marking import mark
 from tests.lms_cluster.course import TUTOR, Course, at, token
@@ -173,7 +174,7 @@ def _ask(course: Course) -> None:
     private = course.question(HER, text="zqxprivate", private=True)
     course.accepted("grace", answer={"query_id": private, "text": "zqxanswer"})
     voice = course.upload(HER, b"zqxvoice", "zqxnote.ogg")
-    course.accepted(HER, follow_up={"query_id": private, "text": "zqxfollowup", "files": [voice]})
+    course.accepted(HER, reply_in_thread=thread_writes.follow_up(private, text="zqxfollowup", files=[voice]))
     for text in ("Why zqxcommon a quorum?", "Why zqxreworded a leader?"):
         question = course.question(HER, text=text)
         course.accepted("grace", answer={"query_id": question, "text": "zqxearlier"})
@@ -189,7 +190,7 @@ def _ask(course: Course) -> None:
     course.accepted(HER, request_explanation={"query_id": tutored, "server_id": "llm"})
     course.accepted("", record_explanation={"query_id": tutored, "attempt": 1, "text": "zqxexplained"})
     course.accepted(HER, rate={"query_id": tutored, "rating": lms.RATING_HELPFUL})
-    course.accepted("grace", endorse={"query_id": tutored})
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(tutored))
     course.into_faq(tutored)
     course.accepted("grace", resolve={"dismissed_ids": [tutored]})
     from_faq = {"material_id": "Q2", "heading": "Why zqxcommon a quorum?", "quote": "For safety."}
@@ -197,7 +198,7 @@ def _ask(course: Course) -> None:
     course.accepted("", record_tutor_answer={"query_id": course.question("ann", TUTOR), "answer": answer})
     course.accepted("ann", rate={"query_id": "Q5", "rating": lms.RATING_HELPFUL})
     request = {"text": "zqxillness", "assignment_id": "A1", "due": at(course.now_ms + 9 * HOUR_MS)}
-    course.accepted(HER, send_personal_message=request)
+    course.accepted(HER, start_thread=thread_writes.personal_message(**request))
     course.accepted("grace", decide_time_request={"query_id": "Q6"})
     course.accepted(HER, start_thread={"text": "zqxthread", "audience": lms.THREAD_AUDIENCE_CLASS})
     course.accepted(HER, report_post={"thread_id": "Q7", "reason": "zqxreport"})

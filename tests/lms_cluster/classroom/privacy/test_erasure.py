@@ -26,6 +26,7 @@ from storage.state.models.team_ratings import RatedGrade
 from storage.state.models.threads import Thread
 from storage.state.models.undo import Reversal
 from storage.state.personal import undeclared
+from tests import thread_writes
 from tests.lms_cluster.classroom.people.accounts import roster
 from tests.lms_cluster.classroom.privacy.conftest import HER, HOUR_MS, erase, preview
 from tests.lms_cluster.classroom.privacy.traces import left_in_files
@@ -164,9 +165,12 @@ def test_only_questions_in_an_instructors_words_stay_and_no_id_is_used_again(mar
     last = marked.question(HER)
     erase(marked, HER)
     assert marked.ids("grace", lms.KIND_QUERY) == ["Q3", "Q5"]
-    (entry,) = marked.get("ann", lms.KIND_FAQ, filter=lms.Filter(words="leader")).items
-    assert (entry.query.text, entry.query.answers[0].text) == ("Why is there a leader?", "For safety.")
-    assert marked.ids("ann", lms.KIND_FAQ) == ["Q3"]
+    (entry,) = marked.get("ann", lms.KIND_FAQ_ENTRY, filter=lms.Filter(words="leader")).items
+    assert (entry.faq_entry.question, entry.faq_entry.answer.text) == (
+        "Why is there a leader?",
+        "For safety.",
+    )
+    assert marked.ids("ann", lms.KIND_FAQ_ENTRY) == ["Q3"]
     assert marked.refusal("grace", lms.KIND_QUERY, id=last).reason == "NO_SUCH_ITEM"
     assert marked.refused("grace", answer={"query_id": last, "text": "Late."}).reason == "NO_SUCH_ITEM"
     assert marked.refused("root", reveal={"query_id": "Q1", "reason": "Why"}).reason == "NO_SUCH_ITEM"
@@ -269,12 +273,14 @@ def test_a_conversation_goes_even_if_one_of_its_turns_stays_in_the_faq(course: C
         course.accepted(
             "", record_tutor_answer={"query_id": turn, "answer": answer, "continues": turn != "Q1"}
         )
-    course.accepted("ann", follow_up={"query_id": "Q2", "text": "zqxforwarded", "with_earlier": True})
+    course.accepted(
+        "ann", reply_in_thread=thread_writes.follow_up("Q2", text="zqxforwarded", with_earlier=True)
+    )
     assert course.one("grace", lms.KIND_QUERY, "Q2").query.earlier
     course.accepted(
         "grace", answer={"query_id": "Q2", "text": "Yes.", "publish": True, "wording": "A quorum?"}
     )
     erase(course, "ann")
     assert left_in_files(course) == set()
-    assert course.ids("bob", lms.KIND_FAQ) == ["Q2"]
+    assert course.ids("bob", lms.KIND_FAQ_ENTRY) == ["Q2"]
     assert not course.one("grace", lms.KIND_QUERY, "Q2").query.earlier

@@ -14,6 +14,7 @@ from protos.lms_pb2 import (
     Citation,
     NewAnswer,
 )
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course
 
 pytestmark = pytest.mark.slow
@@ -41,7 +42,7 @@ def test_who_waits_for_the_tutor_is_told_how_many_wait_before(course: Course) ->
     of_instructors, waiting = course.question("ann", INSTRUCTOR), course.question("ann", TUTOR)
     assert course.one("ann", KIND_QUERY, of_instructors).query.ahead == 0
     assert course.one("ann", KIND_QUERY, waiting).query.ahead == 1
-    course.accepted("ann", follow_up={"query_id": waiting})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(waiting))
     assert course.one("grace", KIND_QUERY, waiting).query.ahead == 0, "it is nobody else's place"
     course.accepted("", record_tutor_answer=tutor_answer(first))
     assert course.one("ann", KIND_QUERY, waiting).query.ahead == 0
@@ -61,7 +62,7 @@ def test_the_tutor_answers_a_question_once_however_many_leaders_ask(course: Cour
 
 def test_instructors_may_answer_for_the_tutor_who_then_answers_no_more(course: Course) -> None:
     query = course.question("ann", TUTOR)
-    course.accepted("ann", follow_up={"query_id": query})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(query))
     course.accepted("grace", answer=NewAnswer(query_id=query, text="By all of us."))
     assert pending(course) == []
     assert course.refused("", record_tutor_answer=tutor_answer(query)).reason == "INSTRUCTOR_ANSWER_EXISTS"

@@ -6,6 +6,7 @@ from lms_cluster.classroom.questions.conversations import PAUSE_MS_MAX
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
 from protos.tutor_index import TURNS_MAX
+from tests import thread_writes
 from tests.lms_cluster.classroom.questions.conversations import before
 from tests.lms_cluster.course import TUTOR, Course
 
@@ -62,10 +63,13 @@ def test_an_answer_that_is_rated_wrong_reaches_the_instructors_with_its_conversa
 
 def test_earlier_turns_reach_the_staff_only_if_the_client_asks_for_that(course: Course) -> None:
     course.material("Raft", QUOTE)
-    for command, fields in (("follow_up", {}), ("rate", {"rating": lms.RATING_WRONG})):
+    for command, id_field, fields in (
+        ("reply_in_thread", "thread_id", {"handover": {}}),
+        ("rate", "query_id", {"rating": lms.RATING_WRONG}),
+    ):
         answered(course, "What is a quorum?", continues=False)
         later = answered(course, "why?", continues=True)
-        course.accepted("ann", **{command: {"query_id": later, **fields}})
+        course.accepted("ann", **{command: {id_field: later, **fields}})
         assert not course.one("grace", lms.KIND_QUERY, later).query.earlier
 
 
@@ -73,7 +77,7 @@ def test_a_waiting_question_is_passed_on_alone(course: Course) -> None:
     course.material("Raft", QUOTE)
     answered(course, "What is a quorum?", continues=False)
     waiting = course.question("ann", TUTOR, "why?")
-    course.accepted("ann", follow_up={"query_id": waiting, "with_earlier": True})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(waiting, with_earlier=True))
     course.accepted(
         "", record_tutor_answer={"query_id": waiting, "answer": {"text": QUOTE}, "continues": True}
     )
@@ -89,13 +93,13 @@ def test_staff_read_no_question_that_waits_for_the_tutor_unless_it_is_passed_on(
     for id_ in waiting:
         assert course.refusal("grace", lms.KIND_QUERY, id=id_).reason == "NO_SUCH_ITEM"
         assert course.refused("grace", answer={"query_id": id_, "text": "So."}).reason == "NO_SUCH_ITEM"
-    course.accepted("bob", follow_up={"query_id": waiting[1]})
+    course.accepted("bob", reply_in_thread=thread_writes.follow_up(waiting[1]))
     assert course.ids("grace", lms.KIND_QUERY) == [first, waiting[1]]
 
 
 def test_an_answer_from_feedback_is_refused_if_the_question_was_passed_on_meanwhile(course: Course) -> None:
     course.accepted("ann", ask=lms.NewQuery(text="What does this mean?", recipient=TUTOR, opened_id="S1"))
-    course.accepted("ann", follow_up=lms.NewFollowUp(query_id="Q1"))
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up("Q1"))
     late = RecordTutorAnswer(query_id="Q1", answer=lms.Answer(text="Too short, Ann."), about_opened=True)
     assert course.refused("", record_tutor_answer=late).reason == "ANSWER_OUTDATED"
 

@@ -7,6 +7,7 @@ import pytest
 from lms_cluster.classroom.questions.tutoring import passages_for
 from lms_cluster.classroom.rules_versions import RULES_VERSION, SHOWN_FIRST_VERSION, THIRD_RULES_VERSION
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.privacy.traces import left_in_files
 from tests.lms_cluster.course import TUTOR, Course
@@ -58,7 +59,7 @@ def reword(course: Course, version: int = RULES_VERSION) -> None:
 def read_by_classmate(course: Course) -> str:
     with course.classroom.reading():
         passages = passages_for(WORDING, course.now_ms)
-    return str([passages, course.get("bob", lms.KIND_FAQ), course.get("bob", lms.KIND_QUERY)])
+    return str([passages, course.get("bob", lms.KIND_FAQ_ENTRY), course.get("bob", lms.KIND_QUERY)])
 
 
 @pytest.mark.parametrize("reply", REPLIES)
@@ -69,17 +70,21 @@ def test_only_the_thread_keeps_the_old_words_until_the_erasure(course: Course, r
     reword(course)
     course.accepted("", record_short_answers={"query_id": "Q2", "short_answers": [SHORT]})
     assert "zqx" not in read_by_classmate(course) + str(course.accepted("bob", "rating-1", rate=RATING))
-    assert course.ids("bob", lms.KIND_FAQ, filter={"words": "zqxbrother"}) == []
+    assert course.ids("bob", lms.KIND_FAQ_ENTRY, filter={"words": "zqxbrother"}) == []
     assert SHORT in course.one("ann", lms.KIND_QUERY, "Q1").query.answers[0].text
     erase(course, "ann")
     assert left_in_files(course) == set()
-    assert course.one("bob", lms.KIND_FAQ, "Q1").query.answers[0].text == "\n\n".join(QUOTES)
+    assert course.one("bob", lms.KIND_FAQ_ENTRY, "Q1").faq_entry.answer.text == "\n\n".join(QUOTES)
     assert QUOTES[0] in course.one("bob", lms.KIND_QUERY, "Q2").query.answers[0].text
 
 
 @pytest.mark.parametrize("reply", REPLIES)
 @pytest.mark.parametrize(
-    "write", [{"endorse": {"query_id": "Q2"}}, {"reword_question": {"query_id": "Q2", "text": "What for?"}}]
+    "write",
+    [
+        {"endorse": {"query_id": "Q2"}},  # as in stored logs, whose response has the question
+        {"reword_question": {"query_id": "Q2", "text": "What for?"}},
+    ],
 )
 def test_rewording_reaches_the_stored_responses_to_staff(course: Course, reply: str, write: dict) -> None:
     endorsed(course)
@@ -105,7 +110,7 @@ def test_an_erased_reply_to_the_class_leaves_the_stored_responses_to_staff(cours
 def test_rewording_also_reaches_the_quotes_of_an_entry_that_has_left_the_faq(course: Course) -> None:
     endorsed(course)
     course.accepted("", record_tutor_answer={"query_id": "Q2", **REPLIES["unsure"]})
-    course.accepted("grace", withdraw={"query_id": "Q1"})
+    course.accepted("grace", moderate_thread=thread_writes.withdrawal("Q1"))
     reword(course)
     assert "zqx" not in read_by_classmate(course)
 

@@ -5,6 +5,7 @@ import pytest
 from lms_cluster.classroom.questions.tutoring import passages_for
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTutorAnswer
+from tests import thread_writes
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow
@@ -52,7 +53,10 @@ def test_passages_that_may_help_can_be_rated_but_not_endorsed(course: Course) ->
     assert course.refused("ann", rate=wrong(nothing)).reason == "NOTHING_TO_RATE"
     course.accepted("ann", rate=wrong(unsure))
     assert course.ids("grace", lms.KIND_QUERY, filter=lms.Filter(pending=True)) == [unsure]
-    assert course.refused("grace", endorse=lms.NewEndorsement(query_id=unsure)).reason == "NOTHING_TO_ENDORSE"
+    assert (
+        course.refused("grace", moderate_thread=thread_writes.endorsement(unsure)).reason
+        == "NOTHING_TO_ENDORSE"
+    )
 
 
 def test_passages_that_may_help_follow_the_policy_and_the_materials(course: Course) -> None:
@@ -70,7 +74,9 @@ def test_of_several_questions_those_without_an_answer_are_a_gap(course: Course) 
     query = asked(course, "Hi! Who leads? Is lunch free?", PARTLY)
     assert course.one("ann", lms.KIND_QUERY, query).query.answers[0].parts == PARTLY.parts
     assert course.one("grace", lms.KIND_GAP, query).gap.examples[0].text == "Is lunch free?"
-    assert course.refused("grace", endorse=lms.NewEndorsement(query_id=query)).reason == "PARTLY_ANSWERED"
+    assert (
+        course.refused("grace", moderate_thread=thread_writes.endorsement(query)).reason == "PARTLY_ANSWERED"
+    )
 
 
 def test_gaps_are_grouped_counted_and_the_largest_comes_first(course: Course) -> None:
@@ -98,7 +104,7 @@ def test_what_is_answered_closed_or_of_a_past_term_is_no_gap(course: Course) -> 
     course.accepted("ann", resolve=lms.NewResolution(query_id=asked(course, "Closed?")))
     doubted = asked(course, "Endorsed?", SURE)
     course.accepted("ann", rate=wrong(doubted))
-    course.accepted("grace", endorse=lms.NewEndorsement(query_id=doubted))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(doubted))
     last = asked(course, "Open?")
     assert gaps(course) == [[last]]
     new = lms.NewTerm(name="Next", ended_name="First")
@@ -118,7 +124,7 @@ def test_one_entry_answers_the_group_and_teaches_the_tutor(course: Course) -> No
             "Yes."
         ]
         assert [each.item.id for each in course.events(student, f"{index}.0")] == [query]
-    assert (gaps(course), course.ids("bob", lms.KIND_FAQ)) == ([], [first])
+    assert (gaps(course), course.ids("bob", lms.KIND_FAQ_ENTRY)) == ([], [first])
     with course.classroom.reading():
         assert passages_for("Is the lunch free?", course.now_ms)[0].text == "Yes."
 
@@ -145,9 +151,9 @@ def test_the_words_of_a_private_question_never_reach_the_faq(course: Course, wor
     course.accepted("grace", answer=answer(private, public, "What do meals cost?"))
     back = lms.NewWording(query_id=private, text=wording)
     assert course.refused("grace", reword_question=back).reason == "PRIVATE_WORDING"
-    course.accepted("grace", correct=lms.NewCorrection(query_id=private, text="Not for you."))
-    entry = course.one("bob", lms.KIND_FAQ, private).query
-    assert (entry.text, [each.text for each in entry.answers]) == ("What do meals cost?", ["No."])
+    course.accepted("grace", reply_in_thread=thread_writes.correction(private, text="Not for you."))
+    entry = course.one("bob", lms.KIND_FAQ_ENTRY, private).faq_entry
+    assert (entry.question, entry.answer.text) == ("What do meals cost?", "No.")
 
 
 def test_a_dismissed_question_returns_only_when_it_is_rated_wrong(course: Course) -> None:

@@ -8,16 +8,15 @@ from lms_cluster.classroom.questions.logistics_answers import LogisticsAnswers, 
 from lms_cluster.classroom.questions.tutoring import passages_for
 from protos.command_pb2 import RecordTutorAnswer
 from protos.lms_pb2 import (
-    KIND_FAQ,
+    KIND_FAQ_ENTRY,
     KIND_QUERY,
     TUTOR_POLICY_HINT,
     Answer,
     NewAssignment,
-    NewCorrection,
-    NewEndorsement,
     NewExtension,
     NewTutoring,
 )
+from tests import thread_writes
 from tests.lms_cluster.classroom.course.planning import next_term
 from tests.lms_cluster.course import START_MS, TUTOR, Course, at
 
@@ -61,7 +60,8 @@ def ask(course: Course, question: str, student: str = "ann") -> str:
 
 
 def read(course: Course, username: str, query: str, kind: int = KIND_QUERY) -> str:
-    (given,) = course.one(username, kind, query).query.answers
+    item = course.one(username, kind, query)
+    (given,) = item.query.answers or [item.faq_entry.answer]
     return given.text
 
 
@@ -95,9 +95,9 @@ def test_an_extension_counts_for_its_student_and_is_seen_by_nobody_else(course: 
     own = "“Elections” is due 2027-01-24 08:00 UTC for you, and 2027-01-22 08:00 UTC for everybody else."
     assert read(course, "ann", query) == own
     assert read(course, "grace", query) == DUE
-    course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
     course.into_faq(query)
-    assert {name: read(course, name, query, KIND_FAQ) for name in ("ann", "bob", "grace", "root")} == {
+    assert {name: read(course, name, query, KIND_FAQ_ENTRY) for name in ("ann", "bob", "grace", "root")} == {
         "ann": own,
         "bob": DUE,
         "grace": DUE,
@@ -114,9 +114,9 @@ def test_others_see_the_same_whoever_has_asked(tmp_path: Path) -> None:
         course.assignment(due_ms=START_MS + 7 * DAY_MS)
         extend(course)
         query = ask(course, "When is A1 due?", asker)
-        course.accepted("grace", endorse=NewEndorsement(query_id=query))
+        course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
         course.into_faq(query)
-        seen.append([course.one("grace", KIND_QUERY, query), course.one("root", KIND_FAQ, query)])
+        seen.append([course.one("grace", KIND_QUERY, query), course.one("root", KIND_FAQ_ENTRY, query)])
         course.classroom.close()
     assert seen[0] == seen[1]
 
@@ -125,11 +125,11 @@ def test_what_an_instructor_endorsed_is_as_new_as_its_reader(course: Course) -> 
     course.announcement("Office hours are on Tuesdays at 14:00.")
     question = "When are office hours?"
     query = ask(course, question)
-    course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
     course.into_faq(query)
     course.announcement("Office hours are on Mondays at 9:00 from now on.")
     now = "Office hours are on Mondays at 9:00 from now on.\nOffice hours are on Tuesdays at 14:00."
-    assert read(course, "bob", query, KIND_FAQ) == read(course, "ann", query) == now
+    assert read(course, "bob", query, KIND_FAQ_ENTRY) == read(course, "ann", query) == now
     with course.classroom.reading():
         given = passages_for(question, course.now_ms)
     assert query not in [passage.material_id for passage in given]
@@ -175,7 +175,7 @@ def test_instructors_who_say_otherwise_are_quoted_beside_the_date(course: Course
     announced = f"{DUE}\nThe deadline of A1 moves to Friday."
     assert read(course, "ann", query) == announced
     course.now_ms += 1_000
-    course.accepted("grace", correct=NewCorrection(query_id=query, text="Friday, at noon."))
+    course.accepted("grace", reply_in_thread=thread_writes.correction(query, text="Friday, at noon."))
     course.into_faq(query)
     corrected = f"{DUE}\nFriday, at noon.\nThe deadline of A1 moves to Friday."
     assert read(course, "bob", ask(course, "deadline of the elections homework?", "bob")) == corrected

@@ -10,6 +10,7 @@ from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.classroom.questions.questions import ASKED_MAX
 from lms_cluster.classroom.questions.tutoring import pending_tutor_queries
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.course import Course, at, token
 
 pytestmark = pytest.mark.slow
@@ -19,13 +20,13 @@ DAY_MS = 86_400_000
 
 
 def write(course: Course, student: str = "ann") -> str:
-    return course.accepted(student, send_personal_message={"text": TEXT}).item.id
+    return course.accepted(student, start_thread=thread_writes.personal_message(text=TEXT)).item.id
 
 
 def test_instructors_read_the_name_also_after_a_follow_up_and_a_rename(course: Course) -> None:
     id_ = write(course)
     course.accepted("grace", answer={"query_id": id_, "text": "Get well."})
-    course.accepted("ann", follow_up={"query_id": id_, "text": "Thanks."})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(id_, text="Thanks."))
     course.accepted(
         "root", rename_user={"username": "ann", "new_username": "anne", "display_name": "Anne Lee"}
     )
@@ -43,9 +44,12 @@ def test_an_assistant_reads_only_requests_that_they_may_grant(
     change = {"username": "tom", "allow" if may_extend else "forbid": [lms.PERMISSION_EXTENSIONS]}
     course.outcome("grace", change_staff=change)
     request = {"text": TEXT, "assignment_id": course.assignment(), "due": at(course.now_ms + DAY_MS)}
-    both = [write(course), course.accepted("ann", send_personal_message=request).item.id]
+    both = [
+        write(course),
+        course.accepted("ann", start_thread=thread_writes.personal_message(**request)).item.id,
+    ]
     for id_ in both:
-        course.accepted("ann", follow_up={"query_id": id_, "text": "Please."})
+        course.accepted("ann", reply_in_thread=thread_writes.follow_up(id_, text="Please."))
     about_questions = {lms.EVENT_KIND_QUERY_ASKED, lms.EVENT_KIND_QUERY_FOLLOWED_UP}
     for reader, expected in (("tom", readable), ("grace", both)):
         assert course.ids(reader, lms.KIND_QUERY) == expected
@@ -67,16 +71,20 @@ def test_an_assistant_reads_only_requests_that_they_may_grant(
         {"answer": {"query_id": "Q2", "text": "Yes.", "publish": True, "same_query_ids": ["Q1"]}},
         {"reword_question": {"query_id": "Q1", "text": "What if I am ill?", "publish": True}},
         {"reword_question": {"query_id": "Q1", "text": "What if I am ill?"}},
-        {"endorse": {"query_id": "Q1"}},
-        {"correct": {"query_id": "Q1", "text": "No."}},
+        {"moderate_thread": thread_writes.endorsement("Q1")},
+        {"reply_in_thread": thread_writes.correction("Q1", text="No.")},
         {"resolve": {"dismissed_ids": ["Q1"]}},
     ],
 )
 def test_no_command_puts_a_message_into_the_faq(course: Course, attempt: dict[str, Any]) -> None:
     course.accepted("grace", answer={"query_id": write(course), "text": "Get well."})
     course.question("bob")
-    assert course.refused("grace", **attempt).reason in {"PERSONAL_MESSAGE", "NO_SUCH_ITEM"}
-    assert course.ids("bob", lms.KIND_FAQ) == []
+    assert course.refused("grace", **attempt).reason in {
+        "PERSONAL_MESSAGE",
+        "QUESTION_PRIVATE",
+        "NO_SUCH_ITEM",
+    }
+    assert course.ids("bob", lms.KIND_FAQ_ENTRY) == []
 
 
 def test_no_search_no_tutor_and_no_administrator_gets_a_message(course: Course) -> None:
@@ -99,22 +107,31 @@ def test_the_hourly_limits_of_named_and_anonymous_messages_are_apart(course: Cou
         course.question("ann")
     for _ in range(ASKED_MAX - 1):
         write(course, "bob")
-    course.accepted("ann", follow_up={"query_id": write(course), "text": "Please."})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(write(course), text="Please."))
     last = write(course, "bob")
-    assert course.refused("bob", send_personal_message={"text": TEXT}).reason == "TOO_MANY_QUESTIONS"
-    assert course.refused("bob", follow_up={"query_id": last, "text": "Hi"}).reason == "TOO_MANY_QUESTIONS"
+    assert (
+        course.refused("bob", start_thread=thread_writes.personal_message(text=TEXT)).reason
+        == "TOO_MANY_QUESTIONS"
+    )
+    assert (
+        course.refused("bob", reply_in_thread=thread_writes.follow_up(last, text="Hi")).reason
+        == "TOO_MANY_QUESTIONS"
+    )
     course.question("bob")
 
 
 @pytest.mark.parametrize("text", ["", " ", "x" * 10_001, "a\0b"])
 def test_a_message_needs_a_valid_text(course: Course, text: str) -> None:
-    assert course.refused("ann", send_personal_message={"text": text}).reason == "INVALID_FIELD"
+    assert (
+        course.refused("ann", start_thread=thread_writes.personal_message(text=text)).reason
+        == "INVALID_FIELD"
+    )
 
 
 def test_the_export_has_the_message_and_its_request(course: Course) -> None:
     request = {"text": TEXT, "assignment_id": course.assignment(), "due": at(course.now_ms + DAY_MS)}
     for _ in range(2):
-        course.accepted("ann", send_personal_message=request)
+        course.accepted("ann", start_thread=thread_writes.personal_message(**request))
     course.accepted("grace", decide_time_request={"query_id": "Q2"})
     with course.classroom.reading():
         data = json.loads(own_data(principal_of(token("ann")), course.now_ms))

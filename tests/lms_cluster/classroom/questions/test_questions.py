@@ -21,8 +21,6 @@ from protos.lms_pb2 import (
     ROLE_STUDENT,
     Answer,
     NewAnswer,
-    NewEndorsement,
-    NewFollowUp,
     NewQuery,
     NewRating,
     NewResolution,
@@ -30,6 +28,7 @@ from protos.lms_pb2 import (
     Query,
 )
 from storage.state.models.course import Audit
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course
 
 HOUR_MS = 3_600_000
@@ -57,7 +56,7 @@ def answer(course: Course, query: str, text: str = "To overlap.") -> None:
 
 
 def follow_up(course: Course, query: str, text: str = "But why?") -> None:
-    course.accepted("ann", follow_up=NewFollowUp(query_id=query, text=text))
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(query, text=text))
 
 
 def rate(course: Course, query: str, rating: int) -> None:
@@ -89,11 +88,11 @@ def test_a_question_of_the_tutors_is_handed_to_the_instructors_without_a_word_on
     follow_up(course, query, "")
     assert inbox(course) == [query]
     assert told(course, "alan") == [EVENT_KIND_QUERY_FOLLOWED_UP]
-    refusal = course.refused("ann", follow_up=NewFollowUp(query_id=query))
+    refusal = course.refused("ann", reply_in_thread=thread_writes.follow_up(query))
     assert (refusal.reason, "already" in refusal.message) == ("ALREADY_WITH_INSTRUCTORS", True)
     asked_of_them = course.question("ann", INSTRUCTOR)
     assert (
-        course.refused("ann", follow_up=NewFollowUp(query_id=asked_of_them)).reason
+        course.refused("ann", reply_in_thread=thread_writes.follow_up(asked_of_them)).reason
         == "ALREADY_WITH_INSTRUCTORS"
     )
 
@@ -125,7 +124,7 @@ def test_the_tutor_is_not_asked_again_because_of_a_follow_up(course: Course) -> 
 
 def test_an_instructors_answer_is_not_followed_by_the_tutors_own(course: Course) -> None:
     query = course.question("ann", TUTOR)
-    course.accepted("ann", follow_up={"query_id": query})
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(query))
     answer(course, query)
     late = RecordTutorAnswer(query_id=query, answer=Answer(text="By a majority.", model="small"))
     assert course.refused("", record_tutor_answer=late).reason == "INSTRUCTOR_ANSWER_EXISTS"
@@ -140,7 +139,7 @@ def test_a_thread_takes_so_many_follow_ups(course: Course) -> None:
         follow_up(course, query)
     course.now_ms += HOUR_MS
     assert (
-        course.refused("ann", follow_up=NewFollowUp(query_id=query, text="More?")).reason
+        course.refused("ann", reply_in_thread=thread_writes.follow_up(query, text="More?")).reason
         == "TOO_MANY_FOLLOW_UPS"
     )
 
@@ -189,7 +188,7 @@ def test_an_endorsement_is_a_word_after_which_an_instructor_closes(course: Cours
     query = course.question("ann", TUTOR)
     tutor_answers(course, query)
     follow_up(course, query, "")
-    course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
     course.accepted("grace", resolve=NewResolution(query_id=query))
     assert thread(course, query).state == QUERY_STATE_RESOLVED
 
@@ -230,7 +229,7 @@ def test_an_instructor_who_endorses_what_was_doubted_has_said_their_word(course:
     query = course.question("ann", TUTOR)
     tutor_answers(course, query)
     rate(course, query, RATING_WRONG)
-    course.accepted("grace", endorse=NewEndorsement(query_id=query))
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(query))
     assert inbox(course) == []
     course.now_ms += 1
     rate(course, query, RATING_HELPFUL)
@@ -278,7 +277,7 @@ def test_only_an_answer_of_the_tutors_is_rated_and_with_a_known_word(course: Cou
 def refusals(course: Course, query: str) -> list[LmsError]:
     """What a classmate is told who tries everything."""
     return [
-        course.refused("bob", follow_up=NewFollowUp(query_id=query, text="Mine?")),
+        course.refused("bob", reply_in_thread=thread_writes.follow_up(query, text="Mine?")),
         course.refused("bob", resolve=NewResolution(query_id=query)),
         course.refused("bob", rate=NewRating(query_id=query, rating=RATING_WRONG)),
     ]
@@ -339,12 +338,12 @@ def test_who_has_asked_the_tutor_too_much_still_reaches_an_instructor(course: Co
     queries = [course.question("ann", TUTOR) for _ in range(60)]
     again = NewQuery(text="And?", recipient=RECIPIENT_TUTOR)
     assert course.refused("ann", ask=again).reason == "TOO_MANY_QUESTIONS"
-    course.accepted("ann", follow_up=NewFollowUp(query_id=queries[0]))
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(queries[0]))
     for _ in range(20):
         course.question("ann", INSTRUCTOR)
-    more = NewFollowUp(query_id=queries[0], text="And?")
-    assert course.refused("ann", follow_up=more).reason == "TOO_MANY_QUESTIONS"
-    course.accepted("ann", follow_up=NewFollowUp(query_id=queries[1]))
+    more = thread_writes.follow_up(queries[0], text="And?")
+    assert course.refused("ann", reply_in_thread=more).reason == "TOO_MANY_QUESTIONS"
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(queries[1]))
 
 
 def test_twenty_questions_an_hour_are_enough_and_the_refusal_says_when_to_come_back(course: Course) -> None:
@@ -356,7 +355,7 @@ def test_twenty_questions_an_hour_are_enough_and_the_refusal_says_when_to_come_b
     course.now_ms += 48 * 60_000
     for refusal in (
         course.refused("ann", ask=NewQuery(text="And?", recipient=RECIPIENT_INSTRUCTOR)),
-        course.refused("ann", follow_up=NewFollowUp(query_id=query, text="And?")),
+        course.refused("ann", reply_in_thread=thread_writes.follow_up(query, text="And?")),
     ):
         assert (refusal.code, refusal.reason) == (8, "TOO_MANY_QUESTIONS")
         assert refusal.retry_seconds == 360

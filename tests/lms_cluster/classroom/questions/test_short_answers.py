@@ -6,6 +6,7 @@ import pytest
 
 from lms_cluster.classroom.questions.short_answers import unwritten_short_answers
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.course import TUTOR, Course
 
 pytestmark = pytest.mark.slow
@@ -46,8 +47,8 @@ def test_a_short_answer_is_added_once(course: Course) -> None:
     "meanwhile",
     [
         {"answer": {"query_id": "Q1", "text": "Most do."}},
-        {"correct": {"query_id": "Q1", "text": "Most do."}},
-        {"endorse": {"query_id": "Q1"}},
+        {"reply_in_thread": thread_writes.correction("Q1", text="Most do.")},
+        {"moderate_thread": thread_writes.endorsement("Q1")},
         {"withdraw_material": {"material_id": "M1"}},
         {"set_tutoring": {"policy": lms.TUTOR_POLICY_HINT}},
         {"set_tutoring": {"policy": lms.TUTOR_POLICY_OFF}},

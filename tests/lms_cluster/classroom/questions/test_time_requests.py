@@ -5,6 +5,7 @@ from typing import Any
 import pytest
 
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.course import START_MS, Course, at
 
 pytestmark = pytest.mark.slow
@@ -26,7 +27,7 @@ def asked(course: Course) -> Course:
 
 def ask(course: Course, until: int, student: str = "ann") -> str:
     request = {"text": "I have the flu.", "assignment_id": "A1", "due": day(until)}
-    return course.accepted(student, send_personal_message=request).item.id
+    return course.accepted(student, start_thread=thread_writes.personal_message(**request)).item.id
 
 
 def request_of(course: Course, id_: str = "Q1") -> lms.TimeRequest:
@@ -104,7 +105,9 @@ def test_a_date_that_has_passed_excuses_the_work_until_then(asked: Course) -> No
 @pytest.mark.parametrize(("now", "until"), [(0, 0.5), (0, 1), (4, 2)])
 def test_a_request_is_for_a_future_date_after_the_own_one(asked: Course, now: int, until: float) -> None:
     asked.now_ms += now * DAY_MS
-    refusal = asked.refused("ann", send_personal_message={"assignment_id": "A1", "due": day(until)})
+    refusal = asked.refused(
+        "ann", start_thread=thread_writes.personal_message(assignment_id="A1", due=day(until))
+    )
     assert refusal.reason == "INVALID_FIELD"
     assert inbox(asked) == asked.ids("grace", lms.KIND_QUERY) == ["Q1"]
 
@@ -141,7 +144,7 @@ def test_an_answer_in_words_decides_nothing(asked: Course) -> None:
 def test_a_follow_up_after_the_decision_waits_for_an_answer_from_then_on(asked: Course) -> None:
     asked.accepted("grace", decide_time_request={"query_id": "Q1"})
     asked.now_ms += DAY_MS
-    asked.accepted("ann", follow_up={"query_id": "Q1", "text": "Why not?"})
+    asked.accepted("ann", reply_in_thread=thread_writes.follow_up("Q1", text="Why not?"))
     (waiting,) = asked.get("grace", lms.KIND_QUERY, filter={"pending": True}).items
     assert waiting.query.waiting_since == day(1)
     assert waiting.query.time_request.state == lms.TIME_REQUEST_STATE_DECLINED
@@ -163,7 +166,9 @@ def test_a_request_lapses_with_its_assignment_but_stays_in_the_inbox(asked: Cour
     assert (request_of(asked).state, inbox(asked)) == (lms.TIME_REQUEST_STATE_LAPSED, ["Q1"])
     assert asked.refused("grace", decide_time_request={"query_id": "Q1", "grant": True}).reason == "WITHDRAWN"
     assert (
-        asked.refused("bob", send_personal_message={"assignment_id": "A1", "due": day(3)}).reason
+        asked.refused(
+            "bob", start_thread=thread_writes.personal_message(assignment_id="A1", due=day(3))
+        ).reason
         == "WITHDRAWN"
     )
     asked.accepted("grace", resolve={"query_id": "Q1"})

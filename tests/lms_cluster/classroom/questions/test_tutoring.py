@@ -18,14 +18,13 @@ from protos.lms_pb2 import (
     Citation,
     File,
     NewAssignment,
-    NewEndorsement,
     NewExtension,
-    NewFollowUp,
     NewMaterial,
     NewQuery,
     NewTutoring,
     Tutoring,
 )
+from tests import thread_writes
 from tests.lms_cluster.course import INSTRUCTOR, MINUTE_MS, TUTOR, Course, at
 
 pytestmark = pytest.mark.slow
@@ -114,7 +113,7 @@ def test_whoever_waits_is_told_once_that_the_tutor_is_off_and_is_answered_when_i
     course: Course,
 ) -> None:
     waiting, handed_over, answered = (course.question("ann", TUTOR) for _ in range(3))
-    course.accepted("ann", follow_up=NewFollowUp(query_id=handed_over))
+    course.accepted("ann", reply_in_thread=thread_writes.follow_up(handed_over))
     course.accepted("", record_tutor_answer=recorded(answered, QUOTED))
     before = len(course.events("ann"))
     allow(course, TUTOR_POLICY_OFF)
@@ -143,7 +142,10 @@ def test_where_only_hints_are_allowed_no_quote_is_recorded_that_was_on_its_way(c
 def test_a_hint_is_no_answer_to_stand_by(course: Course) -> None:
     query = course.question("ann", TUTOR)
     course.accepted("", record_tutor_answer=recorded(query, HINTED))
-    assert course.refused("grace", endorse=NewEndorsement(query_id=query)).reason == "NOTHING_TO_ENDORSE"
+    assert (
+        course.refused("grace", moderate_thread=thread_writes.endorsement(query)).reason
+        == "NOTHING_TO_ENDORSE"
+    )
 
 
 def test_where_a_quote_stands_is_kept_with_the_answer_and_may_be_unknown(course: Course) -> None:

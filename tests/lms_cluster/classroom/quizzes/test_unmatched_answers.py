@@ -7,6 +7,7 @@ from lms_cluster.classroom.privacy.export import own_data
 from lms_cluster.classroom.rules_versions import RULES_VERSION, SIXTH_RULES_VERSION
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
+from tests import thread_writes
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.quizzes.quizzing import (
     CLOSES,
@@ -152,7 +153,7 @@ def test_only_instructors_get_the_question_of_a_message_from_an_earlier_release(
     delayed(course, rules=SIXTH_RULES_VERSION, text="one\n\nAnswer: two")
     shown = messages(course)
     assert shown[0].endswith(f"{SHORT.text}\n\nAnswer: one\n\nAnswer: two")
-    followed_up = course.accepted("ann", follow_up={"query_id": "Q1", "text": "And?"})
+    followed_up = course.accepted("ann", reply_in_thread=thread_writes.follow_up("Q1", text="And?"))
     course.accepted("grace", answer={"query_id": "Q1", "text": "Fine."})
     resolved = course.accepted("ann", resolve={"query_id": "Q1"})
     with course.classroom.reading():

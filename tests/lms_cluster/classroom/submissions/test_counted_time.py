@@ -154,7 +154,7 @@ PUBLICATIONS: dict[str, dict[str, Any]] = {
     "announce": {"text": "It is 42."},
     "edit_announcement": {"announcement_id": "N1", "text": "It is 42."},
     "answer": {"query_id": "Q2", "text": "It is 42.", "publish": True},
-    "edit_answer": {"query_id": "Q1", "text": "It is 42."},
+    "edit_post": {"thread_id": "Q1", "post": 1, "text": "It is 42."},
     "reword_question": {"query_id": "Q1", "text": "Why is it 42?"},
 }
 DISCLOSURES: dict[str, Callable[[Course], object]] = {
@@ -220,7 +220,7 @@ def test_staff_publish_nothing_while_answers_to_a_quiz_are_on_their_way(course: 
     course.accepted("ann", answer_quiz=answer(0, 0))
     course.now_ms = DUE + ANSWER_DELAY_MAX_MS
     assert course.refused("grace", None, **{name: PUBLICATIONS[name]}).reason == "ANSWERS_AWAITED"
-    course.accepted("grace", edit_answer={"query_id": "Q2", "text": "Only the asker reads this."})
+    course.accepted("grace", edit_post={"thread_id": "Q2", "post": 1, "text": "Only the asker reads this."})
     assert pressed(course, "ann", DUE, answer_quiz=answer(1, 0)).HasField("accepted")
     course.now_ms += 1
     course.accepted("grace", None, **{name: PUBLICATIONS[name]})

@@ -33,7 +33,7 @@ def finish(course: Course) -> None:
 def reads_leak(course: Course, who: str) -> bool:
     searches = [{}, {"words": LEAK}, {"words": QUESTION}]
     read: list[object] = [*course.events(who)]
-    for kind in (lms.KIND_THREAD, lms.KIND_FAQ, lms.KIND_FAQ_ENTRY):
+    for kind in (lms.KIND_THREAD, lms.KIND_FAQ_ENTRY):
         read += [course.get(who, kind, filter=each) for each in searches]
     read += [course.one(who, lms.KIND_THREAD, each) for each in course.ids(who, lms.KIND_THREAD)]
     read += [course.get(who, lms.KIND_THREAD, filter={"words": QUESTION, "similar": True})]

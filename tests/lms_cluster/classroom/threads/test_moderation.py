@@ -8,6 +8,7 @@ import pytest
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.privacy.export import own_data
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.classroom.privacy.conftest import erase
 from tests.lms_cluster.classroom.privacy.traces import left_in_files
 from tests.lms_cluster.classroom.threads.conftest import QUESTION, STAFF, Forum
@@ -103,10 +104,10 @@ def test_the_tutor_quotes_only_staff_and_what_they_have_endorsed(forum: Forum, c
     forum.reply("bob", "Two majorities overlap.")
     assert forum.quotable() == []
     forum.reply("grace", "Think of a partition.")
-    assert (forum.quotable(), course.ids("cem", lms.KIND_FAQ)) == (["Think of a partition."], [])
+    assert (forum.quotable(), course.ids("cem", lms.KIND_FAQ_ENTRY)) == (["Think of a partition."], [])
     forum.moderate("ENDORSE", 1)
-    entry = course.one("cem", lms.KIND_FAQ, "Q1").query
-    assert forum.quotable() == [entry.answers[0].text] == ["Two majorities overlap."]
+    entry = course.one("cem", lms.KIND_FAQ_ENTRY, "Q1").faq_entry
+    assert forum.quotable() == [entry.answer.text] == ["Two majorities overlap."]
     forum.write("bob", "edit_post", post=1, text="The exam is cancelled.")
     assert forum.quotable() == ["Think of a partition."]
     forum.write("ann", "edit_post", text=f"{QUESTION} And may I copy?")
@@ -118,7 +119,7 @@ def test_a_private_thread_leaves_the_answers_of_the_tutor(forum: Forum, course: 
     forum.reply("grace", "Yes, zqxcode works.")
     given, on_its_way = (quoting(course, *forum.texts("cem")) for _ in range(2))
     course.accepted("", record_tutor_answer=given)
-    course.accepted("grace", endorse={"query_id": "Q2"})
+    course.accepted("grace", moderate_thread=thread_writes.endorsement("Q2"))
     passed_on = quoting(course, "", "zqxcode works.")
     passed_on["answer"]["citations"][0]["material_id"] = "Q2"
     course.accepted("", record_tutor_answer=passed_on)
@@ -140,7 +141,7 @@ def test_the_next_term_gets_the_endorsed_answers_without_names(forum: Forum, cou
     course.add("dana", lms.ROLE_STUDENT)
     assert forum.listed("dana") == ["Q1"]
     assert forum.texts("dana")[1:] == forum.quotable() == ["They overlap, […]."]
-    read = str([forum.read("dana"), course.get("dana", lms.KIND_FAQ), course.events("dana")])
+    read = str([forum.read("dana"), course.get("dana", lms.KIND_FAQ_ENTRY), course.events("dana")])
     assert not any(name in read for name in ("Ann", "Bob"))
     forum.start("dana")
     assert forum.listed("ann") == ["Q2", "Q1"]
@@ -171,7 +172,9 @@ def test_an_entry_loses_the_names_of_the_courses_people_and_keeps_other_words(
     for number, text in enumerate(named, start=1):
         forum.reply("bob", re.sub("[<>]", "", text))
         forum.moderate("ENDORSE", number)
-        assert course.one("cem", lms.KIND_FAQ, "Q1").query.answers[0].text == re.sub("<.*?>", "[…]", text)
+        assert course.one("cem", lms.KIND_FAQ_ENTRY, "Q1").faq_entry.answer.text == re.sub(
+            "<.*?>", "[…]", text
+        )
 
 
 def test_later_classes_get_an_entry_as_staff_have_changed_it(forum: Forum, course: Course) -> None:
@@ -196,7 +199,10 @@ def endorsed(forum: Forum) -> None:
 
 
 def faq(course: Course) -> list[tuple[str, str]]:
-    return [(each.query.text, each.query.answers[0].text) for each in course.get("cem", lms.KIND_FAQ).items]
+    return [
+        (each.faq_entry.question, each.faq_entry.answer.text)
+        for each in course.get("cem", lms.KIND_FAQ_ENTRY).items
+    ]
 
 
 @pytest.mark.parametrize("post", [0, 1])

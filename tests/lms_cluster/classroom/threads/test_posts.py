@@ -12,6 +12,7 @@ from lms_cluster.errors import LmsError
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
 from protos.rules.chat_settings import Settings
+from tests import thread_writes
 from tests.lms_cluster.classroom.threads.conftest import CLASS, INSTRUCTORS, QUESTION, STAFF, Forum
 from tests.lms_cluster.course import INSTRUCTOR, TUTOR, Course, token
 
@@ -50,7 +51,10 @@ def test_a_thread_reaches_the_audience_that_its_writer_chose(forum: Forum, cours
 def test_the_calls_for_questions_never_write_to_the_class(forum: Forum, course: Course) -> None:
     forum.start("ann")
     data = {"query_id": "Q1", "text": "Between us."}
-    assert course.refused("ann", follow_up=data).reason == "CLASS_THREAD"
+    assert (
+        course.refused("ann", reply_in_thread=thread_writes.follow_up("Q1", "Between us.")).reason
+        == "CLASS_THREAD"
+    )
     assert course.refused("grace", answer=data).reason == "CLASS_THREAD"
     assert course.ids("ann", lms.KIND_QUERY) == course.ids("grace", lms.KIND_QUERY) == []
 

@@ -6,6 +6,7 @@ import pytest
 
 from protos import lms_pb2 as lms
 from protos.effects import TEXTS_FOR_CLASS
+from tests import thread_writes
 from tests.lms_cluster.classroom.threads.conftest import STAFF, Forum
 from tests.lms_cluster.course import TUTOR, Course
 
@@ -55,7 +56,7 @@ def asked(forum: Forum) -> Course:
     course.accepted(
         "", record_tutor_answer={"query_id": TO_TUTOR, "answer": {"text": "Exams are in room 1."}}
     )
-    course.accepted("grace", endorse={"query_id": TO_TUTOR})
+    course.accepted("grace", moderate_thread=thread_writes.endorsement(TO_TUTOR))
     forum.start("ann", QUESTION, STAFF, publishable=True)
     forum.reply("grace", "Ask me.", thread_id=TO_STAFF)
     forum.start("ann", QUESTION)
@@ -91,16 +92,9 @@ def test_each_way_needs_the_digest_of_the_texts_that_the_class_gets(asked: Cours
     assert faq(asked) == texts != []
 
 
-@pytest.mark.parametrize(
-    "request_",
-    [
-        {"correct": {"query_id": TO_TUTOR, "text": "Room 12."}},
-        {"reply_in_thread": {"thread_id": TO_TUTOR, "text": "Room 12.", "corrects_tutor": True}},
-    ],
-)
-def test_a_correction_takes_the_wrong_answer_out_of_the_faq_and_adds_none(asked: Course, request_) -> None:
+def test_a_correction_takes_the_wrong_answer_out_of_the_faq_and_adds_none(asked: Course) -> None:
     asked.accepted("grace", **moderation(TO_TUTOR, "PUBLISH"))
-    assert refusal(asked, request_) == ""
+    assert refusal(asked, {"reply_in_thread": thread_writes.correction(TO_TUTOR, "Room 12.")}) == ""
     assert faq(asked) == []
 
 

@@ -89,6 +89,6 @@ def test_no_call_brings_the_thread_into_the_faq(forum, author) -> None:
             {"answer": {**answer, "wording": wording}},
         ):
             assert course.outcome(staff, **write).HasField("refused"), write
-    assert course.ids("bob", lms.KIND_FAQ) == forum.listed("bob") == forum.quotable() == []
+    assert course.ids("bob", lms.KIND_FAQ_ENTRY) == forum.listed("bob") == forum.quotable() == []
     for kind in (lms.KIND_THREAD, lms.KIND_QUERY, lms.KIND_FAQ_ENTRY):
         assert course.refusal("bob", kind, id="Q1").reason == "NO_SUCH_ITEM"

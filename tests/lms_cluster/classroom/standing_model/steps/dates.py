@@ -6,6 +6,7 @@ from random import Random
 
 from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
 from protos import lms_pb2 as lms
+from tests import thread_writes
 from tests.lms_cluster.classroom.standing_model.facts import Task
 from tests.lms_cluster.classroom.standing_model.model import due_date
 from tests.lms_cluster.classroom.standing_model.run import Run, Skipped, Step, time_of
@@ -170,7 +171,7 @@ class RequestTime(Step):
         task = run.task(self.title)
         run.username(self.student)
         request = {"assignment_id": task.id, "due": at(time_of(self.due))}
-        id_ = run.post(self.student, send_personal_message=request).item.id
+        id_ = run.post(self.student, start_thread=thread_writes.personal_message(**request)).item.id
         run.post("grace", decide_time_request={"query_id": id_, "grant": self.grant})
         if self.grant:
             _extend(run, task, self.student, self.due)

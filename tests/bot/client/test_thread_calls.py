@@ -1,4 +1,4 @@
-"""The nodes keep the calls for questions for older programs. The bot uses those for threads."""
+"""The nodes also have calls for queries and their answers. The bot uses those for threads."""
 
 import re
 from pathlib import Path
@@ -12,15 +12,8 @@ pytestmark = pytest.mark.slow
 
 REPLACED = {
     "KIND_QUERY": "KIND_THREAD or KIND_TUTOR_TURN",
-    "KIND_FAQ": "KIND_FAQ_ENTRY",
     "RECIPIENT_INSTRUCTOR": "NewThread",
-    "NewPersonalMessage": "NewThread",
-    "NewFollowUp": "NewReply",
     "NewAnswer": "NewReply",
-    "NewCorrection": "NewReply",
-    "NewAnswerEdit": "NewPostEdit",
-    "NewEndorsement": "NewModeration",
-    "NewWithdrawal": "NewModeration",
 }
 _IMPORT = re.compile(r"from bot\.client\S* import (\([^)]*\)|.*)")
 

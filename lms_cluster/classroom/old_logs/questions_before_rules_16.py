@@ -1,15 +1,17 @@
-"""The writes for questions that the writes for threads have replaced. Released clients and old log entries
-still have them. Each is translated, and keeps its response: the whole thread as a `Query`."""
+"""The writes for questions that only stored logs have. Each is translated into a step of a thread, and keeps
+its response: the whole thread as a `Query`."""
+
+from collections.abc import Iterator
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
+from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STAFF, STUDENT
 from lms_cluster.classroom.questions.answers import (
     correct_tutor,
     edit_staff_reply,
     endorse_tutor,
-    reply_as_staff,
 )
 from lms_cluster.classroom.questions.faq import unpublish
 from lms_cluster.classroom.questions.personal_messages import add_time_request
@@ -23,16 +25,18 @@ from lms_cluster.classroom.questions.questions import (
     store_question,
 )
 from lms_cluster.classroom.questions.visibility import faq_question, readable_question, shared_question
+from lms_cluster.classroom.threads.effects import correction_effects, time_request_effects
 from lms_cluster.classroom.validation import post_characters_max, require_text
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 from protos.limits import TEXT_CHARACTERS_MAX
+from storage.state.models.faq import KnownAnswer
 from storage.state.models.threads import ANSWER_KINDS, Post, ShownAs, Thread
 
 
 @command(
     "send_personal_message",
-    posted="personal_message",
+    only_in_old_logs=True,
     roles=STUDENT,
     action="send personal messages",
     label="somebody asks a question",
@@ -55,7 +59,7 @@ def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -
 
 @command(
     "follow_up",
-    posted="follow_up",
+    only_in_old_logs=True,
     roles=STUDENT,
     action="follow up on questions",
     label="a student adds to a question",
@@ -72,34 +76,11 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
 
 
 @command(
-    "answer",
-    posted="answer",
-    roles=STAFF,
-    action="answer questions",
-    label="{author} answers a question",
-    correctable=True,
-    new_fields={"NewAnswer.same_query_ids": 9, "NewAnswer.wording": 9, "NewAnswer.files": 10},
-)
-def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
-    thread = readable_question(data.query_id, context.author)
-    reply_as_staff(thread, as_reply(data), context)
-    return context.accepted(question_item(thread))
-
-
-def as_reply(data: lms.NewAnswer) -> lms.NewReply:
-    reply = lms.NewReply(text=data.text, files=data.files, endorse=data.publish)
-    reply.gap.same_query_ids.extend(data.same_query_ids)
-    reply.gap.wording = data.wording
-    return reply
-
-
-@command(
     "correct",
-    posted="correction",
+    only_in_old_logs=True,
     roles=STAFF,
     action="correct answers",
     label="{author} corrects the tutor",
-    correctable=True,
     new_fields={"NewCorrection.files": 10},
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
@@ -110,16 +91,15 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
 
 @command(
     "edit_answer",
-    posted="answer_edit",
+    only_in_old_logs=True,
     roles=STAFF,
     action="correct instructors' answers",
     label="{author} corrects an answer",
-    correctable=True,
     since=8,
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)
-    post = staff_answer_at(thread, data.answer)
+    post = _staff_answer_at(thread, data.answer)
     if post is None:
         raise lms_error("NOT_AN_INSTRUCTORS_ANSWER", question=ids.QUERY.id(thread.number))
     require_text("text", data.text, TEXT_CHARACTERS_MAX)
@@ -129,7 +109,7 @@ def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostRespo
     return context.accepted(question_item(thread))
 
 
-def staff_answer_at(thread: Thread, place: int) -> Post | None:
+def _staff_answer_at(thread: Thread, place: int) -> Post | None:
     """Returns the post that has this index in `Query.answers`, unless it is the tutor's."""
     answers = posts_of(thread, *ANSWER_KINDS)
     return answers[place] if 0 <= place < len(answers) and answers[place].is_staff_reply else None
@@ -137,11 +117,10 @@ def staff_answer_at(thread: Thread, place: int) -> Post | None:
 
 @command(
     "endorse",
-    posted="endorsement",
+    only_in_old_logs=True,
     roles=STAFF,
     action="endorse answers",
     label="{author} endorses an answer",
-    correctable=True,
     # The tutor answers once, and a corrected or outdated answer is refused.
     has_effects=False,
 )
@@ -153,14 +132,32 @@ def endorse(data: lms.NewEndorsement, context: ApplyContext) -> lms.PostResponse
 
 @command(
     "withdraw",
-    posted="withdrawal",
+    only_in_old_logs=True,
     roles=STAFF,
     action="take answers out of the FAQ",
     label="{author} withdraws an answer",
-    correctable=True,
     has_effects=False,
 )
 def withdraw(data: lms.NewWithdrawal, context: ApplyContext) -> lms.PostResponse:
     thread = faq_question(data.query_id, context.author)
     unpublish(thread, context)
     return context.accepted(question_item(thread))
+
+
+@effects_of("send_personal_message")
+def _personal_message_effects(data: lms.NewPersonalMessage, context: ApplyContext) -> Iterator[Effect]:
+    yield from time_request_effects(data.assignment_id, context)
+
+
+@effects_of("correct")
+def _correct_effects(data: lms.NewCorrection, context: ApplyContext) -> Iterator[Effect]:
+    yield from correction_effects(shared_question(data.query_id, context.author), context)
+
+
+@effects_of("edit_answer")
+def _edit_answer_effects(data: lms.NewAnswerEdit, context: ApplyContext) -> Iterator[Effect]:
+    thread = readable_question(data.query_id, context.author)
+    if given := _staff_answer_at(thread, data.answer):
+        yield Effect("CURRENT_TEXT", text=given.text)
+        if KnownAnswer.get_or_none(KnownAnswer.thread == thread, KnownAnswer.post == given.number):
+            yield Effect("EDITS_FAQ")

@@ -1,4 +1,4 @@
-"""The calls for questions that only programs for earlier releases make. The nodes still answer them."""
+"""The calls for queries, which the bot does not make, and steps in a thread that return its `Query`."""
 
 from collections.abc import Sequence
 from dataclasses import dataclass
@@ -9,10 +9,11 @@ from bot.client.types import to_file
 from bot.client.values.questions import Query
 from bot.core.previews.effects import agreed_to, collecting_previews
 from protos import lms_pb2 as lms
+from tests import thread_writes
 
 
 @dataclass(frozen=True)
-class Released:
+class Queries:
     client: LmsClient
 
     async def query(self, query_id: str) -> Query:
@@ -27,13 +28,15 @@ class Released:
         new = lms.NewQuery(
             text=text, recipient=lms.RECIPIENT_INSTRUCTOR, private=private, files=map(to_file, files)
         )
-        return await self._write_anonymously(request_id, new)
+        request = post_request(request_id, new)
+        request.copy_anonymous_files = bool(files)
+        response = await self.client._post(request)
+        return receipt(response, item_of(Query, response.item))
 
     async def follow_up(
         self, request_id: str, query_id: str, text: str, files: Sequence[File] = ()
     ) -> Receipt[Query]:
-        new = lms.NewFollowUp(query_id=query_id, text=text, files=map(to_file, files))
-        return await self._write_anonymously(request_id, new)
+        return await self._step(request_id, thread_writes.follow_up(query_id, text, map(to_file, files)))
 
     async def answer(
         self, request_id: str, query_id: str, text: str, publish: bool = False
@@ -47,18 +50,14 @@ class Released:
             return await self.client._write(Query, request_id, new)
 
     async def withdraw(self, request_id: str, query_id: str) -> Receipt[Query]:
-        return await self.client._write(Query, request_id, lms.NewWithdrawal(query_id=query_id))
+        return await self._step(request_id, thread_writes.withdrawal(query_id))
 
     async def endorse(self, request_id: str, query_id: str) -> Receipt[Query]:
-        return await self.client._write(Query, request_id, lms.NewEndorsement(query_id=query_id))
+        return await self._step(request_id, thread_writes.endorsement(query_id))
 
     async def correct(self, request_id: str, query_id: str, text: str) -> Receipt[Query]:
-        return await self.client._write(Query, request_id, lms.NewCorrection(query_id=query_id, text=text))
+        return await self._step(request_id, thread_writes.correction(query_id, text))
 
-    async def _write_anonymously(
-        self, request_id: str, new: lms.NewQuery | lms.NewFollowUp
-    ) -> Receipt[Query]:
-        request = post_request(request_id, new)
-        request.copy_anonymous_files = bool(new.files)
-        response = await self.client._post(request)
-        return receipt(response, item_of(Query, response.item))
+    async def _step(self, request_id: str, new: lms.NewReply | lms.NewModeration) -> Receipt[Query]:
+        response = await self.client._post(post_request(request_id, new))
+        return receipt(response, await self.query(new.thread_id))
