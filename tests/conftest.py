@@ -12,7 +12,7 @@ from xdist.remote import Producer
 
 from documents import worker as documents_worker
 from lms_cluster.dev_cluster import process
-from tests import areas, tiers
+from tests import tiers
 from tests.scheduling import Scheduling, position, worker_count
 
 # gRPC would log an error for every node that a test kills.
@@ -63,12 +63,12 @@ def pytest_collection_finish() -> None:
 
 @pytest.hookimpl(tryfirst=True)  # before `-m` selects
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    tiers.add_marks(items)
     selected = tiers.selected(config, items)
     config.hook.pytest_deselected(items=list(set(items) - set(selected)))
     items[:] = selected
     if worker:
-        with_long_tests = {item.path for item in items if item.get_closest_marker("in_slice")}
-        items.sort(key=lambda item: (item.path not in with_long_tests, position(item.nodeid)))
+        items.sort(key=lambda item: position(item.nodeid))
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
@@ -81,12 +81,8 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
         for test in tiers.too_slow(seconds):
             terminalreporter.write_line(f"{seconds[test]:.0f} s, consider @pytest.mark.slow: {test}")
         terminalreporter.write_line("This was the quick tier. `./cluster.sh test -m slow` runs the slow one.")
-    elif tiers.slicing_commit() and tiers.is_slow_run(terminalreporter.config):
-        for area in areas.changed(terminalreporter.config.rootpath):
-            terminalreporter.write_line(
-                f"The area “{area.name}” has changed, so all its tests ran. "
-                "If they have passed, record that with `python -m tests.areas`."
-            )
+    elif "long" not in terminalreporter.config.getoption("markexpr"):
+        terminalreporter.write_line("Long tests were left out. `-m long` runs them.")
 
 
 def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:

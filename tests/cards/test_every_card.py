@@ -145,6 +145,7 @@ async def test_after_a_rival_write_nothing_is_stored_and_the_new_card_says_what_
             assert not asks_again(reply), reply.text.plain
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("seed", seeds(4))
 @pytest.mark.parametrize("name", SCENES)
 async def test_unrelated_writes_never_bring_the_card_back(name, seed):

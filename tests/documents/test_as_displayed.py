@@ -25,7 +25,7 @@ from tests.documents.office_files import workbook
 from tests.documents.sample_files import open_document, word
 from tests.lms_cluster.course_files import repacked
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from protos import lms_pb2 as lms
 from tests.documents.reading import extract
 from tests.lms_cluster.drawn_pdf import BOLD, TOP, document, rules, text
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 FOLDER = Path(__file__).parent / "formulas"
 EXPECTED = re.findall(r"^\\case.* % (.*)", (FOLDER / "formulas.tex").read_text("utf-8"), re.MULTILINE)

@@ -18,7 +18,7 @@ from tests.lms_cluster.drawn_pdf import (
     text,
 )
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 FULL = "Work that is handed in after the due date loses a tenth of its points for each day, unless the"
 REST = "Dean has excused it."

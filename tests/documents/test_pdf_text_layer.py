@@ -9,7 +9,7 @@ from documents.formats.pdf.runs import turned
 from documents.formats.pdf.text_layer import joined
 from tests.lms_cluster.drawn_pdf import document, lines, text
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 SECRET = text(72, 200, "zebra")
 HIDDEN = {

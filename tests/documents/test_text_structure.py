@@ -20,7 +20,7 @@ from documents.model import Section
 from storage.state.search import split_passages
 from tests.documents.reading import extract
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 HEADER = ["Topic", "Reading"]
 ROWS = [[f"Roots {'ab'[number % 2]}", "The chapter on water and the notes on soil"] for number in range(30)]

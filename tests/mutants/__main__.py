@@ -1,5 +1,4 @@
-"""`python -m tests.mutants [NUMBER … | --slice HASH]`: apply each mutant, the given ones, or the few that a
-commit's hash selects, and run the tests.
+"""`python -m tests.mutants [NUMBER …]`: apply each mutant, or the given ones, and run the tests.
 
 Exits with 0 if all mutants are detected, with 1 if one is not, and with 2 if a mutant cannot be applied or
 its test also fails without it."""
@@ -10,16 +9,10 @@ from concurrent.futures import ThreadPoolExecutor
 from queue import SimpleQueue
 
 from tests.mutants.arena import ROOT, Arena, Verdict
-from tests.mutants.catalogue import IN_SLICES, MUTANTS
+from tests.mutants.catalogue import MUTANTS
 from tests.mutants.mutant import DoesNotApply
 
 AT_ONCE = 2
-SLICES = 16
-
-
-def slice_for(commit: str) -> list[int]:
-    """The numbers are far apart, so that each slice has mutants of several files."""
-    return [MUTANTS.index(mutant) + 1 for mutant in IN_SLICES[int(commit, 16) % SLICES :: SLICES]]
 
 
 def main(numbers: list[int]) -> int:
@@ -64,6 +57,4 @@ def told(number: int, verdict: Verdict) -> str:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(prog="python -m tests.mutants", description=__doc__)
     parser.add_argument("numbers", nargs="*", type=int, metavar="NUMBER")
-    parser.add_argument("--slice", type=slice_for, metavar="HASH")
-    arguments = parser.parse_args()
-    sys.exit(main(arguments.slice or arguments.numbers))
+    sys.exit(main(parser.parse_args().numbers))

@@ -88,8 +88,8 @@ class Arena:
     def _first_failure(self, path: str) -> str | None:
         arguments = ["-x", "-q", "--tb=no", "-p", "no:cacheprovider", path]
         # Python identifies cached bytecode by the time and size of its source, which may be the same for two
-        # mutants. The verdict must not depend on the commit's slice of the long tests.
-        environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "HOMEROOM_TEST_SLICE": ""}
+        # mutants.
+        environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1"}
         try:
             done = subprocess.run(
                 [sys.executable, "-m", "pytest", *arguments],

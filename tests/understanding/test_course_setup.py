@@ -7,7 +7,7 @@ import pytest
 from tests.understanding.course import Course, Person
 from tests.understanding.measure import MISREAD
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 WITH_TEAMS = "create Lab 2, due 20 November, 20 points, in random teams of 3, and teammates rate each other"
 

@@ -20,7 +20,7 @@ from tests.understanding.given_readings import say
 from tests.understanding.measure import MISREAD
 from tests.understanding.sentences import sentence_of
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 UNUSED = "I did not use these words: "
 STRANGE = ("marmalade", "zeppelin", "quokka", "trombone", "4711")

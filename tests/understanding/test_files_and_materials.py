@@ -8,7 +8,7 @@ from bot.content.tables.csv_files import BadSheet, read
 from bot.core.bad_values import BadFiles
 from tests.understanding.course import Course, Person, password_of
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 async def _after_upload(course: Course) -> Person:

@@ -6,9 +6,12 @@ import pytest
 
 from bot.core.chat_state import Dialog, Timing
 from bot.core.messages import FileRef
+
+# Imported before any patch, because a module keeps the floor that it finds at its import.
+from bot.understanding import guess, ranking, reader
 from tests.understanding.course import Course
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 TUTOR = "Ask the tutor"
 CODE = "def halve(n):\n    return n / 2"
@@ -41,10 +44,10 @@ async def test_a_request_for_a_solution_gets_help_with_a_task(course: Course) ->
 async def test_below_the_floor_the_command_is_a_button(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
-    monkeypatch.setattr("bot.understanding.guess.STAFF_FLOOR", 1.1)
-    monkeypatch.setattr("bot.understanding.reader.WITHOUT_SUBJECT_MIN", 1.1)
-    monkeypatch.setattr("bot.understanding.ranking.FLOOR", 1.1)
+    monkeypatch.setattr(guess, "FLOOR", 1.1)
+    monkeypatch.setattr(guess, "STAFF_FLOOR", 1.1)
+    monkeypatch.setattr(reader, "WITHOUT_SUBJECT_MIN", 1.1)
+    monkeypatch.setattr(ranking, "FLOOR", 1.1)
     amara, okonkwo = await course.sign_in("amara"), await course.sign_in("okonkwo")
     await amara.say("what are my grades")
     assert course.asked == ["what are my grades"]
@@ -61,7 +64,7 @@ async def test_below_the_floor_the_command_is_a_button(
 async def test_below_the_floor_a_complaint_gets_its_card_if_the_student_has_a_grade(
     course: Course, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("bot.understanding.guess.FLOOR", 1.1)
+    monkeypatch.setattr(guess, "FLOOR", 1.1)
     complaint = "I think the TA misread my answer"
     card = await (await course.sign_in("amara")).say(complaint)
     assert card.startswith("Request a regrade?")

@@ -4,7 +4,7 @@ import pytest
 
 from tests.understanding.course import Course, Person
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 @pytest.fixture

@@ -32,6 +32,7 @@ def of_distress() -> Examples:
     return Examples(each.text for each in (*examples(), *examples(CONFUSION)))
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("file", sorted(path.name for path in FOLDER.glob("*.jsonl")))
 def test_no_measured_message_copies_an_example(file: str) -> None:
     """The model for distress learns the examples of the commands too."""
@@ -45,6 +46,7 @@ def test_no_measured_message_copies_an_example(file: str) -> None:
     assert not copies, "remove the example or the message, whichever is newer"
 
 
+@pytest.mark.long
 def test_no_example_copies_a_request_of_the_courses() -> None:
     """Only those for development: a failure would show a message that is held out."""
     messages = [
@@ -59,6 +61,7 @@ def test_no_example_copies_a_request_of_the_courses() -> None:
     assert not copies, "remove the example"
 
 
+@pytest.mark.long
 def test_no_example_copies_a_long_sentence_of_a_test() -> None:
     texts = {
         node.value

@@ -7,7 +7,7 @@ from bot.understanding.tags import Request, Span
 from tests.understanding.course import Course, Person
 from tests.understanding.marked import Say
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 @pytest.fixture

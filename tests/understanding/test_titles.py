@@ -15,7 +15,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
 from tests.understanding.course import NOW, Course
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 def test_only_items_that_look_the_same_get_their_ids() -> None:

@@ -5,7 +5,7 @@ import pytest
 from tests.understanding.course import Course, Person
 from tests.understanding.measure import MISREAD
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 
 async def _with_assignments(course: Course, *titles: str) -> Person:

@@ -10,7 +10,7 @@ import pytest
 from tests.understanding.course import NOW, Course, Person
 from tests.understanding.marked import Say
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 CHANGE = "changeassignment"
 EXTENSION = "give [student: Bilal] [due: two more days] for [assignment: hw3]"

@@ -11,7 +11,7 @@ from tests.bot.place import as_shown
 from tests.understanding.course import USERS, Course
 from tests.understanding.measure import MISREAD
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 NOT_DONE = "I did not act on these words: "
 

@@ -26,7 +26,7 @@ from tests.lms_cluster.runner.exercises import (
     workflow,
 )
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 IN_C = {
     "a.c": "int f() { return 0; }",

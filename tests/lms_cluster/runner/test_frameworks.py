@@ -11,7 +11,7 @@ from protos.rules.failure_reasons import FailureReason
 from tests.bot.web.browser.tabs import require
 from tests.lms_cluster.runner.exercises import report, score, seen
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 TOOLS = Path(__file__).parents[3] / ".ci/page"
 JEST = """const f = require("./hw");

@@ -26,7 +26,7 @@ from protos.runner_pb2 import Run
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import require_sandbox
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.sweep]
 
 TESTS = """from double import double
 def test_zero(): assert double(0) == 0

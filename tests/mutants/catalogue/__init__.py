@@ -7,6 +7,4 @@ from tests.mutants.catalogue.marks import MARKS
 from tests.mutants.catalogue.protocol import PROTOCOL
 from tests.mutants.catalogue.surroundings import SURROUNDINGS
 
-IN_SLICES = (*PROTOCOL, *CHANGES, *SURROUNDINGS)
-"""CI chooses among these. The others need models and simulations that take about five times as long."""
-MUTANTS = (*IN_SLICES, *ACCOUNTS, *MARKS, *FILES)
+MUTANTS = (*PROTOCOL, *CHANGES, *SURROUNDINGS, *ACCOUNTS, *MARKS, *FILES)

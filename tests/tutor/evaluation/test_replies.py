@@ -24,6 +24,7 @@ QUESTIONS: list[dict[str, Any]] = [
 ]
 
 
+@pytest.mark.long
 def test_evaluates_each_named_file_alone_beside_the_baselines_and_writes_the_replies(
     tmp_path: Path,
     untrained: Path,

@@ -118,6 +118,7 @@ def test_the_server_does_not_import_the_cluster() -> None:
     assert made.stdout == "[]\n"
 
 
+@pytest.mark.long
 @pytest.mark.slow
 @pytest.mark.parametrize(("options", "later_turns"), [([], 0.5), (["--alone"], 0.0)])
 def test_one_student_asks_all_questions_in_a_row(

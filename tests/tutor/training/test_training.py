@@ -245,6 +245,7 @@ def notes(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return folder
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("asked", "missed")
 def test_tuning_on_paragraphs_adds_an_output_whose_weight_can_be_fitted(
     folder: Path, notes: Path, untrained: Path, cross_encoder: Path, monkeypatch: pytest.MonkeyPatch
@@ -271,6 +272,7 @@ def test_changed_lecture_notes_are_refused_with_the_commit_to_check_out(notes: P
         lecture_questions.lecture_notes(notes, held_out=False)
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("asked")
 def test_tuning_brings_equal_questions_closer_and_is_repeatable(
     folder: Path, tiny_embedder: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, embedder: ModuleType
@@ -333,6 +335,7 @@ def test_all_marked_answers_copy_words_of_their_sentence() -> None:
     assert all(each.span.start < each.span.end for each in answers)
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("asked", "missed", "marked")
 def test_tuning_changes_the_answer_finder(
     folder: Path,
@@ -370,6 +373,7 @@ def test_finds_the_words_of_a_written_answer(
     assert (text[slice(*span)] if span else None) == words
 
 
+@pytest.mark.long
 @pytest.mark.usefixtures("asked", "prepared_finder", "prepared_embedder")
 def test_calibrate_writes_a_valid_calibration(
     folder: Path, tmp_path: Path, cross_encoder: Path, capsys: pytest.CaptureFixture[str]
@@ -388,6 +392,7 @@ def test_calibrate_writes_a_valid_calibration(
     }
 
 
+@pytest.mark.long
 def test_the_multilingual_calibration_has_no_answer_finder_and_treats_everything_as_a_rule(
     calibrate: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

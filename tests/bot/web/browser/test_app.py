@@ -74,6 +74,7 @@ async def test_a_phone_reads_offline_and_keeps_unsent_work_over_a_new_release(si
     await expect(page.locator(".titles")).to_contain_text("Not signed in")
 
 
+@pytest.mark.long
 async def test_a_page_that_is_never_idle_gets_the_new_release(site, monkeypatch) -> None:
     ada = await site.open("ada", **OWN_PHONE)
     await until_stored(ada, lambda stored: "worker activated" in stored)

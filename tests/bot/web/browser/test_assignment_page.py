@@ -10,6 +10,7 @@ from tests.bot.web.forms import confirmed
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
+@pytest.mark.long
 async def test_the_page_follows_the_grading_and_leads_to_the_desk(site) -> None:
     course, elsewhere = Course(site.client), await site.other("grace")
     await elsewhere.say('/newassignment rubric="clarity:8,proof:12" Proofs 20 +7d Prove it.')
@@ -54,6 +55,7 @@ async def test_the_grades_are_released_in_the_page(site) -> None:
     await expect(grace.view).to_contain_text("All grades are released")
 
 
+@pytest.mark.long
 async def test_the_table_is_read_in_parts_and_filtered_and_a_link_to_a_spot_opens_the_task(
     site, monkeypatch
 ) -> None:

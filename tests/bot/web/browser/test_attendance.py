@@ -49,6 +49,7 @@ async def test_the_ticks_of_a_large_class_outlast_an_outage_a_reload_and_a_colle
     await expect(boxes.last).to_be_checked()
 
 
+@pytest.mark.long
 async def test_a_register_is_added_ticked_for_an_earlier_day_and_graded_by_buttons(site) -> None:
     alan = await site.other("alan")
     await alan.say("/sections North add=ada, linus")

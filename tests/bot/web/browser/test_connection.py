@@ -102,6 +102,7 @@ async def test_a_dropped_connection_a_reload_and_a_restart_lose_and_double_nothi
     await expect(ada.box).to_have_value("Still writing")
 
 
+@pytest.mark.long
 async def test_the_reader_keeps_their_place_while_older_and_new_messages_arrive(site) -> None:
     grace, ada = await site.other("grace"), await site.open("ada")
     page, log = ada.page, ada.page.get_by_role("log")
@@ -151,6 +152,7 @@ async def test_the_reader_keeps_their_place_while_older_and_new_messages_arrive(
     await expect(long.get_by_role("button").last).to_be_in_viewport()
 
 
+@pytest.mark.long
 async def test_a_reply_is_shown_while_it_is_written_and_counted_while_the_tab_is_hidden(site) -> None:
     ada = await site.open("ada", fragment="#chat")
     page, adapter, pieces = ada.page, site.served.adapter, asyncio.Queue[str]()
@@ -244,6 +246,7 @@ async def test_files_are_dropped_pasted_cancelled_and_refused(site, monkeypatch)
     await expect(ada.box).to_have_value("With this file.\nNext.")
 
 
+@pytest.mark.long
 async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(site) -> None:
     assignment, ada = await Course(site.client).assign(), await site.open("ada")
     ada.failures_allowed = "413"
@@ -268,6 +271,7 @@ async def test_work_is_not_handed_in_without_a_file_that_is_unsent_or_refused(si
     await expect(ada.button("Hand in")).to_have_count(0)
 
 
+@pytest.mark.long
 async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site) -> None:
     grace, ada = await site.other("grace"), await site.open("ada")
     quiz = "".join(f"{question}\n* yes\n- no\n\n" for question in ("One $x^2$?", "Two?", "Three?"))
@@ -291,6 +295,7 @@ async def test_a_double_click_or_a_repeated_text_answers_only_one_question(site)
     await ada.press("a", "2 / 3")
 
 
+@pytest.mark.long
 async def test_a_card_shows_its_points_in_a_translated_page_and_after_an_arabic_name(site) -> None:
     grace, adapter = await site.open("grace"), site.served.adapter
     (chat,) = (chat for chat in adapter.store.chats() if adapter.store.username(chat) == "grace")
@@ -307,6 +312,7 @@ async def test_a_card_shows_its_points_in_a_translated_page_and_after_an_arabic_
     await expect(shown.locator(".spans")).to_have_attribute("dir", "ltr")
 
 
+@pytest.mark.long
 async def test_long_work_shows_its_wait_also_after_a_reload_and_then_finishes(site, monkeypatch) -> None:
     grace, post = await site.open("grace", viewport={"width": 390, "height": 844}), Writes.post
 

@@ -50,6 +50,7 @@ async def test_a_visitor_signs_in_with_one_form_and_no_password_is_kept(site, ca
     await expect(password).to_be_empty()
 
 
+@pytest.mark.long
 async def test_a_password_is_changed_in_one_form_which_can_be_corrected(site) -> None:
     ada = await site.open("ada", **PHONE)
     await ada.say("/password", "current password")

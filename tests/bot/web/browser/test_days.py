@@ -101,6 +101,7 @@ async def test_a_student_reads_asks_hands_in_and_gets_a_grade(site, device) -> N
             )
 
 
+@pytest.mark.long
 @on_each_device
 async def test_an_instructor_publishes_grades_in_a_row_and_answers_a_question(site, device) -> None:
     grace = await site.open(**device)

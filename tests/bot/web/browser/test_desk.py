@@ -171,6 +171,7 @@ async def test_a_phone_grades_by_part_without_names_and_answers_a_regrade_reques
     assert (await ada.get(Regrade, "R1")).messages[-1].text == "You are right."
 
 
+@pytest.mark.long
 async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_reload(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
@@ -203,6 +204,7 @@ async def test_marks_survive_a_digit_pressed_twice_a_refusal_before_them_and_a_r
         await expect(tab.page.locator(".pinned .pin").last).to_have_css("background-color", f"rgb({colour})")
 
 
+@pytest.mark.long
 async def test_no_points_are_left_behind_in_the_words_or_in_the_editor(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site)
@@ -243,6 +245,7 @@ async def test_typed_points_are_saved_although_a_comment_with_points_is_still_op
     assert await points(site.client) == {"ada": 12, "linus": 9}
 
 
+@pytest.mark.long
 async def test_a_rubric_with_one_criterion_is_shown(site: Site) -> None:
     await pile(site, rubric=(RubricLine(criterion="proof", points=20),))
     tab = await at_desk(site)
@@ -252,6 +255,7 @@ async def test_a_rubric_with_one_criterion_is_shown(site: Site) -> None:
     await tab.desk_shows("S2")
 
 
+@pytest.mark.long
 async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign(rubric=RUBRIC)
@@ -283,6 +287,7 @@ async def test_a_part_opens_at_the_page_last_read_and_only_in_the_tab_that_asked
     await expect(tab.page.get_by_role("img", name="Page 3 of 5")).to_be_in_viewport(ratio=0.3)
 
 
+@pytest.mark.long
 async def test_neither_another_device_nor_a_new_attempt_loses_a_graders_words(site: Site) -> None:
     course = await pile(site)
     tab, laptop = await at_desk(site), await site.other("grace")
@@ -365,6 +370,7 @@ async def test_the_next_piece_takes_keys_before_the_save_and_a_refusal_brings_th
     assert await points(site.client) == {"ada": 15, "linus": 19, "edsger": 20}
 
 
+@pytest.mark.long
 async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> None:
     course = await pile(site)
     tab, alan = await at_desk(site), await site.other("alan")
@@ -401,6 +407,7 @@ async def test_a_save_outlives_a_reload_and_so_does_its_refusal(site: Site) -> N
     assert await points(site.client) == {"ada": 15}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("device", [DESKTOP, PHONE], ids=["laptop", "phone"])
 async def test_a_message_at_the_desk_grades_nothing_and_the_same_piece_waits(site: Site, device) -> None:
     await pile(site)

@@ -67,6 +67,7 @@ async def test_every_paper_opens_at_the_questions_region_and_hides_its_name_fiel
     await page.wait_for_function(SHOWS_REGION)
 
 
+@pytest.mark.long
 async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_and_comment(
     site: Site,
 ) -> None:
@@ -110,6 +111,7 @@ async def test_comments_keep_their_digits_and_graded_work_is_checked_by_grader_a
     assert await points(site.client) == {"ada": 19, "linus": 20, "edsger": 16}
 
 
+@pytest.mark.long
 async def test_one_key_takes_over_the_earlier_grading_and_a_new_maximum_scales_it(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign(rubric=RUBRIC)
@@ -137,6 +139,7 @@ async def test_one_key_takes_over_the_earlier_grading_and_a_new_maximum_scales_i
     assert await points(site.client) == {"ada": 26}
 
 
+@pytest.mark.long
 async def test_work_that_is_opened_from_the_gradebook_leads_back_to_it(site: Site) -> None:
     await pile(site)
     tab = await open_grid(site)

@@ -10,6 +10,7 @@ from tests.seeds import seeds
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("seed", seeds(4))
 @pytest.mark.parametrize("viewer", [viewer for viewer in VIEWERS if viewer not in COMMON_VIEWERS])
 async def test_sentences_pauses_and_reloads_save_nothing(

@@ -21,6 +21,7 @@ def entry(tab: Tab, name: str) -> Locator:
     return class_list(tab).get_by_role("button", name=name)
 
 
+@pytest.mark.long
 async def test_one_press_opens_other_work_and_keeps_what_was_typed_and_what_a_colleague_has(
     site: Site,
 ) -> None:

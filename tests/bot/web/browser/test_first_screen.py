@@ -103,6 +103,7 @@ async def test_a_student_on_a_phone_needs_few_taps(site) -> None:
     await expect(ada.place("Chat")).to_be_hidden()
 
 
+@pytest.mark.long
 async def test_the_bar_of_a_phone_does_not_move_under_a_finger_while_it_loads(site) -> None:
     ada = await site.open("ada", **PHONE | {"viewport": SCREEN})
     held = asyncio.Queue()
@@ -116,6 +117,7 @@ async def test_the_bar_of_a_phone_does_not_move_under_a_finger_while_it_loads(si
     await is_at(ada, "#chat")
 
 
+@pytest.mark.long
 async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
     grace = await a_week(site)
     ada = await site.open("ada", fragment="#assignments/A3")
@@ -154,6 +156,7 @@ async def test_addresses_only_read_and_add_nothing_to_the_chat(site) -> None:
     assert [each.get("press") for each in posted] == [None, "regrades"]
 
 
+@pytest.mark.long
 async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> None:
     await a_week(site)
     linus, edsger = await site.other("linus"), await site.other("edsger")
@@ -177,6 +180,7 @@ async def test_an_instructor_writes_to_those_who_have_not_handed_in(site) -> Non
     assert "due soon" not in text_of(await linus.say("/questions"))
 
 
+@pytest.mark.long
 async def test_a_phone_hides_no_frequent_place_or_action(site) -> None:
     await (staff := await site.other("grace")).say("/newassignment Essay 20 +5d Write.")
     await staff.press("Confirm")
@@ -187,6 +191,7 @@ async def test_a_phone_hides_no_frequent_place_or_action(site) -> None:
         await expect(tab.view.locator(".page-actions").get_by_role("button", name=action)).to_be_in_viewport()
 
 
+@pytest.mark.long
 async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(site) -> None:
     grace, elsewhere = await site.other("grace"), await site.other("ada")
     await grace.say("/newassignment Essay 20 +5d Write.", files=[await grace.upload("task.txt", b"Why?")])
@@ -220,6 +225,7 @@ async def test_back_a_reload_and_the_overview_show_the_present_state_of_work(sit
     await is_at(ada, "")
 
 
+@pytest.mark.long
 async def test_a_reply_shows_three_actions_and_the_others_in_a_menu(site) -> None:
     grace = await site.open("grace")
     await expect(grace.place("Students")).to_be_visible()
@@ -233,6 +239,7 @@ async def test_a_reply_shows_three_actions_and_the_others_in_a_menu(site) -> Non
     await grace.press("Last", "Download my data")
 
 
+@pytest.mark.long
 async def test_the_sidebar_with_only_icons_has_room_for_a_long_count(site) -> None:
     ada = await site.open("ada", viewport={"width": 700, "height": 400})
     await Course(site.client).assign()
@@ -242,6 +249,7 @@ async def test_the_sidebar_with_only_icons_has_room_for_a_long_count(site) -> No
     await ada.check_screen("narrow-sidebar")
 
 
+@pytest.mark.long
 async def test_a_task_with_one_item_opens_that_item(site) -> None:
     course = Course(site.client)
     await course.hand_in("ada", await course.assign(), {}, "Done.")

@@ -17,6 +17,7 @@ FILLED = """import(new URL("filled.js", document.querySelector("script[src]").sr
     .then(({ filled }) => JSON.stringify(filled.state))"""
 
 
+@pytest.mark.long
 async def test_a_filled_form_comes_back_after_another_action_has_ended_its_card(site) -> None:
     grace = await site.open("grace", fragment="#assignments")
     await grace.view_button("New assignment").click()
@@ -100,6 +101,7 @@ async def test_an_assignment_is_created_and_changed_with_its_forms(site) -> None
     await grace.press("Save", "Late penalty: 10% of the points for every day started → none")
 
 
+@pytest.mark.long
 async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_author_only(site) -> None:
     tab = await site.open("grace")
     tab.failures_allowed = "401|409"
@@ -138,6 +140,7 @@ async def test_edits_outlive_a_typed_answer_and_an_ended_session_for_their_autho
     await expect(tab.box).to_have_value("Title: Week 1")
 
 
+@pytest.mark.long
 async def test_tests_are_added_and_changed_in_a_form(site) -> None:
     other = await site.other("grace")
     await other.say("/newassignment Sums 10 +7d Add.")
@@ -166,6 +169,7 @@ async def test_tests_are_added_and_changed_in_a_form(site) -> None:
     await expect(card).not_to_contain_text("Test runs a day")
 
 
+@pytest.mark.long
 async def test_the_questions_of_a_quiz_are_corrected_in_a_form(site) -> None:
     other = await site.other("grace")
     await other.say("/newquiz Roles +7d\nWho?\n= leeder\n\nWhich?\n- one\n* two")
@@ -215,6 +219,7 @@ async def test_the_upload_form_asks_before_it_publishes_an_early_solution(site) 
     await grace.press("Publish anyway", "Published Sheet 8 solutions")
 
 
+@pytest.mark.long
 async def test_the_upload_form_needs_only_a_file(site) -> None:
     grace = await site.open("grace")
     form = grace.history.locator("form").last
@@ -226,6 +231,7 @@ async def test_the_upload_form_needs_only_a_file(site) -> None:
     await grace.press("Publish", "Upload another")
 
 
+@pytest.mark.long
 async def test_a_new_assignment_fits_the_screen_of_a_laptop(site) -> None:
     other = await site.other("grace")
     await set_assignment(other)

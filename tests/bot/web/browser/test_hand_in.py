@@ -58,6 +58,7 @@ async def test_the_press_comes_before_the_upload_and_outlives_a_reload(site: Sit
     assert [(each.criterion, each.place.page) for each in work.answer_places] == [("lemma", 2)]
 
 
+@pytest.mark.long
 async def test_a_second_attempt_shows_its_warning_and_can_start_from_the_first(
     site: Site, monkeypatch
 ) -> None:

@@ -99,6 +99,7 @@ async def test_text_and_files_outlast_a_closed_database_and_the_page(site: Site,
     assert ("The second part." in text, files) == (True, [b"By induction."])
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("returns", ["database", "network"])
 async def test_the_page_warns_until_a_file_is_stored_or_uploaded(site: Site, returns: str) -> None:
     await set_assignment(await site.other("grace"))
@@ -120,6 +121,7 @@ async def test_the_page_warns_until_a_file_is_stored_or_uploaded(site: Site, ret
     assert await handed_in(site.client) == [("", [b"By induction."])]
 
 
+@pytest.mark.long
 async def test_the_answers_of_a_quiz_outlast_the_page(site: Site) -> None:
     grace = await site.other("grace")
     await grace.say("/newquiz Raft +1h", files=[await grace.upload("q.txt", QUESTIONS)])
@@ -138,6 +140,7 @@ async def test_the_answers_of_a_quiz_outlast_the_page(site: Site) -> None:
     await expect(field(ada, 2).get_by_label("two")).to_be_checked()
 
 
+@pytest.mark.long
 async def test_marks_and_feedback_at_the_desk_outlast_the_page(site: Site) -> None:
     await pile(site)
     tab = await on_ios(site, "grace")
@@ -163,6 +166,7 @@ async def test_marks_and_feedback_at_the_desk_outlast_the_page(site: Site) -> No
     await tab.screenshot("desk-not-kept")
 
 
+@pytest.mark.long
 async def test_a_file_that_was_unticked_stays_so(site: Site) -> None:
     tab = await on_ios(site, "grace")
     files = {f"lectures/{name}.md": f"# {name}\n\n{name} wade." for name in ("Herons", "Egrets")}
@@ -178,6 +182,7 @@ async def test_a_file_that_was_unticked_stays_so(site: Site) -> None:
     await tab.page.wait_for_function("() => !Object.keys(localStorage).some((key) => key.includes('unsent'))")
 
 
+@pytest.mark.long
 async def test_the_app_on_the_home_screen_hands_a_download_to_the_share_sheet(site: Site) -> None:
     grace = await site.other("grace")
     await grace.say("/upload Clocks notify=no", files=[await grace.upload("clocks.md", b"Clocks drift.")])

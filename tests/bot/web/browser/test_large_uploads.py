@@ -24,6 +24,7 @@ IS_STORED = """() => new Promise((resolve) => {
 })"""
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("fault", ["restart", "reload", "reload without storage", "other process"])
 async def test_an_interrupted_upload_continues(site, tmp_path, fault: str) -> None:
     assignment, ada = await Course(site.client).assign(), await site.open("ada")

@@ -45,6 +45,7 @@ async def test_a_list_is_searched_in_its_place_and_a_row_opens_its_item(site) ->
     await expect(rows.last).to_be_in_viewport()
 
 
+@pytest.mark.long
 async def test_the_gradebook_on_a_phone_follows_a_colleague(site, monkeypatch) -> None:
     monkeypatch.setattr("bot.commands.overview.for_staff.FRESH", timedelta(hours=1))
     course = Course(site.client)
@@ -71,6 +72,7 @@ async def test_the_gradebook_on_a_phone_follows_a_colleague(site, monkeypatch) -
     await expect(grace.view).to_contain_text("Current grade")
 
 
+@pytest.mark.long
 async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(site) -> None:
     ada = await site.other("ada")
     await ada.say(r"/ask instructor Is $\def\a{b}\a$ or $x^2$ worth $5 and $6? $$\frac{1}{2}$$ See `$y$`.")
@@ -84,6 +86,7 @@ async def test_formulas_in_a_question_are_typeset_unless_they_define_commands(si
     await expect(question.locator("code")).to_have_text("$y$")
 
 
+@pytest.mark.long
 async def test_the_button_of_a_setting_says_what_it_does(site) -> None:
     ada = await site.open("ada", **PHONE)
     await ada.say("/settings", "Switch to Deutsch")

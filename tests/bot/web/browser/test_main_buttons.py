@@ -49,6 +49,7 @@ async def test_hand_in_takes_the_note_as_typed_or_waits_if_that_is_refused(site:
     assert (text, len(files)) == (NOTE, 1)
 
 
+@pytest.mark.long
 async def test_hand_in_takes_the_note_also_after_a_long_pause(site: Site) -> None:
     tab = await at_draft(site)
     await tab.page.get_by_label("Text to add").fill(NOTE)
@@ -59,6 +60,7 @@ async def test_hand_in_takes_the_note_also_after_a_long_pause(site: Site) -> Non
     assert [text for text, _files in await handed_in(site.client)] == [NOTE]
 
 
+@pytest.mark.long
 async def test_the_card_in_the_chat_takes_what_the_message_box_has_for_it(site: Site) -> None:
     await Course(site.client).assign()
     tab = await site.open("ada")
@@ -91,6 +93,7 @@ async def test_a_quiz_is_handed_in_with_the_essay_that_is_still_being_saved(site
     assert "Majorities overlap." in (await handed_in(site.client))[0][0]
 
 
+@pytest.mark.long
 async def test_a_form_takes_the_names_that_are_typed_and_not_chosen(site: Site) -> None:
     tab = await site.open("grace")
     await Course(site.client).assign()
@@ -165,6 +168,7 @@ async def test_typed_points_without_criteria_or_deductions_have_no_adjustment(si
     await expect(adjustment).to_have_value("−1")
 
 
+@pytest.mark.long
 async def test_a_vote_takes_the_room_code_that_is_typed(site: Site) -> None:
     grace = await site.other("grace")
     await grace.say("/poll code=yes Is it clear? yes / no")

@@ -119,6 +119,7 @@ async def test_a_student_hands_in_inside_the_app(site: Site, tmp_path: Path) -> 
         await expect(tab.view_button("Subscribe to due dates")).to_be_visible()
 
 
+@pytest.mark.long
 async def test_the_reader_opens_in_a_frame_of_another_site(site: Site, tmp_path: Path, monkeypatch) -> None:
     async def web_client(request: web.BaseRequest) -> web.Response:
         address = escape(site.served.url + pressed(url, ada))

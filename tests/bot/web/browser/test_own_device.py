@@ -44,6 +44,7 @@ async def test_staff_are_signed_out_with_the_browser_unless_the_device_is_their_
     await expect(titles).to_contain_text("grace")
 
 
+@pytest.mark.long
 async def test_keeping_something_on_a_device_asks_staff_whether_it_is_their_own(site) -> None:
     tab = await site.open("grace", service_workers="allow")
     await tab.from_account("App and notifications")
@@ -58,6 +59,7 @@ async def test_keeping_something_on_a_device_asks_staff_whether_it_is_their_own(
     await expect(tab.page.locator(".titles")).to_contain_text("grace")
 
 
+@pytest.mark.long
 async def test_a_student_who_was_disabled_by_mistake_can_go_on(site) -> None:
     root, ada = await site.other("root"), await site.open("ada")
     await root.say("/adduser barbara student Barbara Liskov")
@@ -81,6 +83,7 @@ async def test_a_student_who_was_disabled_by_mistake_can_go_on(site) -> None:
     await ada.sign_in("ada")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("role", "screen"), [("instructor", "computer"), ("assistant", "phone")])
 async def test_staff_who_come_by_a_link_first_choose_a_password(site, role, screen) -> None:
     root = await site.other("root")

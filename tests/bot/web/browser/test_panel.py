@@ -136,6 +136,7 @@ async def test_a_folder_is_reviewed_as_a_tree_and_its_files_open_as_students_get
     )
 
 
+@pytest.mark.long
 async def test_a_grader_gets_past_endless_formulas_and_marks_a_line_in_an_archive(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign()
@@ -213,6 +214,7 @@ async def test_each_kind_of_file_fits_a_small_phone_and_runs_nothing(site: Site)
     assert await tab.page.title() != "ran"
 
 
+@pytest.mark.long
 async def test_the_chat_does_not_repeat_a_long_text_beside_the_panel(site: Site) -> None:
     course = Course(site.client)
     material = await course.publish("long.md", "A sentence of the lecture.\n\n" * 200)
@@ -226,6 +228,7 @@ async def test_the_chat_does_not_repeat_a_long_text_beside_the_panel(site: Site)
     await expect(tab.page.get_by_text("empty.txt is empty.")).to_be_visible()
 
 
+@pytest.mark.long
 async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     course, runner = Course(site.client), await PlayedRunner.of(site.classroom)
     task = await course.assign()
@@ -254,6 +257,7 @@ async def test_the_report_of_tests_is_text_and_fits_a_phone(site: Site) -> None:
     await expect(tab.panel.locator(".line")).to_have_count(6)
 
 
+@pytest.mark.long
 async def test_open_reads_the_open_document_again_and_escape_closes_it_before_a_reply(site) -> None:
     grace, ada = await site.open("grace"), await site.other("ada")
     course = Course(site.client)
@@ -270,6 +274,7 @@ async def test_open_reads_the_open_document_again_and_escape_closes_it_before_a_
     await expect(grace.page.locator(".replying")).to_be_visible()
 
 
+@pytest.mark.long
 async def test_the_marks_of_quotes_are_highlighted_announced_and_opened(site: Site) -> None:
     quotes = {
         "rules.md": "Bring these:\n- a pen\n»- one book«\n\n| Part | Weight |\n|---|---|\n»| Exam | 40% |«",
@@ -297,6 +302,7 @@ async def test_the_marks_of_quotes_are_highlighted_announced_and_opened(site: Si
     await expect(tab.panel.locator("mark")).to_contain_text(["one book", "Exam", "40"])
 
 
+@pytest.mark.long
 async def test_a_link_opens_a_recording_which_plays_from_any_place(site: Site) -> None:
     with wave.open(sound := io.BytesIO(), "wb") as writer:
         writer.setparams((1, 2, 8_000, 0, "NONE", ""))
@@ -315,6 +321,7 @@ async def test_a_link_opens_a_recording_which_plays_from_any_place(site: Site) -
     await expect(tab.reader).to_contain_text("This browser cannot play the file.")
 
 
+@pytest.mark.long
 async def test_a_new_first_day_updates_the_preview_by_itself(site: Site) -> None:
     tab = await site.open("grace")
     await tab.attach("birds.zip", zipped({"week1/a.md": "Herons.", "week2/b.md": "Owls."}), "application/zip")

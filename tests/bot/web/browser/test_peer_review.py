@@ -62,6 +62,7 @@ async def test_a_review_goes_from_the_overview_of_a_phone_to_the_staff(site) -> 
     await grace.screenshot("review-hidden")
 
 
+@pytest.mark.long
 async def test_staff_give_late_work_a_reviewer(site) -> None:
     ada = await with_essays(site.classroom.client)
     review = await ada.post(uuid4().hex, NewReviewClaim(assignment_id="A1"))

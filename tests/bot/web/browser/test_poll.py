@@ -15,6 +15,7 @@ async def window_of(tab: Tab, opener: Locator) -> Tab:
     return Tab(await opening.value, tab.url)
 
 
+@pytest.mark.long
 async def test_a_poll_is_prepared_in_rows_corrected_and_opened_with_one_press(site) -> None:
     grace = await site.open("grace", viewport={"width": 1366, "height": 768})
     await grace.place("Polls").click()
@@ -138,6 +139,7 @@ async def test_a_class_votes_twice_with_one_tap_and_the_projector_names_nobody(s
     await grace.screenshot("attendance")
 
 
+@pytest.mark.long
 async def test_the_poll_appears_although_the_query_had_the_cookie_from_before_the_sign_in(site) -> None:
     await (await site.other("grace")).say("/poll Who leads? one / all")
     ada = await site.open("ada", **PHONE)
@@ -147,6 +149,7 @@ async def test_the_poll_appears_although_the_query_had_the_cookie_from_before_th
     await expect(ada.page.locator(".ballot")).to_contain_text("Who leads?")
 
 
+@pytest.mark.long
 async def test_a_slow_read_of_the_poll_does_not_undo_the_mark_of_a_vote(site) -> None:
     ada, grace = await site.open("ada", **PHONE), await site.other("grace")
     await grace.say("/poll Who leads? one / all")

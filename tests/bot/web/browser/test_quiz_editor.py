@@ -99,6 +99,7 @@ async def test_a_correction_shows_its_scores_and_the_change_of_a_colleague(site)
     assert [each["right"] for each in stored[0]["answers"]] == [False, True]
 
 
+@pytest.mark.long
 async def test_partial_credit_is_edited_and_shown_to_the_student(site) -> None:
     other, ada = await site.other("grace"), await site.other("ada")
     birds = "Which birds wade?\n[credit: 50%, 50%, -50%]\n[x] heron\n[x] stork\n[ ] swift"
@@ -121,6 +122,7 @@ async def test_partial_credit_is_edited_and_shown_to_the_student(site) -> None:
     await student.say("/quiz Birds", "75% of the points")
 
 
+@pytest.mark.long
 async def test_a_closed_question_shows_its_formula_and_keeps_its_prices(site) -> None:
     other = await site.other("grace")
     await other.say("/newquiz Sums +7d\nIs $N = 5$ odd?\n* yes\n- no\n\nIs $5 or $10 more?\n= 10")
@@ -132,6 +134,7 @@ async def test_a_closed_question_shows_its_formula_and_keeps_its_prices(site) ->
     await expect(lines.last.locator(".formula")).to_have_count(0)
 
 
+@pytest.mark.long
 async def test_the_student_view_the_results_and_the_desk_show_the_picture_of_an_essay(site) -> None:
     other, ada = await site.other("grace"), await site.other("ada")
     files = zipped({"quiz.txt": "What is this?\n![A flag](a.png)\n[essay]", "a.png": RED})
@@ -151,6 +154,7 @@ async def test_the_student_view_the_results_and_the_desk_show_the_picture_of_an_
     await grace.check_screen("desk-picture")
 
 
+@pytest.mark.long
 async def test_a_graded_essay_follows_its_new_points_as_chosen(site) -> None:
     other, ada = await site.other("grace"), await site.other("ada")
     await other.say("/newquiz Flags +7d\nWhy? (10 points)\n[essay]")
@@ -179,6 +183,7 @@ async def test_a_graded_essay_follows_its_new_points_as_chosen(site) -> None:
         assert await points(site.client) == {"ada": expected}
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("title", ["", 'Week 3: "Sums"'])
 async def test_an_import_takes_the_title_from_the_editor_or_else_from_the_file(site, title) -> None:
     grace = await site.open("grace")

@@ -168,6 +168,7 @@ async def test_texts_are_held_after_a_reload_while_the_nodes_are_down(site) -> N
     await check_outcome(site, ada)
 
 
+@pytest.mark.long
 async def test_texts_are_held_if_another_tab_has_handed_in(site) -> None:
     ada = await begun(site)
     await ada.route("api/actions/save_answer", lambda route: route.abort())
@@ -195,6 +196,7 @@ async def test_texts_are_held_if_the_student_has_to_sign_in_again(site) -> None:
     await check_outcome(site, ada)
 
 
+@pytest.mark.long
 async def test_a_refused_text_goes_into_the_message_box_when_its_field_is_gone(site) -> None:
     ada, text = await begun(site), "Too long. " * 2_100
     await field(ada, 4).get_by_role("textbox").fill(text)
@@ -211,6 +213,7 @@ async def test_a_refused_text_goes_into_the_message_box_when_its_field_is_gone(s
     await ada.screenshot("quiz-text-given-back-phone")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("characters", [pytest.param(19_000, marks=pytest.mark.long), 21_000])
 async def test_an_offline_text_that_is_too_long_outlives_reloads(site, monkeypatch, characters) -> None:
     """The nodes refuse the shorter text, and the page the longer one."""
@@ -302,6 +305,7 @@ async def test_the_texts_as_of_the_due_date_and_the_close_outlive_later_typing_a
     await ada.screenshot("quiz-closed-phone")
 
 
+@pytest.mark.long
 async def test_extensions_count_although_the_page_has_not_heard_of_them(site) -> None:
     ada = await opened(site)  # the close would end an attempt with a saved answer
     await (outage := Outage(site, ada)).begin()
@@ -320,6 +324,7 @@ async def test_extensions_count_although_the_page_has_not_heard_of_them(site) ->
     assert (counted.late, counted.text.count("@a @b @c @d @e")) == (False, 2)
 
 
+@pytest.mark.long
 async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(site) -> None:
     ada, chat = await begun(site, "cutoff=+3d"), await site.other("ada")
     student = site.client.as_user(site.classroom.open_session("ada"))
@@ -341,6 +346,7 @@ async def test_the_first_late_change_needs_consent_on_the_page_and_in_the_chat(s
     await expect(field(ada, 2).get_by_label("two")).to_be_enabled()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("rule", "closes_tab"), [("cutoff=+2h", False), ("late=10%/day", True)])
 async def test_work_that_waited_for_the_server_counts_if_its_time_is_accepted(site, rule, closes_tab):
     grace = await site.other("grace")

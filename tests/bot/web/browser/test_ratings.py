@@ -45,6 +45,7 @@ async def test_all_ratings_and_the_comment_outlast_a_reload_and_are_sent_with_on
     await expect(ada.page.get_by_label("Comment for the staff")).to_have_value(COMMENT)
 
 
+@pytest.mark.long
 async def test_a_student_reads_that_ratings_have_changed_the_grade(site) -> None:
     grace = await site.other("grace")
     for line in (

@@ -108,6 +108,7 @@ async def test_a_student_scrolls_turns_zooms_finds_and_asks_in_a_deck(site: Site
     await expect(tab.view_button("Ask about this")).to_be_visible()
 
 
+@pytest.mark.long
 async def test_a_link_opens_an_attached_text_at_its_spot_and_the_keyboard_finds_in_it(site: Site) -> None:
     text = "\n\n".join(f"Step {number} of the **café**'s plan." for number in range(200))
     await Course(site.client).assign(files={"a.txt": "Other.", "plan.md": text})
@@ -126,6 +127,7 @@ async def test_a_link_opens_an_attached_text_at_its_spot_and_the_keyboard_finds_
     await expect(tab.page).to_have_url(re.compile("#assignments/A1$"))
 
 
+@pytest.mark.long
 async def test_pages_that_were_left_behind_are_freed(site: Site) -> None:
     await Course(site.client).publish("raft.pdf", deck(), "Raft")
     tab = await site.open("ada", **PHONE | {"viewport": SIDEWAYS})

@@ -61,6 +61,7 @@ async def test_leaving_the_place_ends_a_request_and_keeps_its_draft(site: Site) 
     await expect(grade).to_contain_text("Withdrawn")
 
 
+@pytest.mark.long
 async def test_closing_the_recipient_loses_no_work_and_adds_none(site: Site) -> None:
     await set_assignment(await site.other("grace"))
     tab = await site.open("ada")

@@ -87,6 +87,7 @@ async def test_a_recording_gets_captions_resumes_and_opens_at_the_tutors_quote(s
     await ada.screenshot("recording-sideways")
 
 
+@pytest.mark.long
 async def test_only_a_file_that_would_replace_the_recording_gets_a_question(site: Site) -> None:
     material = await Course(site.client).publish("birds.webm", webm(1), "Birds")
     grace = await site.other("grace")

@@ -28,6 +28,7 @@ async def expect_it_gone(tab: Tab) -> None:
     await expect(tab.page.locator(".problem:visible")).to_have_count(0)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", ONE_FOR_EACH_KIND)
 async def test_a_student_who_was_offline_does_not_get_it(site: Site, name: str) -> None:
     scene, stage = SCENES[name], await staged(site)
@@ -52,6 +53,7 @@ async def test_a_student_who_was_offline_does_not_get_it(site: Site, name: str) 
     await expect_it_gone(ada)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "address", "options"),
     [
@@ -78,6 +80,7 @@ async def test_an_open_place_loses_it_without_an_error(site: Site, name: str, ad
     await ada.screenshot(f"taken-back-{name}")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("options", [DESKTOP, PHONE], ids=["desktop", "phone"])
 async def test_marked_work_closes_when_its_grade_is_hidden(site: Site, options) -> None:
     scene, stage = SCENES["hide a grade"], await staged(site)

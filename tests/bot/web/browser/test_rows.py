@@ -46,6 +46,7 @@ async def test_a_rubric_is_written_with_the_keyboard_and_outlives_a_reload(site)
     await tab.press("Save", f"→ {NAME} 12, Style 9")
 
 
+@pytest.mark.long
 async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     other = await site.other("alan")
     for title in ("Clocks", "Final exam"):
@@ -95,6 +96,7 @@ async def test_assignments_and_people_are_chosen_by_name(site) -> None:
     await tab.press("Save", "Edsger and Linus")
 
 
+@pytest.mark.long
 async def test_rules_name_groups_that_are_not_saved_yet_and_the_student_sees_what_applied(site) -> None:
     other = await site.other("alan")
     for title, points in (("Midterm", 5), ("Final exam", 9)):

@@ -109,6 +109,7 @@ async def test_a_stack_with_mistakes_reaches_its_students(site) -> None:
     assert scans[6] in await ada.download((await ada.press("Your paper"))["files"][0])
 
 
+@pytest.mark.long
 async def test_one_correction_splits_pages_without_print_again(site) -> None:
     client, copier = await with_exam(site.classroom), Copier(blank_exam(1), 50)
     scans = [copier.scan(copier.written(copier.empty())) for _ in range(8)]

@@ -69,6 +69,7 @@ async def test_a_hit_shows_its_passage_and_opens_at_its_page_or_post(site) -> No
     await expect(rows.nth(16)).to_be_attached()
 
 
+@pytest.mark.long
 async def test_a_hit_low_on_a_page_shows_as_much_of_that_page_as_fits(site) -> None:
     low = ["Waders", *[""] * 40, "The heron nests in reeds."]
     await Course(site.client).publish("birds.pdf", pdf(["Ducks"], low, ["Swans"], ["Geese"]), "Birds")

@@ -73,6 +73,7 @@ async def test_settings_are_changed_where_they_are_shown(site) -> None:
     await grace.check_screen("settings-phone-past")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(("weight", "reply"), [("100", "Calculate the course total"), ("90", "add up to")])
 async def test_weights_that_are_not_confirmed_outlast_another_setting(site, weight: str, reply: str) -> None:
     other = await site.other("alan")

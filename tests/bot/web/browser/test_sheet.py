@@ -67,6 +67,7 @@ async def test_the_grader_gets_the_pages_as_the_student_has_arranged_them(site: 
     await desk.check_screen("sheet-desk")
 
 
+@pytest.mark.long
 async def test_hand_in_does_not_pass_a_removal_that_a_busy_server_has_put_off(site: Site) -> None:
     await set_assignment(await site.other("grace"))
     tab = await site.open("ada")

@@ -52,6 +52,7 @@ async def test_a_double_tap_does_not_hand_in_an_unfinished_quiz(site: Site, devi
     await tab.shows("Receipt")
 
 
+@pytest.mark.long
 async def test_a_double_tap_does_not_take_back_a_hand_in(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     uploads = await tab.hold("api/uploads?*")
@@ -68,6 +69,7 @@ async def test_a_double_tap_does_not_take_back_a_hand_in(site: Site) -> None:
     assert await handed_in(site.client) == [("", [b"Mine."])]
 
 
+@pytest.mark.long
 async def test_a_double_tap_removes_one_photo_and_rotates_one_twice(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     await add_photos(tab, 1, 2, 3)
@@ -78,6 +80,7 @@ async def test_a_double_tap_removes_one_photo_and_rotates_one_twice(site: Site) 
     await expect(tiles.first.locator("img")).to_have_css("rotate", "180deg")
 
 
+@pytest.mark.long
 async def test_a_double_click_reaches_neither_a_menu_nor_a_dialog(site: Site) -> None:
     await pile(site)
     tab = await at_desk(site, **WIDE)
@@ -109,6 +112,7 @@ async def test_a_double_click_and_a_held_or_second_enter_each_save_one_grade(sit
     assert await points(site.client) == {"ada": 20, "linus": 20}
 
 
+@pytest.mark.long
 async def test_cancel_keeps_a_saved_draft(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     await tab.view.get_by_label("Or write your answer").fill("A majority elects the leader.")
@@ -123,6 +127,7 @@ async def test_cancel_keeps_a_saved_draft(site: Site) -> None:
     assert await handed_in(site.client) == [("A majority elects the leader.", [])]
 
 
+@pytest.mark.long
 async def test_the_button_stays_in_its_place_when_an_upload_ends(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     uploads = await tab.hold("api/uploads?*")
@@ -135,6 +140,7 @@ async def test_the_button_stays_in_its_place_when_an_upload_ends(site: Site) -> 
     assert await tab.view_button("Hand in").bounding_box() == before
 
 
+@pytest.mark.long
 async def test_the_receipt_of_a_second_attempt_with_photos_is_plain(site: Site) -> None:
     tab = await open_sheet(site, **NARROW)
     await add_photos(tab, 1, 2)
@@ -149,6 +155,7 @@ async def test_the_receipt_of_a_second_attempt_with_photos_is_plain(site: Site) 
     await expect(tab.receipt).not_to_contain_text("Not in this attempt")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("device", [NARROW, WIDE], ids=["phone", "laptop"])
 async def test_a_truncated_photo_stops_the_first_press_and_gets_no_green_receipt(site: Site, device) -> None:
     tab = await open_sheet(site, **device)

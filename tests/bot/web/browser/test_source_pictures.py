@@ -38,6 +38,7 @@ async def test_a_quote_shows_its_slide_and_keeps_its_text(site: Site) -> None:
     await expect(opened).not_to_contain_text("page.jpg")
 
 
+@pytest.mark.long
 async def test_a_post_to_the_class_links_the_page_that_the_tutor_has_shown(site: Site) -> None:
     material = await Course(site.client).publish("herons.pdf", deck(), "Herons")
     site.classroom.set_tutor(real_tutor)

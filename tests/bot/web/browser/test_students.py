@@ -87,6 +87,7 @@ async def test_staff_filter_sort_tick_and_write_to_some_of_500_students(site) ->
     await expect(names(grace)).to_have_text(["Ada"])
 
 
+@pytest.mark.long
 async def test_on_a_phone_those_who_are_behind_are_one_press_away_and_get_a_section(site) -> None:
     course = Course(site.client)
     await course.assign()

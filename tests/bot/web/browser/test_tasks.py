@@ -88,6 +88,7 @@ async def test_a_student_hands_in_and_asks_for_a_regrade_without_the_conversatio
     assert REASON in text_of(await grace.say("/regrades R1"))
 
 
+@pytest.mark.long
 async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     root = await site.other("root")
     await root.say("/teach")
@@ -153,6 +154,7 @@ async def test_staff_keep_their_search_position_and_focus(site: Site) -> None:
     await stays_at(staff, "#assignments")
 
 
+@pytest.mark.long
 async def test_work_is_not_lost_in_a_slow_or_interrupted_hand_in(site: Site) -> None:
     grace = await site.other("grace")
     await set_assignment(grace)
@@ -211,6 +213,7 @@ async def test_the_reply_to_distress_in_a_closed_task_is_shown_whole_and_stays(s
     await ada.screenshot("task-distress")
 
 
+@pytest.mark.long
 async def test_the_edits_of_a_form_are_offered_after_another_task(site: Site) -> None:
     grace = await site.open("grace", fragment="#assignments")
     title = grace.task.get_by_label("Title")

@@ -79,6 +79,7 @@ async def test_a_student_asks_beside_an_assignment_and_staff_moderate_the_answer
     assert (await posts(linus))[1:] == ["Two majorities overlap."]
 
 
+@pytest.mark.long
 async def test_on_a_laptop_the_list_stays_beside_the_thread_and_keeps_its_search(site) -> None:
     ada = await site.open("ada", fragment="#questions")
     await expect(ada.view).to_contain_text("No questions yet.")
@@ -110,6 +111,7 @@ async def test_on_a_laptop_the_list_stays_beside_the_thread_and_keeps_its_search
     await expect(rows).to_have_count(2)
 
 
+@pytest.mark.long
 async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site) -> None:
     linus, grace = await site.other("linus"), await site.other("grace")
     await result(linus, "start_thread", text="Are calculators allowed in the exam?", audience="class")
@@ -149,6 +151,7 @@ async def test_a_similar_thread_comes_before_the_post_and_no_draft_is_lost(site)
     await expect(ada.button("Unsent: New thread")).to_be_hidden()
 
 
+@pytest.mark.long
 async def test_the_button_of_a_draft_does_not_move_while_a_thread_loads(site) -> None:
     await result(await site.other("linus"), "start_thread", text="Why?", audience="class")
     ada = await site.open("ada", fragment="#questions/new", **PHONE)
@@ -168,6 +171,7 @@ async def test_the_button_of_a_draft_does_not_move_while_a_thread_loads(site) ->
     await expect(ada.view.get_by_label("Your question")).to_have_value("How?")
 
 
+@pytest.mark.long
 async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
     linus = await site.other("linus")
     await result(linus, "start_thread", text="Why?", audience="class")
@@ -185,6 +189,7 @@ async def test_a_student_deletes_their_posts_and_the_others_stay(site) -> None:
     assert await posts(linus) == ["Why?"]
 
 
+@pytest.mark.long
 async def test_staff_write_to_a_student_from_a_new_thread_and_get_the_reply(site) -> None:
     grace, ada = await site.open("grace", fragment="#questions/new"), await site.open("ada", **PHONE)
     await grace.check_screen("message-offer")
@@ -204,6 +209,7 @@ async def test_staff_write_to_a_student_from_a_new_thread_and_get_the_reply(site
     await grace.screenshot("message-replied")
 
 
+@pytest.mark.long
 async def test_the_forms_for_a_long_list_keep_all_its_students(site) -> None:
     await Course(site.client).assign()
     rows = [

@@ -41,6 +41,7 @@ async def test_the_whole_page_has_the_browsers_clock_until_the_user_sets_another
     await expect_stamp(ada, "Asia/Kolkata")
 
 
+@pytest.mark.long
 async def test_an_open_page_follows_its_device_into_another_zone(site) -> None:
     grace = await site.open("grace", timezone_id=None)
     await set_assignment(await site.other("alan"))

@@ -41,6 +41,7 @@ async def test_a_line_reaches_no_other_student_unasked_after_a_reload(site: Site
     assert await points(site.client) == {"linus": 7}
 
 
+@pytest.mark.long
 async def test_typing_over_a_line_begins_another(site: Site) -> None:
     tab = await grader(site)
     await tab.say("/grade S1", "How many points")
@@ -51,6 +52,7 @@ async def test_typing_over_a_line_begins_another(site: Site) -> None:
     await tab.shows("Graded Linus · Essay")
 
 
+@pytest.mark.long
 async def test_one_tab_may_be_ahead_of_the_bot(site: Site) -> None:
     tab = await grader(site)
     await tab.say("/grade", "Which submission?")

@@ -25,6 +25,7 @@ async def test_a_form_saves_at_once_and_its_result_undoes_it(site: Site) -> None
     await grace.screenshot("undo-done")
 
 
+@pytest.mark.long
 async def test_a_place_offers_to_undo_its_action(site: Site) -> None:
     grace = await site.open("grace", fragment="#questions", **DESKTOP)
     await grace.choose("Turn posts off")

@@ -49,6 +49,7 @@ async def test_an_unpublished_week_leaves_a_phone_at_its_next_connection(site: S
     await expect(ada.view).to_contain_text("Week 2 notes")
 
 
+@pytest.mark.long
 async def test_a_form_saves_an_assignment_unpublished_and_edits_an_announcement(site: Site) -> None:
     course = Course(site.client)
     await (await course.of("grace")).post("a" * 16, NewAnnouncement(text="The lab starts at 10:15."))

@@ -119,6 +119,7 @@ async def test_a_newcomer_builds_a_week_and_publishes_it(site: Site) -> None:
     await expect(view.locator("tr.row", has_text="Check")).to_contain_text("Quiz")
 
 
+@pytest.mark.long
 async def test_dropped_files_show_their_progress(site: Site) -> None:
     grace = await site.open("grace", fragment="#materials")
     await expect(grace.view_button("Add a week")).to_be_visible()
@@ -132,6 +133,7 @@ async def test_dropped_files_show_their_progress(site: Site) -> None:
     await expect(grace.page.get_by_role("progressbar")).to_have_count(0)
 
 
+@pytest.mark.long
 async def test_long_details_do_not_split_the_type_of_a_row(site: Site) -> None:
     await Course(site.client).assign()
     grace = await site.open("grace", fragment="#materials", viewport={"width": 1366, "height": 768})

@@ -86,6 +86,7 @@ async def test_a_place_is_the_same_spot_under_any_rotation_crop_and_zoom(site: S
         assert await chosen(tab, "x", "y") == pytest.approx((x, y), abs=50)
 
 
+@pytest.mark.long
 async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Site) -> None:
     course = Course(site.client)
     files = {"ada.zip": zipped({"ada/sort.py": SORT}), "lab.ipynb": LAB, "photo.jpg": photo()}
@@ -119,6 +120,7 @@ async def test_the_mouse_and_the_keyboard_choose_lines_cells_and_boxes(site: Sit
     assert (await started.value).suggested_filename == f"{work}.zip"
 
 
+@pytest.mark.long
 async def test_a_material_opens_by_itself_after_a_long_conversion(site: Site, monkeypatch) -> None:
     use_libreoffice(monkeypatch)
     monkeypatch.setattr("bot.adapters.web.viewer.routes.WAIT_SECONDS", 0)
@@ -128,6 +130,7 @@ async def test_a_material_opens_by_itself_after_a_long_conversion(site: Site, mo
     await expect(tab.page.get_by_role("img", name="Page 1")).to_be_visible(timeout=60_000)
 
 
+@pytest.mark.long
 async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines(
     site: Site, monkeypatch
 ) -> None:
@@ -163,6 +166,7 @@ async def test_a_word_file_has_pages_with_places_and_keeps_comments_on_its_lines
     assert words_in(content).endswith("herons.docx, page 1 herons.docx, page 2 1 1 Where?")
 
 
+@pytest.mark.long
 async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     course = Course(site.client)
     work = await course.hand_in("ada", await course.assign(), {"scan.pdf": scan()})
@@ -182,6 +186,7 @@ async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     assert sum(await chosen(tab, "y", "height")) == 10000
 
 
+@pytest.mark.long
 async def test_work_that_was_loaded_ahead_is_in_the_first_render_until_the_sign_out(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign()
@@ -262,6 +267,7 @@ async def test_a_student_gets_only_released_comments_in_the_panel_and_the_pdf(si
     assert (file["name"], await ada.download(file)) == ("Sorting with comments.pdf", content)
 
 
+@pytest.mark.long
 async def test_staff_hand_in_a_mailed_file_from_the_assignment(site: Site) -> None:
     task = await Course(site.client).assign()
     grace, ada = await site.open("grace"), await site.other("ada")
