@@ -8,6 +8,7 @@ from collections import Counter
 from contextlib import asynccontextmanager, closing
 from datetime import timedelta
 from pathlib import Path
+from unittest.mock import patch
 from uuid import uuid4
 from zoneinfo import ZoneInfo
 
@@ -230,10 +231,12 @@ class Course:
 
 @asynccontextmanager
 async def _opened(clock, state):
-    async with SoloClassroom(clock, quoting_tutor, state) as classroom:
-        course = Course(classroom, clock)
-        with closing(course.store):
-            yield course
+    # A second round of the scheduler would write at a moment that depends on the machine's speed.
+    with patch("lms_cluster.node.scheduler.POLL_SECONDS", 3600):
+        async with SoloClassroom(clock, quoting_tutor, state) as classroom:
+            course = Course(classroom, clock)
+            with closing(course.store):
+                yield course
 
 
 @asynccontextmanager
@@ -251,8 +254,8 @@ async def _prepare(course):
     others = {"boss": "administrator", "tess": "assistant", "barbara": "student", "tony": "student"}
     for username, role in ({name: each.role for name, each in PEOPLE.items()} | others).items():
         course.classroom.seat(username, username.capitalize(), role, "correct horse")
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(Proposer, "rules_version", lambda _: THIRD_RULES_VERSION)
+    with pytest.MonkeyPatch.context() as patched:
+        patched.setattr(Proposer, "rules_version", lambda _: THIRD_RULES_VERSION)
         await course.play(_BEFORE_THE_UPGRADE)
     await course.play(_TERM)
     invitation = (await course.play("root: /invite"))[-1].text.plain

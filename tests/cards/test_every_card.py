@@ -32,7 +32,6 @@ async def shown(course, name):
 
 
 async def pressed(course, chat, button):
-    course.classroom.run_scheduled()  # otherwise the scheduler could write during the press
     before = course.rows()
     if isinstance(button, ActionCall):
         outcome = await course.act(chat, button)
