@@ -35,12 +35,13 @@ FIRST = (
     "tests/chaos/test_chaos.py",
     "tests/bot/web/browser/test_desk.py",
     "tests/bot/web/browser/test_desk_decisions.py",
-    "tests/bot/web/browser/test_desk_formats.py",
     "tests/bot/web/test_viewer.py",
     "tests/simulation/test_files.py",
     "tests/secrecy/",
+    "tests/main_buttons/",
+    "tests/undo/test_every_reversible_write.py",
     "tests/transcripts/test_over_solo.py",
-    "tests/understanding/test_whole_requests.py",
+    "tests/understanding/test_no_write_without_a_tap.py",
 )
 """The groups and files that take longest."""
 LAST = ("tests/bot/commands/", "tests/lms_cluster/classroom/", "tests/raft/core/")

@@ -46,6 +46,7 @@ async def test_a_picture_is_a_png_of_the_size_asked_for() -> None:
     assert size(drawn.content) == (330, 220)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", ["$\\frac{", "_^$", "漢字 😀", "x" * 500, "\u202e", "a\nb", ""])
 async def test_whatever_people_are_called_can_be_drawn(name: str) -> None:
     (drawn,) = await bars("p.png", name, [Bar(name, [(name, 2.0), (name, -1.0)])], legend=[name, name])
@@ -106,6 +107,7 @@ def test_long_bars_are_drawn_in_proportion_and_none_vanishes() -> None:
     assert [bar.count("█") for _range, bar in rows] == [20, 1]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("scores", [[], [0], [1_000] * 300])
 async def test_a_histogram_is_a_picture_whatever_there_is(scores: list[int]) -> None:
     (file,) = await histogram("a.png", "$x^2$ & <b>", ranges(scores, 10), "Points", "Students")
@@ -130,6 +132,7 @@ def test_a_heading_is_wrapped_and_keeps_its_end() -> None:
         assert lines[-1].endswith("(A12)")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "label"),
     [

@@ -38,6 +38,7 @@ def objects_in(text: str, kind: int) -> int:
     return len(list(PdfDocument(written({}, mark(text)).content)[0].get_objects([kind])))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("formula", "shapes"),
     [
@@ -52,6 +53,7 @@ def test_a_formula_is_typeset(formula: str, shapes: int) -> None:
     assert objects_in(formula, raw.FPDF_PAGEOBJ_PATH) == objects_in("x", raw.FPDF_PAGEOBJ_PATH) + shapes
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("text", ["$5 or $10", "`$x$`", r"$\unknown{x}$", r"$\frac{1$"])
 def test_prices_code_and_broken_formulas_stay_as_written(text: str) -> None:
     words = words_in(written({"a.sh": "echo $a$"}, mark(text)).content)
@@ -134,6 +136,7 @@ def test_the_points_add_up() -> None:
     assert "Maximum 20" in words
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("text", "shown", "note"),
     [
@@ -149,6 +152,7 @@ def test_no_script_is_lost_without_a_note(text: str, shown: str, note: str, font
     assert [note in each and each in words_in(result.content) for each in result.notes] == [True] * bool(note)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "text", ["आधार नहीं है", "ไม่มีกรณีฐาน", "حالة الأساس", "缺少", r"कम) /JS (\ <b>"], ids=range(5)
 )

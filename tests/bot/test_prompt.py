@@ -86,6 +86,7 @@ def test_a_line_that_may_hold_a_secret_is_known(line: str) -> None:
     assert may_hold_secret(registry(Classroom()), line)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("line", ["/grade S1 18", "/logout", "/submit A1 start here", "login", "/", ":help"])
 def test_other_lines_are_remembered(line: str) -> None:
     assert not may_hold_secret(registry(Classroom()), line)

@@ -16,6 +16,7 @@ pytestmark = pytest.mark.slow
 MESSAGES = ("{}", "Why does this fail?\n{}\nI have tried it twice.", "Help: ```python\n{}\n``` Thanks!")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("code", "line", "cause"),
     [
@@ -46,6 +47,7 @@ def test_an_error_has_its_line_and_cause(code: str, line: int, cause: str) -> No
         assert faults_in_message(message.format(code)) == [fault]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message", ["why does my code fail: {}", "`{}` why does this not work", "Hi! What is wrong with {}?"]
 )
@@ -74,6 +76,7 @@ def test_the_words_after_the_code_are_no_error(code: str) -> None:
     assert "expects a colon" in str(cause_of(fault))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("line", "cause"),
     [
@@ -102,6 +105,7 @@ def test_a_common_mistake_gets_a_beginners_words(line: str, cause: str) -> None:
     assert cause in str(cause_of(fault))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "code",
     [
@@ -128,6 +132,7 @@ def test_correct_code_gets_no_report(code: str) -> None:
         assert faults_in_message(message.format(code)) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     [
@@ -163,6 +168,7 @@ def test_prose_excerpts_and_other_languages_get_no_report(message: str) -> None:
     assert faults_in_message(message) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "code",
     [
@@ -187,6 +193,7 @@ def test_a_name_that_some_path_defines_is_not_reported(code: str) -> None:
     assert faults_in_file(code.encode()) == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "code",
     [

@@ -26,6 +26,7 @@ SCRIPTS = {name: each.script for name, each in scenes().items() if each.button =
 """test_every_card.py checks the scenes as they are typed."""
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "is_sentence"),
     [

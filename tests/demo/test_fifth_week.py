@@ -104,6 +104,7 @@ async def test_the_course_is_in_its_fifth_week_and_its_open_assignments_are_unto
         assert not session.unseen_cursor, "a chat would begin with old notifications"
 
 
+@pytest.mark.long
 async def test_the_further_ways_to_assess_are_added_once() -> None:
     async with fifth_week(lambda: START) as classroom:
         load = partial(load_assessment, partial(signed_in, classroom), lambda: START)
@@ -156,6 +157,7 @@ async def test_an_interrupted_load_is_completed_and_keeps_what_a_visitor_did() -
         assert [each.text for each in await emeka.get_all(Submission, assignment_id="A7")] == ["Mine."]
 
 
+@pytest.mark.long
 async def test_a_slow_load_has_all_work_and_none_is_late() -> None:
     now = START
 

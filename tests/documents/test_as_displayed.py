@@ -25,9 +25,10 @@ from tests.documents.office_files import workbook
 from tests.documents.sample_files import open_document, word
 from tests.lms_cluster.course_files import repacked
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "text", "is_asked"),
     [
@@ -46,6 +47,7 @@ def test_a_part_that_some_tools_hide_needs_a_yes(name, text, is_asked):
     assert bool(doubts_in(name, text.encode())) == is_asked
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("kind", "sign"), [("markdown", "==="), ("code", "###")])
 @pytest.mark.parametrize("answer", ["zebra", "heron\n@ BEGIN SOLUTION\nzebra\n@ END SOLUTION"])
 def test_an_answer_beside_a_mark_scheme_is_removed_and_its_task_survives_a_second_filter(kind, sign, answer):
@@ -56,6 +58,7 @@ def test_an_answer_beside_a_mark_scheme_is_removed_and_its_task_survives_a_secon
     assert student_file(Format.NOTEBOOK, copy).content == copy
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("kind", "state", "text"),
     [
@@ -107,6 +110,7 @@ def test_struck_words_are_marked_in_the_text():
         assert "~~not~~ prime" in plain_text(extracted(format_of(name), content).sections), name
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("covered", [None, 18, 3])
 def test_a_merged_cell_counts_for_each_of_its_rows_and_what_it_covers_for_none(covered):
     book, path = openpyxl.Workbook(), "xl/worksheets/sheet1.xml"
@@ -141,6 +145,7 @@ def test_a_cell_is_not_read_as_a_number_that_it_does_not_show(has_inline_texts):
     assert row.cells == ("1²", "~~1~~5", "~~1~~5", "~~7~~", "~~ada~~", "ada", "0", "=9+9", "11")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("state", "text"),
     [(r"1\ffres1", "☒"), (r"1\ffres25\ffdefres0", "☐"), (r"2\ffres1{\*\ffl Rome}{\*\ffl Paris}", "Paris")],
@@ -150,12 +155,14 @@ def test_a_form_field_of_rtf_shows_what_was_chosen(state, text):
     assert plain_text(extracted(Format.RTF, source.encode()).sections).strip() == f"It is {text}"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("context", ["setup", "output", "interactive"])
 def test_students_get_only_the_interactive_cells_of_webr(context):
     source = f"```{{webr-r}}\n#| context: {context}\nzebra\n```\n".encode()
     assert (b"zebra" in student_file(format_of("a.qmd"), source).content) == (context == "interactive")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("mode", "on_load", "setting", "said"),
     [
@@ -180,6 +187,7 @@ def test_a_doubtful_workbook_is_read_with_a_remark_for_the_card(mode, on_load, s
     assert said in "".join(read_quiz_file("a.xlsx", saved.getvalue()).remarks)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "text", "is_asked"),
     [

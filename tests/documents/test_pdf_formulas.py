@@ -18,7 +18,7 @@ from protos import lms_pb2 as lms
 from tests.documents.reading import extract
 from tests.lms_cluster.drawn_pdf import BOLD, TOP, document, rules, text
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 FOLDER = Path(__file__).parent / "formulas"
 EXPECTED = re.findall(r"^\\case.* % (.*)", (FOLDER / "formulas.tex").read_text("utf-8"), re.MULTILINE)
@@ -69,6 +69,7 @@ def test_formulas_that_a_long_book_has_no_time_for_are_marked(monkeypatch: pytes
     assert formulas((FOLDER / "named.pdf").read_bytes())[:7] == ["?"] * 7
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("quote", "pages", "baselines"),
     [
@@ -89,6 +90,7 @@ def test_a_quote_is_highlighted_on_its_page(
     assert heights == pytest.approx(baselines, abs=12)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "number", "limits", "why"),
     [

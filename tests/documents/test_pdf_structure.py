@@ -18,7 +18,7 @@ from tests.lms_cluster.drawn_pdf import (
     text,
 )
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 FULL = "Work that is handed in after the due date loses a tenth of its points for each day, unless the"
 REST = "Dean has excused it."
@@ -39,6 +39,7 @@ def prose(y: float) -> str:
     return lines(72, y, FULL, REST)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("drawn", "heading"),
     [
@@ -65,6 +66,7 @@ def test_a_bookmark_makes_a_plain_line_a_heading() -> None:
     assert [section.heading for section in read(page, bookmark="Late work")] == ["", "Late work"]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("fact", ["Office hours: Wed 4-5", "3 credits", "Fri, Oct. 8", "No class this week"])
 @pytest.mark.parametrize("size", [11, 15])
 def test_a_bold_fact_can_be_quoted(fact: str, size: int) -> None:
@@ -108,6 +110,7 @@ def test_running_lines_are_removed_and_a_sentence_continues_on_the_next_page() -
     ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("bullet", ["character", "symbol", "shape"])
 def test_a_list_follows_its_introduction_with_a_line_for_each_item(bullet: str) -> None:
     def item(y: float, *texts: str) -> str:
@@ -122,6 +125,7 @@ def test_a_list_follows_its_introduction_with_a_line_for_each_item(bullet: str) 
     assert text_of(page) == f"Remember:\n- {PROSE}\n- bring a pen"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("centred", [False, True])
 @pytest.mark.parametrize("drawn", ["grid", "horizontals", "nothing"])
 def test_a_table_has_a_line_for_each_row(drawn: str, centred: bool) -> None:
@@ -176,6 +180,7 @@ def test_each_slide_has_its_title_as_heading() -> None:
     ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("shown", "words"),
     [

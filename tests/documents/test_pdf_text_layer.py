@@ -9,7 +9,7 @@ from documents.formats.pdf.runs import turned
 from documents.formats.pdf.text_layer import joined
 from tests.lms_cluster.drawn_pdf import document, lines, text
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 SECRET = text(72, 200, "zebra")
 HIDDEN = {
@@ -43,6 +43,7 @@ def test_small_large_and_pale_words_stay() -> None:
     assert joined(drawn(document(page)).lines) == "I - a . i I L pale "
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("degrees", [0, 90, 180, 270])
 def test_a_line_lies_on_its_ink_in_a_cropped_and_rotated_page(degrees: int) -> None:
     content = document(text(72, 100, "Herons wade quietly"), box="30 400 500 760")

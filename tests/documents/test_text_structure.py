@@ -20,7 +20,7 @@ from documents.model import Section
 from storage.state.search import split_passages
 from tests.documents.reading import extract
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 HEADER = ["Topic", "Reading"]
 ROWS = [[f"Roots {'ab'[number % 2]}", "The chapter on water and the notes on soil"] for number in range(30)]
@@ -59,6 +59,7 @@ def table(format_: Format) -> str | bytes:
     return saved.getvalue()
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("format_", [Format.WORD, Format.SLIDES, Format.HTML, Format.MARKDOWN, Format.CSV])
 def test_each_passage_of_a_long_table_has_the_header_and_whole_rows(format_: Format) -> None:
     passages = [passage.splitlines() for _, passage in split_passages(text_of(format_, table(format_)))]
@@ -77,6 +78,7 @@ def test_a_cell_that_spans_rows_is_in_each() -> None:
     assert text_of(Format.HTML, page) == "Week 1 | Roots\nWeek 1 | Seeds\nWeek 2 | Leaves"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("format_", "start", "item"),
     [
@@ -115,6 +117,7 @@ def test_no_heading_is_lost_and_facts_in_bold_are_text() -> None:
     ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("source", "shown"),
     [
@@ -144,6 +147,7 @@ def test_markdown_that_is_too_deep_for_the_parser_is_refused_and_not_cut() -> No
     assert raised.value.reason == "NESTED_TOO_DEEPLY"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("line", "gap"),
     [

@@ -25,6 +25,7 @@ pytestmark = pytest.mark.slow
 SETTING = {"url": "https://llm.example.edu", "model": "large"}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("replies", "mistakes", "passed"),
     [
@@ -66,6 +67,7 @@ async def test_a_faulty_setup_is_named_and_stores_no_result(tmp_path: Path) -> N
         assert not course.classroom.kinds["record_model_check"]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("reply", ["No doubt about it.", "Yes and no.", "Nothing is lost.", '"Yes" or "No".'])
 def test_a_verdict_must_stand_alone(reply: str) -> None:
     assert verdict_of(reply) is Verdict.UNCLEAR
@@ -83,6 +85,7 @@ def configured(folder: Path, changes: dict[str, object]) -> ModelServerConfig | 
     return load_config(file).model_server
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "value"),
     [

@@ -68,6 +68,7 @@ def test_only_materials_of_earlier_releases_wait(course: Course) -> None:
     assert waiting(course) == "M2"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("quotes", [True, False], ids=["a quote", "a hint"])
 @pytest.mark.parametrize(
     ("quote", "found", "heading"),

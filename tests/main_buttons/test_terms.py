@@ -14,7 +14,7 @@ pytestmark = pytest.mark.slow
 DIFFERENCES_SHOWN = 20
 
 
-@pytest.mark.parametrize("seed", seeds(9, in_every_run=2))
+@pytest.mark.parametrize("seed", seeds(9))
 async def test_a_term_with_only_main_buttons_has_the_results_of_the_model(seed: int, tmp_path: Path) -> None:
     async with opened(day(0, 8)) as campus:
         term = Term(campus, seed)

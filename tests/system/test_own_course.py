@@ -69,6 +69,7 @@ def test_a_course_of_ones_own_begins_beside_the_demo(shell: Shell) -> None:
     assert "You already have a course, “Soil science”" in failed.value.stderr
 
 
+@pytest.mark.long
 async def test_who_creates_a_course_at_a_terminal_teaches_it(
     shell: Shell, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -113,6 +114,7 @@ def test_without_a_terminal_nothing_is_created_unless_everything_is_given(
     assert not shell.home.exists()
 
 
+@pytest.mark.long
 def test_the_empty_classroom_of_up_becomes_ones_own_course(shell: Shell) -> None:
     LocalCluster.create(shell.home, 1)
     with pytest.raises(subprocess.CalledProcessError):

@@ -53,6 +53,7 @@ def test_the_evaluation_counts_right_later_turns(tmp_path: Path, capsys: pytest.
     assert json.loads(capsys.readouterr().out.splitlines()[-1])["later_right"] == 0.75
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     [
@@ -68,6 +69,7 @@ def test_a_question_that_explains_itself_is_answered_as_a_first_one(message: str
     assert (answer.text, answer.continues) == (tutor.answer(replace(asked, turns=()), Stop()).text, False)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "line", ["[]", "{", '{"turns": [{"say": "why"}]}', '{"turns": [{"say": 1, "expect": []}]}']
 )
@@ -85,6 +87,7 @@ def test_most_later_turns_are_right(course: str, capsys: pytest.CaptureFixture[s
     assert json.loads(capsys.readouterr().out.splitlines()[-1])["later_right"] >= 0.7
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message", ["?", "...", "and", "🙂", "it", "and " * 400, "ok, " * 400, "warum?", "{subject}"]
 )
@@ -141,6 +144,7 @@ def test_no_model_writes_from_a_doubtful_formula(kind: type[FreePipeline]) -> No
     assert DOUBTFUL not in model.read
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "refers"),
     [
@@ -161,6 +165,7 @@ def test_shorthand_does_not_hide_a_second_question() -> None:
     assert (first.core, second.core) == ("what's a quorum", "why do leaders step down?")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("text", "is_code"),
     [
@@ -180,6 +185,7 @@ def test_a_message_with_code_gets_no_sure_answer_by_its_names(text: str, is_code
         assert pipeline_of_words().answer(Question(text, PASSAGES), Stop()).mode is Mode.ABSTAINED
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "expected"),
     [
@@ -197,6 +203,7 @@ def test_only_more_and_not_understanding_skip_what_stood_beside_an_earlier_mark(
     assert expected in pipeline_of_words().answer(Question(message, PASSAGES, turns=(whole,)), Stop()).text
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     ["Was ist crust?", "Wer ist der Bäcker?", "Und was ist Dampf?", "¿qué es yeast?", "什么是yeast"],
@@ -233,6 +240,7 @@ def test_the_example_for_a_foreign_question_is_only_as_sure_as_its_answer(is_sur
     assert (answer.mode is Mode.QUOTED) == is_sure
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("course", ["this course", "this class", "the course"])
 def test_a_question_about_the_course_is_answered_as_a_first_one(course: str) -> None:
     syllabus = Passage("M2", "Syllabus", "", "Books", "The textbook of the course is Bread Science.", 1.0)
@@ -242,6 +250,7 @@ def test_a_question_about_the_course_is_answered_as_a_first_one(course: str) -> 
     assert "Bread Science" in answer.text
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("message", ["does it need steam", "and the steam?", "is that why steam is used"])
 def test_a_conversation_does_not_hide_what_the_message_finds_alone(message: str) -> None:
     asked = replace(AFTER_DEFINITION, query=message, passages=markdown_passages(PAGE.split("## Crust")))
@@ -291,6 +300,7 @@ COMPARED = (
 )
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "marked"),
     [

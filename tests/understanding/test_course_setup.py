@@ -7,7 +7,7 @@ import pytest
 from tests.understanding.course import Course, Person
 from tests.understanding.measure import MISREAD
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 WITH_TEAMS = "create Lab 2, due 20 November, 20 points, in random teams of 3, and teammates rate each other"
 
@@ -44,6 +44,7 @@ async def test_an_assignment_that_is_named_as_a_model_is_not_created_again(cours
     assert "Raft basics”" in reply.partition("I did not use")[2]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "caption",
     ["attach this to homework 2", pytest.param("add this file to the Homework 2 assignment", marks=MISREAD)],
@@ -55,6 +56,7 @@ async def test_a_caption_attaches_its_file_and_the_next_one_can_join_it(course: 
     assert "Files: task.txt → task.txt, data.txt" in await staff.say(caption, "data.txt")
 
 
+@pytest.mark.long
 async def test_a_caption_that_removes_the_files_leaves_only_its_own(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("attach this to homework 2", "key.txt")
@@ -63,6 +65,7 @@ async def test_a_caption_that_removes_the_files_leaves_only_its_own(course: Cour
     assert "Files: key.txt → task.txt" in reply
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("name", "card"),
     [
@@ -81,6 +84,7 @@ async def test_a_file_replaces_that_of_the_assignment_or_material_that_it_names(
     assert ("Files: old.txt → new.txt" in reply) == (name == "homework 2")
 
 
+@pytest.mark.long
 async def test_only_an_assignment_with_files_asks_what_becomes_of_them(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert (await staff.say("/changeassignment A2 files")).endswith("Send the new files, then choose Done.")
@@ -93,11 +97,13 @@ async def test_only_an_assignment_with_files_asks_what_becomes_of_them(course: C
     assert "Files: task.txt → task.txt, data.txt" in await staff.press("Done")
 
 
+@pytest.mark.long
 async def test_an_instructor_is_told_who_can_import_a_roster(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Only administrators can use /importusers." in await staff.say("import this roster", "class.csv")
 
 
+@pytest.mark.long
 async def test_a_rule_without_its_resit_offers_the_work_that_is_in_no_group(course: Course) -> None:
     staff = await _with_total(course)
     assert "Which assignment is the resit?" in await staff.say("add a resit for homework 1, capped at 60%")
@@ -105,12 +111,14 @@ async def test_a_rule_without_its_resit_offers_the_work_that_is_in_no_group(cour
     assert staff.state.dialog.words["rules"] == "replace lower-or-excused A1: A6 max 60%"
 
 
+@pytest.mark.long
 async def test_each_offered_minimum_is_its_own_request(course: Course) -> None:
     staff = await _with_total(course)
     await staff.say("students must pass homework 3 to pass the course")
     assert "At least 40% is needed" in await staff.press("40%")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("message", "rule"),
     [
@@ -126,11 +134,13 @@ async def test_a_minimum_is_read_whole(course: Course, message: str, rule: str) 
     assert staff.state.dialog.words.get("rules") == rule
 
 
+@pytest.mark.long
 async def test_staff_who_name_no_student_get_the_definition_of_the_total(course: Course) -> None:
     staff = await _with_total(course)
     assert "Defined by" in await staff.say("/progress about=total")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("command", ["/setteams A2", "/weights change=groups", "/changeassignment A2 due"])
 async def test_cancel_is_no_team_no_group_and_no_date(course: Course, command: str) -> None:
     staff = await course.sign_in("okonkwo")
@@ -138,12 +148,14 @@ async def test_cancel_is_no_team_no_group_and_no_date(course: Course, command: s
     assert (await staff.say("cancel")).startswith("Cancelled")
 
 
+@pytest.mark.long
 async def test_the_team_of_a_student_is_no_second_student(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     reply = await staff.say("give Emeka's team 18 for homework 2, nice plots")
     assert (reply.count("Save the grade?"), staff.state.dialog.batch) == (1, None)
 
 
+@pytest.mark.long
 async def test_an_exam_on_paper_of_yesterday_is_not_in_the_next_year(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("add a final exam on paper on 2 nov, 100 points")
@@ -151,6 +163,7 @@ async def test_an_exam_on_paper_of_yesterday_is_not_in_the_next_year(course: Cou
     assert (words["paper"], words["due"][:10]) == ("yes", "2026-11-02")
 
 
+@pytest.mark.long
 async def test_nobody_chooses_among_assignments_that_have_nothing_to_release(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("/release")
@@ -158,6 +171,7 @@ async def test_nobody_chooses_among_assignments_that_have_nothing_to_release(cou
     assert (await staff.say("/release")).startswith("There are no draft grades to release.")
 
 
+@pytest.mark.long
 async def test_ratings_that_have_begun_need_no_question_for_their_assignment(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for assignment in ("A2", "A3"):
@@ -178,6 +192,7 @@ async def test_ratings_that_have_begun_need_no_question_for_their_assignment(cou
     assert "Send this to 2 students?" in await staff.press("Use these words")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("messages", "groups"),
     [
@@ -213,12 +228,14 @@ async def test_a_list_of_weights_gives_groups(course: Course, messages: list[str
     assert staff.state.dialog.words["groups"].split("\n") == groups
 
 
+@pytest.mark.long
 async def test_weights_that_add_up_to_100_replace_the_other_groups(course: Course) -> None:
     staff = await _with_total(course)
     await staff.say("weights: homework 70%, essay 30%")
     assert staff.state.dialog.words["groups"] == "Homework 70: A1 A2 A3\nessay 30: A6"
 
 
+@pytest.mark.long
 async def test_a_new_group_without_a_weight_is_named(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     reply = await staff.say("weights: homework, quizzes 40%, essay 60%")

@@ -20,7 +20,7 @@ from tests.understanding.given_readings import say
 from tests.understanding.measure import MISREAD
 from tests.understanding.sentences import sentence_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 UNUSED = "I did not use these words: "
 STRANGE = ("marmalade", "zeppelin", "quokka", "trombone", "4711")
@@ -44,6 +44,7 @@ def read_values(monkeypatch: pytest.MonkeyPatch) -> list[Reading]:
     return readings
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("seed", seeds(10))
 async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_values: list[Reading]) -> None:
     """Puts strange words into an example of every intent that saves something. They must be in each dialog
@@ -100,6 +101,7 @@ async def test_no_word_of_a_request_is_lost(course: Course, seed: int, read_valu
     assert not lost, "\n".join(f"{message!r} -> {kept!r}" for message, kept in lost.items())
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("lines", "arg", "text"),
     [
@@ -120,6 +122,7 @@ async def test_the_words_at_the_end_become_the_text(
     assert UNUSED not in shown
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "title", ["Midterm review", "Recursion basics", "Cash flow overview", "Photosynthesis"]
 )
@@ -152,6 +155,7 @@ async def test_a_title_may_be_a_kind_of_work(course: Course) -> None:
             await staff.say("/cancel")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "practice"),
     [
@@ -175,6 +179,7 @@ async def test_a_new_quiz_is_for_practice_if_it_is_called_so(
     assert staff.state.dialog.words.get("practice", "no") == (practice or "no")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "title"),
     [
@@ -261,6 +266,7 @@ async def test_a_date_in_figures_needs_no_quotes_before_the_reason(course: Cours
     assert amara.state.dialog.words["text"] == "I am ill."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     [
@@ -297,6 +303,7 @@ async def test_a_pasted_essay_is_offered_for_handing_in(course: Course) -> None:
     assert course.asked == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("user", "lines", "values"),
     [
@@ -355,6 +362,7 @@ async def test_an_unclear_answer_is_asked_for_again(
     assert course.saved == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("user", "message"),
     [
@@ -403,6 +411,7 @@ async def test_a_period_can_have_two_units(course: Course) -> None:
     assert "26 Nov 2026" in await staff.say("extend hw3 for bilal by 1 week 2 days")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "lines",
     [
@@ -425,6 +434,7 @@ async def test_points_that_are_taken_back_are_replaced_or_asked_for_again(
     assert course.saved == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "feedback", ["sorry, 3 tests fail", "the answer is actually 14", "you lost 8 points in the proof"]
 )
@@ -435,6 +445,7 @@ async def test_a_number_in_the_feedback_takes_no_points_back(course: Course, fee
     assert (words["points"], words["feedback"]) == ("12", feedback)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("old", ["not 17", "instead of 17", "not the 17"])
 async def test_the_day_that_a_date_replaces_is_no_number_of_points(course: Course, old: str) -> None:
     staff = await course.sign_in("okonkwo")

@@ -8,7 +8,7 @@ from bot.content.tables.csv_files import BadSheet, read
 from bot.core.bad_values import BadFiles
 from tests.understanding.course import Course, Person, password_of
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 async def _after_upload(course: Course) -> Person:
@@ -19,6 +19,7 @@ async def _after_upload(course: Course) -> Person:
     return okonkwo
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "sent",
     [
@@ -49,6 +50,7 @@ def test_a_text_is_not_a_table_with_many_errors() -> None:
         read(b"username,name\n" + b"ada,Lovelace,Ada\n" * 12)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [
@@ -73,6 +75,7 @@ async def test_a_material_moves_to_another_week(course: Course, message: str) ->
     assert (week_of(moved), moved.topic, moved.withdrawn) == (2, "Week 2", False)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [
@@ -90,6 +93,7 @@ async def test_other_requests_about_a_week_move_nothing(course: Course, message:
     assert dialog is None or dialog.command != "week" or "material" not in dialog.words
 
 
+@pytest.mark.long
 async def test_a_material_that_is_listed_with_a_week_does_not_move(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     assert "Material:" in await okonkwo.say("move Remote procedure calls to week 6")
@@ -97,6 +101,7 @@ async def test_a_material_that_is_listed_with_a_week_does_not_move(course: Cours
     assert "Material:" not in await okonkwo.say("publish Remote procedure calls and week 6")
 
 
+@pytest.mark.long
 async def test_a_request_after_a_remark_is_about_the_last_upload(course: Course) -> None:
     okonkwo = await _after_upload(course)
     card = await okonkwo.say("wrong file, take it down")
@@ -105,6 +110,7 @@ async def test_a_request_after_a_remark_is_about_the_last_upload(course: Course)
     assert course.saved == []
 
 
+@pytest.mark.long
 async def test_half_of_a_usual_term_is_no_title(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     card = await okonkwo.say("week 1 lecture notes, intro", "01.md")
@@ -112,6 +118,7 @@ async def test_half_of_a_usual_term_is_no_title(course: Course) -> None:
     assert "Title" not in card
 
 
+@pytest.mark.long
 async def test_a_table_with_the_scores_of_an_assignment_is_imported(course: Course) -> None:
     okonkwo = await course.sign_in("okonkwo")
     await okonkwo.say('/newassignment "Final exam" points=100 due=+30d Solve it.')
@@ -121,6 +128,7 @@ async def test_a_table_with_the_scores_of_an_assignment_is_imported(course: Cour
     assert okonkwo.state.dialog.command == "importgrades"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("caption", "start"),
     [
@@ -136,6 +144,7 @@ async def test_a_caption_that_asks_nothing_hands_in(course: Course, caption: str
     assert "submit" not in course.saved
 
 
+@pytest.mark.long
 async def test_who_takes_back_a_hand_in_learns_how_to_replace_it(course: Course) -> None:
     bilal = await course.sign_in("bilal")
     await bilal.say("/submit A2", "main.py")

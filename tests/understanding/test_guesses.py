@@ -11,12 +11,13 @@ from bot.core.messages import FileRef
 from bot.understanding import guess, ranking, reader
 from tests.understanding.course import Course
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 TUTOR = "Ask the tutor"
 CODE = "def halve(n):\n    return n / 2"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     [
@@ -74,6 +75,7 @@ async def test_below_the_floor_a_complaint_gets_its_card_if_the_student_has_a_gr
     assert course.asked == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     [
@@ -117,6 +119,7 @@ async def test_a_graded_quiz_opens_only_with_a_tap(course: Course, message: str)
     assert "Who answers the client?" in await amara.press(label)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("message", ["/cancel", "never mind", "stop the quiz"])
 async def test_a_quiz_can_be_left(course: Course, message: str) -> None:
     amara = await course.sign_in("amara")
@@ -259,6 +262,7 @@ async def test_a_sentence_can_leave_out_the_name(course: Course, text: str) -> N
     assert "without your name?" in await amara.say(f"tell the instructor anonymously that {text}")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message",
     ["don't release the grades for hw1 yet", "don't give amara more time for hw3", "do not withdraw hw2"],

@@ -4,7 +4,7 @@ import pytest
 
 from tests.understanding.course import Course, Person
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
@@ -19,6 +19,7 @@ def _rule(person: Person) -> dict[str, str]:
     }
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("words", "late", "last_day"),
     [
@@ -45,6 +46,7 @@ async def test_a_limit_is_the_cutoff(staff: Person, words: str, late: str, last_
     assert _rule(staff) == {"late": late} | ({"cutoff": f"2026-11-{last_day} 18:00"} if last_day else {})
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("words", "late"),
     [
@@ -102,6 +104,7 @@ async def test_a_limit_corrects_the_card_and_a_whole_rule_replaces_a_rate(staff:
     assert _rule(staff) == {"late": "25% at once"}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "words",
     [

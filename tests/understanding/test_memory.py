@@ -171,6 +171,7 @@ async def test_a_follow_up_has_a_card_only_if_it_saves(staff: Lecturer) -> None:
     assert await staff.points() == {"amara": 7, "emeka": 7}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("line", "change"),
     [
@@ -285,6 +286,7 @@ async def test_a_later_request_ends_with_the_session(staff: Lecturer) -> None:
     assert staff.state.later == ()
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intent", "command", "words", "saves"),
     [

@@ -7,7 +7,7 @@ from bot.understanding.tags import Request, Span
 from tests.understanding.course import Course, Person
 from tests.understanding.marked import Say
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture
@@ -20,6 +20,7 @@ def _words(person: Person) -> dict[str, str]:
     return person.state.dialog.words
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "items",
     [
@@ -80,11 +81,13 @@ async def test_attendance_asks_for_a_doubtful_day(say: Say, marked: str) -> None
     assert "Day: 2 Nov" in await say("correction", "[day: yesterday]")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("greeting", ["Guten Morgen,", "guten Morgen", "Morgen!", "Morgen zusammen,"])
 async def test_a_greeting_is_no_day(say: Say, greeting: str) -> None:
     assert "Day: 3 Nov" in await say("takeattendance", f"{greeting} [absent: Bilal] fehlt")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("clause", "attempts"),
     [
@@ -103,6 +106,7 @@ async def test_a_number_is_for_the_argument_that_its_noun_names(
     assert _words(staff).get("attempts") == attempts
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("clause", ["one absence", "with one absence allowed", "one absence is free"])
 async def test_attendance_allows_an_absence_without_a_tag(staff: Person, say: Say, clause: str) -> None:
     await staff.say("/takeattendance absent=bilal rest=present")
@@ -152,6 +156,7 @@ async def test_a_new_text_keeps_the_former_value_at_its_end(
     assert _words(staff)["text"] == f"we meet in room {words} {former}."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("marked", "time"),
     [

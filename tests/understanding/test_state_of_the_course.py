@@ -37,6 +37,7 @@ async def test_the_extension_is_the_one_that_was_asked_for(course: Course, staff
     assert "Granted: Amara Diallo has until Fri 20 Nov" in await staff.press("Confirm")
 
 
+@pytest.mark.long
 async def test_them_all_are_approved_once(course: Course, staff: Person) -> None:
     (code,) = re.findall(r"/join (\w+)", await staff.say("/invite"))
     for name in ("Ana Ruiz", "Ken Ito"):
@@ -53,6 +54,7 @@ async def test_them_all_are_approved_once(course: Course, staff: Person) -> None
     assert "Skipped" not in done
 
 
+@pytest.mark.long
 async def test_a_name_means_only_that_request_to_join(course: Course, staff: Person) -> None:
     (code,) = re.findall(r"/join (\w+)", await staff.say("/invite"))
     for name in ("Ana Ruiz", "Ken Ito", "Will Young", "Ana Berg"):
@@ -70,6 +72,7 @@ async def test_a_name_means_only_that_request_to_join(course: Course, staff: Per
     assert course.saved == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("words", "count"),
     [
@@ -88,6 +91,7 @@ async def test_the_task_is_no_second_assignment(say: Say, words: str, count: int
     assert ("write a Brewin interpreter" in card) == (count == 1)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("correction", ["oops I meant thursday 3pm", "sorry, thursday at 3pm"])
 async def test_a_sent_announcement_is_edited(course: Course, staff: Person, correction: str) -> None:
     await staff.say("tell everyone office hours are tuesday 2pm in Boelter 3400")

@@ -5,7 +5,7 @@ import pytest
 from tests.understanding.course import Course, Person
 from tests.understanding.measure import MISREAD
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 async def _confirm(person: Person) -> str:
@@ -20,6 +20,7 @@ async def _do(person: Person, message: str) -> str:
     return card
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "message", ["undo", "take that back", "oops, that was wrong, revert it", "das war falsch, nimm es zurück"]
 )
@@ -31,6 +32,7 @@ async def test_a_sentence_undoes_the_last_change(course: Course, message: str) -
     assert "25 Nov" not in await amara.say("/assignments A3")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("listing", "title", "hide", "show"),
     [
@@ -58,6 +60,7 @@ async def test_it_is_the_item_that_was_shown(course: Course) -> None:
     assert (await staff.say("unpublish it")).startswith("Unpublish Five logs?")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("message", ["unpublish week 2", "Woche 2 wieder verbergen"])
 async def test_a_sentence_unpublishes_a_week(course: Course, message: str) -> None:
     staff = await course.sign_in("okonkwo")
@@ -79,6 +82,7 @@ async def test_a_sentence_hides_released_grades(
     assert ("12" in await carmen.say("/grades A1")) == carmen_keeps_hers
 
 
+@pytest.mark.long
 async def test_a_new_assignment_waits_until_it_is_published(course: Course) -> None:
     staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
     await _do(staff, "create Lab 4, 20 points, due Friday, but don't publish it yet")
@@ -87,6 +91,7 @@ async def test_a_new_assignment_waits_until_it_is_published(course: Course) -> N
     assert "Lab 4" in await amara.say("/assignments")
 
 
+@pytest.mark.long
 async def test_a_sentence_lets_a_student_sign_in_again(course: Course) -> None:
     admin = await course.sign_in("admin")
     await _do(admin, "/disable amara")
@@ -94,6 +99,7 @@ async def test_a_sentence_lets_a_student_sign_in_again(course: Course) -> None:
     await course.sign_in("amara")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("message", ["import a roster", "add a new student"])
 async def test_an_instructor_learns_that_accounts_are_for_administrators(
     course: Course, message: str
@@ -102,6 +108,7 @@ async def test_an_instructor_learns_that_accounts_are_for_administrators(
     assert (await staff.say(message)).startswith("Only administrators can")
 
 
+@pytest.mark.long
 async def test_removing_an_excuse_gives_none(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "/undo takes it back" in await staff.say("remove Amara's excuse")
@@ -113,6 +120,7 @@ async def _publish_week(staff: Person) -> None:
     await _do(staff, "/publishweek 2 now")
 
 
+@pytest.mark.long
 async def test_a_week_is_no_announcement_that_speaks_of_a_week(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await _publish_week(staff)
@@ -120,6 +128,7 @@ async def test_a_week_is_no_announcement_that_speaks_of_a_week(course: Course) -
     assert (await staff.say("unpublish week 2")).startswith("Unpublish “Week 2”?")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("message", ["bring week 2 back", "restore week 2"])
 async def test_a_sentence_brings_a_week_back(course: Course, message: str) -> None:
     staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
@@ -130,6 +139,7 @@ async def test_a_sentence_brings_a_week_back(course: Course, message: str) -> No
     assert "herons" in await amara.say("/materials herons")
 
 
+@pytest.mark.long
 async def test_a_sentence_still_takes_the_time_from_a_week(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("/week 2", "herons.md")
@@ -137,6 +147,7 @@ async def test_a_sentence_still_takes_the_time_from_a_week(course: Course) -> No
     assert "Publish on: no" in await staff.say("unschedule week 2")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("change", "message"),
     [("/missing A1", "undo the zeros"), ("/extend A3 amara 2026-11-25", "undo the extension")],
@@ -149,6 +160,7 @@ async def test_undoing_the_kind_of_the_last_change_undoes_it(
     assert (await _do(staff, message)).startswith("Undo your last change?")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [pytest.param("undo the zeros", marks=MISREAD), "undo Carmen's extension", "grant an extension"],

@@ -15,7 +15,7 @@ from bot.core.messages import Button, Reply
 from bot.core.richtext import plain
 from tests.understanding.course import NOW, Course
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 def test_only_items_that_look_the_same_get_their_ids() -> None:
@@ -33,6 +33,7 @@ def test_text_of_a_user_is_never_a_reference() -> None:
     assert (references.untitled(forged), references.resolved(forged)) == ([], forged)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("user", "lines", "expected"),
     [

@@ -5,7 +5,7 @@ import pytest
 from tests.understanding.course import Course, Person
 from tests.understanding.measure import MISREAD
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 async def _with_assignments(course: Course, *titles: str) -> Person:
@@ -71,6 +71,7 @@ async def test_a_label_of_several_titles_never_falls_back_to_the_id(course: Cour
     assert "Which students?" in await staff.say("message everyone who has not handed in A3: please hurry")
 
 
+@pytest.mark.long
 async def test_a_label_as_the_whole_caption_means_its_title_whatever_the_file_is_called(
     course: Course,
 ) -> None:
@@ -79,6 +80,7 @@ async def test_a_label_as_the_whole_caption_means_its_title_whatever_the_file_is
     assert "Hand in A3 Data" in await student.say("A3", "lab2.txt")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("caption", "name", "expected"),
     [
@@ -106,6 +108,7 @@ async def test_a_caption_that_contradicts_the_file_leaves_the_choice_to_the_stud
     assert expected in reply
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("line", "day"),
     [
@@ -164,6 +167,7 @@ async def test_added_days_never_shorten_the_late_period(course: Course, line: st
     assert day in new
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("titles", ["A2 and A7", "A7, A2", "A2 and the lab 2"])
 async def test_days_are_added_to_the_late_period_of_each_assignment(course: Course, titles: str) -> None:
     staff = await _with_assignments(course, "Lab 2")
@@ -175,6 +179,7 @@ async def test_days_are_added_to_the_late_period_of_each_assignment(course: Cour
     assert "27 Nov" in card
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("line", "text"),
     [
@@ -217,6 +222,7 @@ async def test_the_text_begins_where_its_order_ends(course: Course, line: str, t
     assert text in _words(staff).values()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("caption", ["A2, a bit late", "why does my code for A2 crash?", "wrong file, sorry"])
 async def test_each_button_below_files_has_its_own_dialog(course: Course, caption: str) -> None:
     amara = await course.sign_in("amara")
@@ -240,6 +246,7 @@ async def test_to_names_the_new_points_and_by_the_difference(course: Course, lin
     assert _words(staff)["points"] == points
 
 
+@pytest.mark.long
 async def test_work_without_drafts_is_not_replaced_by_the_only_work_with_drafts(course: Course) -> None:
     staff = await _with_assignments(course, "Lab 1")
     student = await course.sign_in("bilal")
@@ -248,12 +255,14 @@ async def test_work_without_drafts_is_not_replaced_by_the_only_work_with_drafts(
     assert "Lab 1 has no draft grades" in await staff.say("publish the lab scores")
 
 
+@pytest.mark.long
 async def test_no_name_of_a_list_vanishes(course: Course) -> None:
     staff = await _with_assignments(course, "Lab 1", "Lab 2")
     reply = await staff.say("release the grades for A1, A2, lab 1, lab 2 and the essay")
     assert "gets 14 / 20" in reply
 
 
+@pytest.mark.long
 async def test_a_plural_means_all_of_its_kind_and_a_penalty_needs_no_period(course: Course) -> None:
     staff = await _with_assignments(course, "Lab 1", "Lab 2")
     reply = await staff.say("Labs are accepted up to 5 days late with a 25% penalty")
@@ -268,11 +277,13 @@ async def test_a_plural_means_all_of_its_kind_and_a_penalty_needs_no_period(cour
         await staff.say("/cancel")
 
 
+@pytest.mark.long
 async def test_all_missing_work_needs_no_assignment(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "zeros for missing work?" in await staff.say("give zeros for all missing work")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("groups", ["assignments 60%, labs 40%", "labs 40%, assignments 60%"])
 async def test_work_goes_to_the_group_with_the_narrowest_name(course: Course, groups: str) -> None:
     staff = await _with_assignments(course, "Lab 1", "Lab 2")
@@ -281,12 +292,14 @@ async def test_work_goes_to_the_group_with_the_narrowest_name(course: Course, gr
     assert "labs · 40% · Lab 1, Lab 2" in await staff.press("assignments")
 
 
+@pytest.mark.long
 async def test_further_values_are_no_further_request(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Points: 2" in await staff.say("add a second lab, D2, also 2 points, due January 13")
     assert staff.state.later == ()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "lines",
     [
@@ -304,6 +317,7 @@ async def test_commas_within_a_team_do_not_divide_it(course: Course, lines: list
     assert [line.count(",") + line.count(" and ") for line in reply.split("•")[1:2]] == [2]
 
 
+@pytest.mark.long
 async def test_a_semicolon_ends_a_team(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Set 3 teams" in await staff.say("/setteams A6 amara; bilal\ncarmen dmitri")
@@ -311,6 +325,7 @@ async def test_a_semicolon_ends_a_team(course: Course) -> None:
     assert "Set 2 teams" in await staff.say("/setteams A6 amara, bilal;\ncarmen, dmitri")
 
 
+@pytest.mark.long
 async def test_several_materials_keep_their_own_names(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     reply = await staff.say("these are the pandas notebook and its data for week 2", "a.txt", "b.txt")

@@ -10,7 +10,7 @@ import pytest
 from tests.understanding.course import NOW, Course, Person
 from tests.understanding.marked import Say
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 CHANGE = "changeassignment"
 EXTENSION = "give [student: Bilal] [due: two more days] for [assignment: hw3]"
@@ -78,6 +78,7 @@ async def test_a_better_fit_never_turns_a_read_into_a_write(staff: Person, say: 
     assert staff.state.dialog.command == "stats"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intents", "message", "command"),
     [
@@ -122,6 +123,7 @@ async def test_a_sentence_corrects_a_typed_field(staff: Person, say: Say) -> Non
     assert "→ Thu 19 Nov 2026 17:00" in await say("correction", "no, [due: thursday]")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intent", "message"),
     [("correction", "on second thought don't"), ("correction", "ach, doch nicht"), ("undo", "undo that")],
@@ -169,6 +171,7 @@ async def test_by_so_many_days_never_shortens_a_late_period(staff: Person, say: 
     assert "→ Tue 24 Nov" in card
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intent", "order", "text"),
     [
@@ -190,6 +193,7 @@ async def test_reported_speech_is_only_suggested(
     assert staff.course.saved == []
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intent", "order", "text"),
     [
@@ -237,6 +241,7 @@ async def test_a_second_request_falls_with_a_refused_one(staff: Person, say: Say
     assert (staff.state.dialog, staff.state.later) == (None, ())
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("intent", "marked", "shown"),
     [
@@ -261,6 +266,7 @@ BACK = "give [submission.student: Bilal] [points: 2] points back on [submission.
 ADDITION = "add to the feedback for [submission.student: Bilal] on [submission.assignment: hw1]: [text: Neat]"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("order", "points"),
     [
@@ -273,6 +279,7 @@ async def test_points_are_given_or_taken_back(say: Say, order: str, points: str)
     assert f"Points: {points}" in await say("grade", f"{order} on [submission.assignment: hw1]")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("correction", "points"),
     [

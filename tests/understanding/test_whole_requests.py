@@ -11,11 +11,12 @@ from tests.bot.place import as_shown
 from tests.understanding.course import USERS, Course
 from tests.understanding.measure import MISREAD
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 NOT_DONE = "I did not act on these words: "
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "form"),
     [
@@ -33,6 +34,7 @@ async def test_an_export_has_the_form_that_was_asked_for(course: Course, message
     assert course.begun[-1].words == {"form": form}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("user", "message", "words"),
     [
@@ -53,6 +55,7 @@ async def test_a_reply_says_what_was_not_done(course: Course, user: str, message
     assert person.state.dialog is None
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("user", "message"),
     [
@@ -81,6 +84,7 @@ async def test_a_span_of_time_is_not_dropped(course: Course, user: str, message:
     assert span in shown.partition("these words: ")[2], shown
 
 
+@pytest.mark.long
 async def test_a_wish_that_a_command_can_take_reaches_it(course: Course) -> None:
     staff, amara = await course.sign_in("okonkwo"), await course.sign_in("amara")
     await staff.say("export grades for canvas and moodle")
@@ -94,17 +98,20 @@ async def test_a_wish_that_a_command_can_take_reaches_it(course: Course) -> None
         await person.say("/cancel")
 
 
+@pytest.mark.long
 async def test_the_work_of_one_student_is_downloaded_alone(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Bilal Hussain" in await staff.say("download bilal's hw1")
 
 
+@pytest.mark.long
 async def test_it_says_so_after_a_question_too(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     await staff.say("download the submissions from yesterday")
     assert "yesterday”" in (await staff.say("A1")).partition(NOT_DONE)[2]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [
@@ -124,6 +131,7 @@ async def test_a_reminder_is_for_those_who_have_not_handed_in(course: Course, me
     }
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("addition", [" except quokkas", " and print quokkas", " for quokkas"])
 async def test_no_intent_that_only_reads_drops_an_addition(course: Course, addition: str) -> None:
     people, checked = {role: await course.sign_in(user) for role, user in USERS.items()}, 0
@@ -148,6 +156,7 @@ async def test_no_intent_that_only_reads_drops_an_addition(course: Course, addit
     assert checked >= 20
 
 
+@pytest.mark.long
 async def test_a_group_is_told_too(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     group = {"group": FromGroup("Class", staff.chat, addressed=True)}
@@ -156,12 +165,14 @@ async def test_a_group_is_told_too(course: Course) -> None:
     assert NOT_DONE in "".join(as_shown(replies))
 
 
+@pytest.mark.long
 async def test_a_remark_after_a_request_is_passed_over(course: Course) -> None:
     amara = await course.sign_in("amara")
     assert NOT_DONE not in await amara.say("when is hw2 due? i am on the train")
     assert course.asked == []
 
 
+@pytest.mark.long
 async def test_an_ordinary_reply_has_no_such_line(course: Course) -> None:
     amara = await course.sign_in("amara")
     for message in (
@@ -206,6 +217,7 @@ async def test_a_request_after_a_grade_is_no_feedback(course: Course) -> None:
     assert "feedback" not in staff.state.dialog.words
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "feedback",
     [pytest.param("and add tests", marks=MISREAD), pytest.param("then show your results", marks=MISREAD)],
@@ -216,6 +228,7 @@ async def test_feedback_may_look_like_a_request(course: Course, feedback: str) -
     assert staff.state.dialog.words["feedback"] == feedback
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [
@@ -233,6 +246,7 @@ async def test_a_dispute_is_offered_a_regrade_and_not_sent_to_the_tutor(course: 
     assert course.asked == []
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("message", "command"),
     [
@@ -251,6 +265,7 @@ async def test_staff_may_write_loosely(course: Course, message: str, command: st
     assert (staff.state.dialog or course.begun[-1]).command == command
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("verb", ["list", "show"])
 async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> None:
     amara = await course.sign_in("amara")
@@ -258,6 +273,7 @@ async def test_a_student_asks_for_the_assignments(course: Course, verb: str) -> 
     assert course.begun[-1].command == "assignments"
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "message",
     [
@@ -310,6 +326,7 @@ async def test_a_write_with_an_exception_is_not_started(course: Course) -> None:
     assert staff.state.dialog.words["feedback"] == "all good except the clocks"
 
 
+@pytest.mark.long
 async def test_an_exception_that_can_be_made_is_made(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "Clocks on paper" not in await staff.say("release all grades apart from hw1")
@@ -317,12 +334,14 @@ async def test_an_exception_that_can_be_made_is_made(course: Course) -> None:
     assert "Dmitri" not in await staff.say("give everyone except Dmitri 12 points for hw1")
 
 
+@pytest.mark.long
 async def test_an_extension_for_all_but_one_leaves_that_one_out(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     shown = await staff.say("extend hw2 by two days for everyone but Bilal")
     assert "I cannot make an exception" in shown or ("for 7 students" in shown and "Bilal" not in shown)
 
 
+@pytest.mark.long
 async def test_a_list_is_not_about_the_one_who_is_left_out(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert f"{NOT_DONE}“apart from Bilal" in await staff.say(
@@ -331,6 +350,7 @@ async def test_a_list_is_not_about_the_one_who_is_left_out(course: Course) -> No
     assert course.begun[-1].words == {"assignment": "A1"}
 
 
+@pytest.mark.long
 async def test_the_question_for_points_names_the_unused_difference(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     shown = await staff.say("Dmitri lost 3 points on hw1")
@@ -338,12 +358,14 @@ async def test_the_question_for_points_names_the_unused_difference(course: Cours
     assert shown.startswith("For Dmitri")
 
 
+@pytest.mark.long
 async def test_an_addition_does_not_hide_the_request(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     assert "don't notify anyone”" in await staff.say("move logs to next Friday and don't notify anyone")
     assert staff.state.dialog.intent == "changeassignment.due"
 
 
+@pytest.mark.long
 async def test_each_of_two_students_gets_the_extension(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     card = await staff.say("extend hw2 for Amara and Bilal by two days")
@@ -355,6 +377,7 @@ async def test_each_of_two_students_gets_the_extension(course: Course) -> None:
     assert not staff.replies[-1].refused
 
 
+@pytest.mark.long
 async def test_a_claim_to_points_does_not_go_to_the_tutor_unasked(course: Course) -> None:
     amara = await course.sign_in("amara")
     for message in "my points dont add up", "I put a lot of effort into this project, I deserve more than 10":
@@ -363,6 +386,7 @@ async def test_a_claim_to_points_does_not_go_to_the_tutor_unasked(course: Course
     assert course.asked == []
 
 
+@pytest.mark.long
 async def test_a_favour_that_is_called_an_exception_leaves_nobody_out(course: Course) -> None:
     staff = await course.sign_in("okonkwo")
     for opening in (
@@ -379,6 +403,7 @@ async def test_a_favour_that_is_called_an_exception_leaves_nobody_out(course: Co
         await staff.say("/cancel")
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("before", ["What is partial failure?", "quiz me on herons", "quiz me on Raft"])
 async def test_practice_keeps_what_is_left_out_after_another_request(course: Course, before: str) -> None:
     student = await course.sign_in("amara")

@@ -138,9 +138,12 @@ class ReplicatedCourse(Course):
         return asyncio.run_coroutine_threadsafe(call, self._loop).result(3 * SECONDS)
 
 
-@pytest.mark.parametrize("seed", seeds(5))
+@pytest.mark.parametrize(
+    ("seed", "writes"),
+    [(0, 4), *(pytest.param(seed, len(REVERSES), marks=pytest.mark.long) for seed in range(5))],
+)
 async def test_a_new_leader_undoes_each_write_once(
-    seed: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    seed: int, writes: int, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("lms_cluster.node.scheduler.scheduled_commands", lambda _: [])  # it has another clock
     cluster, loop, random = RunningCluster(tmp_path), asyncio.get_running_loop(), Random(seed)
@@ -148,7 +151,7 @@ async def test_a_new_leader_undoes_each_write_once(
     def play() -> None:
         course = ReplicatedCourse(cluster, loop)
         scene = Scene(course, random)
-        for command in random.sample(sorted(REVERSES), len(REVERSES)):
+        for command in random.sample(sorted(REVERSES), len(REVERSES))[:writes]:
             case = random.choice([each for each in CASES if each.command == command])
             do_and_undo(case, scene, course.fail_over)
 

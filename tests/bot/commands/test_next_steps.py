@@ -23,6 +23,7 @@ def offered(reply: Reply) -> list[str]:
     return [parser.parse_button(button.data).name for row in reply.buttons for button in row]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("username", "teaches"), [("", False), ("ada", False), ("grace", False), ("root", False), ("root", True)]
 )
@@ -52,6 +53,7 @@ async def test_in_an_empty_classroom_whatever_asks_for_nothing_offers_a_next_ste
         assert set(steps) <= sayable, f"/{name}"
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("username", "command", "value", "step"),
     [
@@ -83,6 +85,7 @@ async def test_whoever_learned_who_asked_is_led_to_the_record_of_it(chat: Chats)
     assert [button.data for row in reply.buttons for button in row] == ["audit:Q1"]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("username", "steps"), [("", []), ("ada", []), ("grace", []), ("root", ["cluster"])])
 async def test_the_servers_in_detail_are_offered_to_whoever_may_see_them(
     chat: Chats, registry: Registry, username: str, steps: list[str]

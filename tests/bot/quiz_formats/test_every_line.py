@@ -197,6 +197,7 @@ def kind_of(question):
     return next(kind for kind, applies in kinds.items() if applies)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", BANKS)
 def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
     for seed in range(8):
@@ -212,6 +213,7 @@ def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
         assert parse_questions(source(quiz.questions)) == quiz.questions, seed
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("name", BANKS)
 def test_no_line_of_a_damaged_file_is_lost(name):
     accepted = 0
@@ -227,6 +229,7 @@ def test_no_line_of_a_damaged_file_is_lost(name):
     assert accepted > 12
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("question", "stray"),
     [
@@ -260,6 +263,7 @@ def test_the_answer_of_choices_without_a_question_changes_no_other_key(first):
     assert lines.split("\n").index("ANSWER: A") + 1 in named_lines(quiz)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("label", ["Q. ", "1) ", ""])
 @pytest.mark.parametrize(
     "text",

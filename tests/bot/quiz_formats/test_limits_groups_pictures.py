@@ -41,6 +41,7 @@ def contents(question) -> list[bytes]:
     return [by_digest[each.sha256] for each in question.pictures]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "first", ["Which colour?", "Is she right?\nAnswer: B", "[end group]\n- no choice\n[minutes: 1]"]
 )
@@ -123,6 +124,7 @@ def test_a_photo_is_turned_and_shrunk_once_and_loses_the_notes_of_its_camera() -
     assert pictures.add(pictures.contents[file.sha256], "") == file
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "key",
     [

@@ -492,6 +492,7 @@ async def test_a_copy_that_has_failed_is_repeated_without_a_second_upload(
     assert files_sent == [b"By induction.", b"By cases."]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("has_version", [True, False], ids=["now", "0.5.0"])
 @pytest.mark.parametrize("label", ["Hand in", "Cancel", "Remove proof.txt", "Remove “My answer"])
 @pytest.mark.parametrize("change", ["added", "removed"])
@@ -554,6 +555,7 @@ async def test_an_old_try_again_drops_no_later_part(
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("press", "actions", "parts", "is_late"),
     [
@@ -615,6 +617,7 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
         assert (work, files_sent) == ([("\n\n".join(parts), is_late)], [b"By induction."])
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(("changed", "photos"), [("draft", 2), ("draft", 3), ("effects", 3)])
 async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
     tmp_path: Path, changed: str, photos: int
@@ -645,6 +648,7 @@ async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
         assert [work.late for work in await own.get_all(Submission) if work.files] == [False]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("browser", ["another", "same", "returning"])
 async def test_every_process_has_a_part_that_was_acknowledged(
     room: Room, other: Served, writer: Page, browser: str
@@ -662,6 +666,7 @@ async def test_every_process_has_a_part_that_was_acknowledged(
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction.", b"By cases."])]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("is_first", [True, False])
 @pytest.mark.parametrize("moves", [True, False])
 async def test_a_part_that_was_copied_but_not_answered_is_added_once(

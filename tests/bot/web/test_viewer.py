@@ -251,6 +251,7 @@ async def test_a_pdf_is_shown_by_page_with_its_text(room: Room) -> None:
         assert picture_in(page).convert("L").getextrema()[0] < 100
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("format_", ["JPEG", "PNG", "WEBP"])
 async def test_a_damaged_note_of_the_camera_does_not_hide_a_photo(format_: str) -> None:
     for width in (10, 5000):
@@ -468,6 +469,7 @@ async def test_an_archive_lists_its_files_and_shows_each(room: Room) -> None:
     assert shown == [["first"], ["second"]]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "file", "reason"),
     [
@@ -684,6 +686,7 @@ async def test_a_file_of_a_message_opens_only_in_its_chat_and_has_no_copy_in_the
         await content(room.ada, **place)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "body",
     [

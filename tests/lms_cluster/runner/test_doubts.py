@@ -26,7 +26,7 @@ from tests.lms_cluster.runner.exercises import (
     workflow,
 )
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 IN_C = {
     "a.c": "int f() { return 0; }",
@@ -106,6 +106,7 @@ def test_several_projects_lead_to_a_question(names: tuple[str, ...]) -> None:
     assert propose(tree, lms.AutograderSettings()).folders == folders
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("declared", "used", "is_read"),
     [
@@ -157,6 +158,7 @@ def test_one_function_of_a_file_is_not_replaced_by_the_instructors() -> None:
     assert "that of your given.c" in result.failure_detail
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("check", "own", "is_held"),
     [

@@ -46,6 +46,7 @@ def test_neither_the_stub_nor_the_solution_fills_a_missing_file(work: dict) -> N
     assert (result.findings[0].kind, result.findings[0].name) == (lms.RUN_FINDING_KIND_MISSING_FILE, "hw.py")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("tree", "reason"),
     [
@@ -110,6 +111,7 @@ def test_a_check_takes_the_work_from_the_repository(check: int, points: int) -> 
     assert score(report(tree, {}, check=check)) == (points, 1)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("source", "words"),
     [
@@ -126,6 +128,7 @@ def test_a_student_reads_why_the_work_does_not_build(source: str, words: str) ->
     assert words in seen(result) and "SECRET" not in seen(result)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "points", "is_whole"),
     [

@@ -11,7 +11,7 @@ from protos.rules.failure_reasons import FailureReason
 from tests.bot.web.browser.tabs import require
 from tests.lms_cluster.runner.exercises import report, score, seen
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 TOOLS = Path(__file__).parents[3] / ".ci/page"
 JEST = """const f = require("./hw");
@@ -94,6 +94,7 @@ def test_the_cases_after_a_crash_fail_whatever_their_order_was() -> None:
     assert [each.name for each in result.tests if each.score] == ["small"]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "status", "points"),
     [
@@ -110,6 +111,7 @@ def test_a_summary_counts_tests_and_not_files_or_assertions(printed: str, status
     )
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "full", "points"),
     [

@@ -26,7 +26,7 @@ from protos.runner_pb2 import Run
 from tests.lms_cluster.course_files import zipped
 from tests.sandboxes import require_sandbox
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 TESTS = """from double import double
 def test_zero(): assert double(0) == 0
@@ -90,6 +90,7 @@ def test_only_the_instructors_pytest_files_count_and_only_the_submission_is_test
     assert told(*result.findings) == "The tests have their own test_double.py, which was used instead."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "program", "message"),
     [
@@ -116,6 +117,7 @@ def test_a_student_is_told_that_a_file_has_the_wrong_name() -> None:
     assert told(*result.findings) == "The tests need add.c, but the file is named Add.c."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "path", "sentence"),
     [
@@ -136,6 +138,7 @@ def test_only_a_file_that_the_student_owes_is_named(printed: str, path: str, sen
     assert told(found).endswith(sentence) if sentence else not found
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("command", "name", "is_result"),
     [
@@ -161,6 +164,7 @@ echo '{"score": 1}' >results/results.json"""
     assert report(tests, {"part2.c": ""}).score == 1_000_000  # fib.c can be a stub
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("left", "name", "is_held"),
     [("exit 0", "add.sh", True), ("exit 1", "add.sh", True), ("exit 0", "a.sh", True), ("", "add.sh", False)],
@@ -194,6 +198,7 @@ def test_failing_work_with_two_versions_of_a_tested_file_has_no_score(name: str,
     assert ("several versions" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("check", "is_held"), [("ls mine/*", True), ("false", False), ("ls mine/* && kill $$", False)]
 )
@@ -270,6 +275,7 @@ def test_each_of_the_instructors_tests_counts_once_whatever_happens_in_the_other
     assert passed(result) == {"test_zero": False, "test_three": True, "test_last": True}
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     "work",
     [
@@ -305,6 +311,7 @@ def test_data_that_the_tests_do_not_find_costs_no_points(program: str, is_held: 
     assert ("the tests have in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("error", "is_held"),
     [
@@ -363,6 +370,7 @@ def test_a_limit_gives_no_score_and_names_the_test() -> None:
     assert told(*result.findings) == "Stopped in test_double.py::test_three."
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("tests", "detail"),
     [
@@ -453,6 +461,7 @@ def test_what_hidden_tests_have_printed_is_not_shown_as_a_compilers_error(printe
     assert "zqx" not in str(shown_report(result, lms.AutograderSettings()))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("fault", [Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS, Fault.UNUSUAL_COMPRESSION])
 def test_a_valid_zip_that_the_runner_cannot_unpack_has_no_score(
     fault: Fault, monkeypatch: pytest.MonkeyPatch

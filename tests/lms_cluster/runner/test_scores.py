@@ -32,7 +32,7 @@ from tests.lms_cluster.runner.exercises import (
 )
 from tests.sandboxes import require_sandbox
 
-pytestmark = [pytest.mark.slow, pytest.mark.sweep]
+pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize(

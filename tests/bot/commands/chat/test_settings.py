@@ -25,6 +25,7 @@ def parsed(command: Command, name: str, word: str) -> object:
     return next(arg for arg in command.args if arg.name == name).parse(word)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "word", "value"),
     [
@@ -57,6 +58,7 @@ async def test_a_setting_is_read_as_people_write_it(chat: Chats, name: str, word
     assert parsed(ada.command("settings"), name, word) == value
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("line", "policy"),
     [
@@ -78,6 +80,7 @@ async def test_the_tutors_policy_is_read_as_people_write_it(
     )
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "word", "said"),
     [
@@ -102,6 +105,7 @@ async def test_what_cannot_be_set_is_refused_with_what_can(
         parsed(ada.command("settings"), name, word)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("offset", "hours"),
     [
@@ -137,6 +141,7 @@ def test_every_language_is_known_by_its_name() -> None:
     assert set(LANGUAGE_WORDS) == set(LANGUAGES)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("hours", ["22:00 - 07:00", "22:00- 7", "22 -7"])
 async def test_a_setting_may_have_spaces_in_it(chat: Chats, hours: str) -> None:
     command = (await chat("ada")).command("settings")

@@ -40,6 +40,7 @@ async def files_of(chat: Chat, words: str = "") -> list[tuple[str, str | None]]:
     ]
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("recording", "captions", "joins"),
     [
@@ -63,6 +64,7 @@ def test_names_belong_together(recording: str, captions: str, joins: bool) -> No
     assert captions_by_recording([recording, captions]) == ({recording: [captions]} if joins else {})
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("messages", ORDERS)
 async def test_either_file_may_come_first_and_both_are_withdrawn(chat: Chats, messages: list) -> None:
     grace, ada = await chat("grace"), await chat("ada")
@@ -79,6 +81,7 @@ async def test_either_file_may_come_first_and_both_are_withdrawn(chat: Chats, me
         await ada.lms.download(material.id, material.captions.sha256)
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("with_week", [False, True])
 @pytest.mark.parametrize("messages", ORDERS)
 async def test_captions_wait_with_their_recording(chat: Chats, messages: list, with_week: bool) -> None:
@@ -148,6 +151,7 @@ async def test_a_colleague_adds_captions_but_no_file_of_somebody_else(chat: Chat
             )
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("first", [["talk.mp4"], ["talk.en.vtt"], list(FOLDER)])
 async def test_a_sync_adds_changes_and_removes_captions(chat: Chats, first: list[str]) -> None:
     grace, ada = await chat("grace"), await chat("ada")
@@ -212,6 +216,7 @@ async def test_a_sync_publishes_no_captions_of_a_hidden_recording(
     assert not await files_of(await chat("ada"))
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize("messages", [*ORDERS, [["talk.mp4", "talk.vtt", "notes.txt"]]])
 async def test_captions_in_a_code_page_are_decoded_with_one_remark(chat: Chats, messages: list) -> None:
     grace, replies = await chat("grace"), []

@@ -108,6 +108,7 @@ async def test_practice_keeps_away_from_what_the_student_leaves_out(
     assert "net of proteins" not in await reply(room, "[Practise more]")
 
 
+@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("message", "left_out"),
     [
