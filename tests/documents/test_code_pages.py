@@ -39,7 +39,7 @@ SENTENCES = {
 }
 REMARK = (
     "The file is not UTF-8, so I guessed Windows-1250: później, łące. If these letters are wrong, save the "
-    "file as UTF-8 and send it again."
+    "file as UTF-8."
 )
 
 

@@ -27,7 +27,7 @@ def guess_remark(decoded: Decoded) -> str:
         return ""
     return _(
         "The file is not UTF-8, so I guessed {encoding}: {words}. If these letters are wrong, save the file "
-        "as UTF-8 and send it again.",
+        "as UTF-8.",
         encoding=_name_of(decoded.guessed),
         words=", ".join(_telling_words(decoded.text)),
     )

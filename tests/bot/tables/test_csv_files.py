@@ -77,7 +77,7 @@ def test_what_ends_a_quotation_too_early_is_named_by_its_line() -> None:
 
 @pytest.mark.parametrize(
     "content",
-    [b"", b"\n\n", b"only,names\n", b"PK\x03\x04 a workbook", b"a,b\n\x81\x8d,1\n", b"\xff\xfea\n\x00"],
+    [b"", b"\n\n", b"only,names\n", b"PK\x03\x04 a workbook", b"a,b\n\x81\x01\x8d,1\n", b"\xff\xfea\n\x00"],
 )
 def test_what_is_no_csv_file_is_refused_in_a_sentence(content: bytes) -> None:
     with pytest.raises(BadValue, match=r"\w+\."):
