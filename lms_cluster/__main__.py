@@ -24,6 +24,7 @@ from lms_cluster.config import ClusterConfig, ConfigError, load_config
 from lms_cluster.node.data_dir import DataDirError
 from lms_cluster.node.membership import RemovedFromCluster
 from lms_cluster.node.node import Node
+from lms_cluster.node.old_releases import require_no_old_peer
 from lms_cluster.node.recovery import is_recoverable, quarantine_data, recovery_advice, wait_for_stable_leader
 from protos.shared.logs import Logger, log_to_stderr
 from raft import RaftError
@@ -49,6 +50,7 @@ async def run(config: ClusterConfig, node_id: str, *, join: bool = False) -> int
     stop = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, stop.set)
+    await asyncio.to_thread(require_no_old_peer, config, node_id)
     recoveries = 0
     while (why := await _run_once(config, node_id, stop, join=join, recoveries=recoveries)) is not None:
         if isinstance(why, RemovedFromCluster):

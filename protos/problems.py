@@ -182,12 +182,6 @@ def survey(views: Views, failures: Mapping[str, str], own: Iterable[Problem] = (
         if node_id in views and views[node_id] is None:
             found.append(problem(NODE_DOWN, node_id, no_answer(failures.get(node_id, ""))))
     found += (each for view in answers for each in view.problems)
-    # A node of an earlier release has only the sentences.
-    found += (
-        problem(f"alarm_{place}", view.node_id, Text(english=alarm))
-        for view in answers
-        for place, alarm in enumerate(() if view.problems else view.alarms)
-    )
     distinct: dict[tuple[str, str], Problem] = {}
     for each in found:
         distinct.setdefault((each.kind, each.subject), each)

@@ -219,6 +219,13 @@ def inspect_state(path: Path) -> StateReport:
     return StateReport(version, file_sizes(path), snapshot, chain, rows, tuple(problems))
 
 
+def stored_rules_version(path: Path) -> int:
+    """The version of the rules in use, in a classroom of any release. 0 if it has none or cannot be read."""
+    with suppress(OSError, *_UNREADABLE, *_WRONG_TYPE), opened_unchanged(path) as database:
+        return int((single_row(database, "applied") or {})["rules_version"])
+    return 0
+
+
 def _inspect_table(database: SqliteDatabase, table: str) -> tuple[int | None, str | None]:
     """The number of rows, and the problem if there is one."""
     count = None

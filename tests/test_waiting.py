@@ -30,7 +30,6 @@ SLEEPS = {
     "system/test_erasure.py": 2,
     "system/test_membership.py": 1,
     "system/test_tls.py": 1,
-    "upgrade/files.py": 1,
     # A slow network, disk, server or program. A longer sleep does not fail the test.
     "bot/telegram/delivery.py": 1,
     "bot/telegram/server.py": 2,

@@ -98,7 +98,7 @@ class Turn:
     quoted: tuple[Place, ...]
     is_sure: bool
     marked: tuple[Place, ...] = ()
-    """The marks in the quotes. A node of an older release sends none."""
+    """The marks in the quotes."""
     study: Study | None = None
     """The kind of the reply."""
 

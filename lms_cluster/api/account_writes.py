@@ -13,7 +13,6 @@ from lms_cluster.classroom.people.accounts import credentials_of, is_connected
 from lms_cluster.classroom.people.authentications import require_recent_sign_in
 from lms_cluster.classroom.people.sign_in_links import LINK_MS, links_in_force, users_without_access
 from lms_cluster.classroom.permissions import Principal
-from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
@@ -109,12 +108,11 @@ class AccountWrites:
         return CreateLinkCodes(codes=digests, lifetime_ms=LINK_MS, newcomers=new.newcomers)
 
     def _own_link(self, author: Principal, codes: Codes) -> CreateOwnLink:
-        link = CreateOwnLink(
-            code_sha256=_new_code(author.username, codes).code_sha256, lifetime_ms=OWN_LINK_MS
+        return CreateOwnLink(
+            code_sha256=_new_code(author.username, codes).code_sha256,
+            lifetime_ms=OWN_LINK_MS,
+            passwords_off=not self.passwords.allowed_for(author.roles),
         )
-        if self.proposer.rules_version() >= PROOF_VERSION:
-            link.passwords_off = not self.passwords.allowed_for(author.roles)
-        return link
 
     async def _new_password(
         self, request: lms.PostRequest, author: Principal, token_sha256: bytes

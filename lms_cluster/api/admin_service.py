@@ -317,9 +317,6 @@ class AdminService(AdminServiceServicer):
         fields = Fields()
         fields.request_id(request.request_id)
         fields.done()
-        # A node of an older release would refuse the command, and its state would differ from then on.
-        if outdated := self.proposer.outdated_nodes():
-            raise lms_error("NODES_OUTDATED", nodes=", ".join(outdated))
         command = Command(reset_time=ResetTime())
         done = await self.proposer.propose_own(command, request.request_id, _deadline(context))
         return lms.ResetTimeResponse(index=done.index, term=done.term)

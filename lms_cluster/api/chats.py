@@ -17,7 +17,6 @@ from lms_cluster.classroom.chats.records import changed_rows, chats_with_key, en
 from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.people.erased_users import last_erasure, remaining_usernames
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.rules_versions import BOT_NAME_VERSION, MINI_APP_VERSION
 from lms_cluster.classroom.submissions.drafts import drafts_of
 from lms_cluster.errors import invalid_field
 from lms_cluster.node.replication import Proposer, Reader
@@ -58,12 +57,6 @@ class Chats:
         """Raises LmsError."""
         now_ms = self._reader.now_ms()
         await self._reader.barrier(deadline)
-        if self._proposer.rules_version() < COMMANDS["save_chats"].new_fields["ChatRecord.browser_zone"]:
-            for record in request.records:
-                record.ClearField("browser_zone")
-        if self._proposer.rules_version() < MINI_APP_VERSION:
-            for record in request.records:
-                record.ClearField("telegram_user_id")
 
         def changed() -> list[SavedChat]:
             chats = [_saved_chat(record, now_ms) for record in request.records]
@@ -122,7 +115,6 @@ class Chats:
         """Counts a write of drafts, and the file in it, against its author's limits."""
         declared = COMMANDS[str(command.WhichOneof("data"))]
         author = await self._reader.author(token_sha256, declared.name, deadline)
-        await self._proposer.require_nodes_for(declared, command)
         size = max(command.ByteSize() - len(file), DRAFT_BYTES_MIN)
         self._draft_bytes.spend(author.username, "NODE_BUSY", size)
         if file:
@@ -151,13 +143,12 @@ class Chats:
             holder=_checked("holder", request.holder),
             place=_checked("place", request.place),
             expired_challenge=request.expired_challenge,
-            name=request.name if self._proposer.rules_version() >= BOT_NAME_VERSION else "",
+            name=request.name,
         )
         await self._reader.barrier(deadline)
         lease = self._reader.read_now(partial(stored_lease, data))
         if lease is None or lease_changes(lease, data, 1, 0):
             command = Command(hold_lease=data)
-            await self._proposer.require_nodes_for(COMMANDS["hold_lease"], command)
             (self._lease_writes if lease else self._new_leases).spend(caller.address, "NODE_BUSY")
             await self._proposer.propose_new(command, b"", deadline)
             lease = self._reader.read_now(partial(stored_lease, data))

@@ -30,8 +30,6 @@ def label_of(entry: Entry, reader: Reader) -> str:
     if kind is None:
         return "a command of a newer release"
     declared, data = COMMANDS[kind], getattr(command, kind)
-    if getattr(data, "dry_run", False):  # from a node of release 0.2.0
-        return "somebody previews a change"
     values = {
         name: _author(command.token_sha256, declared, reader) if name == "author" else _item(name, data)
         for _, name, _, _ in Formatter().parse(declared.label)

@@ -24,7 +24,6 @@ from lms_cluster.classroom.peer_review.items import hidden_authors
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.privacy.export import own_data, own_file
 from lms_cluster.classroom.queries import file_of, visible_files
-from lms_cluster.classroom.rules_versions import LARGE_FILES_VERSION, LAST_CHUNK_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.config import ClusterConfig
 from lms_cluster.errors import LmsError, invalid_field, lms_error, violation
@@ -32,7 +31,7 @@ from lms_cluster.node.contents import READ_AT_ONCE
 from lms_cluster.node.replication import Proposer, Reader
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, PutChunk, PutFile
-from protos.limits import FILE_BYTES_MAX, UPLOADS_MAX
+from protos.limits import UPLOADS_MAX
 from storage.state.blobs import CHUNK_BYTES_MAX, file_size, owned_file_size, owns_chunk, uploaded_chunks
 from storage.state.bucket_chunks import current_use
 
@@ -227,8 +226,7 @@ class FileTransfers:
         return self._of_staff if principal.is_staff else self._of_students
 
     def _bytes_max(self, principal: Principal) -> int:
-        most = (self._file_mb.staff if principal.is_staff else self._file_mb.student) * MB
-        return most if self._proposer.rules_version() >= LARGE_FILES_VERSION else min(most, FILE_BYTES_MAX)
+        return (self._file_mb.staff if principal.is_staff else self._file_mb.student) * MB
 
     def _require_room(self, recent: HourlyUse, username: str, size: int) -> None:
         """Raises LmsError UPLOADS_PER_HOUR and DISK_ALMOST_FULL, before the content is sent."""
@@ -287,7 +285,6 @@ class FileTransfers:
                     raise lms_error("FILE_INCOMPLETE")
                 whole.update(data)
         file = PutFile(sha256=header.sha256, size=header.size, chunk_sha256=earlier)
-        version = self._proposer.rules_version()
         uses_bucket = self._uses_bucket()
         pace = UploadPace(0 if uses_bucket else header.size, self._slots)  # its bytes in the log
         async with _tasks() as stored:
@@ -296,12 +293,10 @@ class FileTransfers:
                 # Every chunk counts fully, since each one is a log entry.
                 self._recent(principal).add(principal.username, CHUNK_BYTES_MAX)
                 left -= len(piece)
-                if not left and version >= LAST_CHUNK_VERSION and not self._uses_bucket():
+                if not left and not self._uses_bucket():
                     file.last_chunk = piece
                     continue
-                chunk = PutChunk(data=piece)
-                if version >= LARGE_FILES_VERSION:
-                    chunk.file_sha256, chunk.place = header.sha256, len(file.chunk_sha256)
+                chunk = PutChunk(data=piece, file_sha256=header.sha256, place=len(file.chunk_sha256))
                 file.chunk_sha256.append(key := sha256(piece).digest())
                 if uses_bucket or not await self._has_from(principal.username, key):
                     await pace.send(stored, partial(self._moves.store, chunk, token_sha256, deadline))

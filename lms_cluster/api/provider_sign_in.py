@@ -15,12 +15,10 @@ from lms_cluster.api.limits import Admission, Deadline, HourlyUse
 from lms_cluster.classroom.invitations.introductions import Introduction
 from lms_cluster.classroom.invitations.join_requests import join_statuses
 from lms_cluster.classroom.invitations.provider_sign_in import checked_user
-from lms_cluster.classroom.operations import COMMANDS
 from lms_cluster.classroom.people.authentications import require_own_authentication
 from lms_cluster.classroom.people.provider_accounts import connected_user
 from lms_cluster.classroom.people.reconnection import count_locked_out
 from lms_cluster.classroom.permissions import principal_of
-from lms_cluster.classroom.rules_versions import PROOF_VERSION
 from lms_cluster.classroom.times import DAY_MS
 from lms_cluster.config import SignInConfig
 from lms_cluster.errors import LmsError, lms_error, translatable
@@ -85,10 +83,9 @@ class ProviderSignIn:
         """`session_sha256` is empty unless a user connects their account. Raises LmsError."""
         _config, provider = self._require_provider()
         require_secret_length("secret", request.secret)
-        await self._proposer.require_nodes_for(COMMANDS["sign_in_by_provider"], Command())
         if session_sha256:
             await self._reader.principal(session_sha256, deadline)
-        begun_ms = self._reader.now_ms() if self._proposer.rules_version() >= PROOF_VERSION else 0
+        begun_ms = self._reader.now_ms()
         with _reported():
             async with deadline.limit():
                 url = await provider.authorization_url(Attempt(request.secret, session_sha256, begun_ms))
@@ -130,9 +127,8 @@ class ProviderSignIn:
     ) -> Command:
         """Raises LmsError for a sign-in that apply would refuse, an old authentication, and at the limit."""
         identity, version = identity_in(claims, config), self._proposer.rules_version()
-        if version >= PROOF_VERSION:
-            identity.MergeFrom(details_in(claims, config))
-            identity.begun_ms = attempt.begun_ms
+        identity.MergeFrom(details_in(claims, config))
+        identity.begun_ms = attempt.begun_ms
         subject = identity.subject_sha256.hex()
         self._by_subject.spend(subject, "TOO_MANY_SIGN_INS")
         command = new_command(attempt.request_id, attempt.session_sha256)

@@ -13,7 +13,7 @@ from lms_cluster.api.limits import Admission, Deadline
 from lms_cluster.classroom.autograding.queue import run_for_runner, waiting_runs
 from lms_cluster.classroom.autograding.reports import check_report
 from lms_cluster.classroom.autograding.runners import check_environments, environments_of, runner_name
-from lms_cluster.errors import LmsError, lms_error
+from lms_cluster.errors import LmsError, invalid_field, lms_error
 from lms_cluster.node.replication import Proposer, Reader, not_leader_error
 from lms_cluster.node.run_claims import RunClaims
 from protos import lms_pb2 as lms
@@ -58,6 +58,8 @@ class RunnerService(RunnerServiceServicer):
         deadline = Deadline.of(context, default=WAIT_SECONDS, at_most=WAIT_SECONDS)
         with self._admission.admitted():
             token_sha256 = await self._authenticated(context)
+            if not request.knows_exercises:  # it would not know which files are the student's
+                raise invalid_field("knows_exercises", "OLD_RUNNER")
             await self._record_environments(request, token_sha256)
             claim = partial(self._claim, token_sha256, request)
             while (run := self.reader.read_now(claim)) is None and deadline.remaining() > PAUSE_SECONDS:
@@ -166,6 +168,4 @@ class RunnerService(RunnerServiceServicer):
         # A run whose files cannot be read would use up its tries.
         waiting = [] if self.reader.contents.bucket.failure else waiting_runs(self.reader.now_ms())
         environments = {each.name for each in request.environments}
-        return self._current_claims().claim(
-            waiting, token_sha256, environments, run_for_runner, knows_exercises=request.knows_exercises
-        )
+        return self._current_claims().claim(waiting, token_sha256, environments, run_for_runner)

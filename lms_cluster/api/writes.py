@@ -32,10 +32,8 @@ from lms_cluster.classroom.operations import POSTS
 from lms_cluster.classroom.permissions import principal_of
 from lms_cluster.classroom.publishing.publications import with_solutions_of_weeks
 from lms_cluster.classroom.rules_versions import (
-    EXERCISES_VERSION,
     GATE_VERSION,
     LATE_HOLD_VERSION,
-    STANDING_VERSION,
 )
 from lms_cluster.classroom.submissions.submissions import (
     has_unlimited_attempts,
@@ -103,7 +101,7 @@ class Writes:
             )
         if solution and mode is PostMode.SAVE:
             others = await self.previews.effects(self._bare_command(kind, request, token_sha256), deadline)
-            solution.require_yes(request, command, others.preview.digest, self.proposer.rules_version())
+            solution.require_yes(request, command, others.preview.digest)
         files = _used_files(kind, request) if mode is PostMode.SAVE else []
         if needs_mark := await self._needs_mark(files, request.request_id, token_sha256, deadline):
             await Marks(self.reader, self.proposer).add()  # so that an outage refuses the write unstored
@@ -245,27 +243,18 @@ class Writes:
         """Proposes a request whose message can be copied into the command."""
         declared, data = POSTS[kind], getattr(request, kind)
         for name in declared.optional:
-            added = declared.new_fields[f"{data.DESCRIPTOR.name}.{name}"]
+            added = declared.new_fields.get(f"{data.DESCRIPTOR.name}.{name}", 0)
             if self.proposer.rules_version() < added:
                 data.ClearField(name)
         await self.proposer.require_nodes_for(declared, request)
         getattr(command, declared.name).CopyFrom(data)
         if mode is PostMode.ROLL_BACK:
             return await self.previews.run(command, deadline)
-        if request.HasField("effects_digest") and not command.HasField("effects_digest"):
-            await self._compare_here(command, request.effects_digest, deadline)
-        if request.keep_scores and can_roll_back(kind):
-            command.keep_scores = self.proposer.rules_version() >= STANDING_VERSION
+        command.keep_scores = request.keep_scores and can_roll_back(kind)
         if kind in _WITH_HOURLY_LIMIT:
             with self._below_limit(kind, request, command.token_sha256):
                 return await self.proposer.propose(command, deadline)
         return await self.proposer.propose(command, deadline)
-
-    async def _compare_here(self, command: Command, digest: int, deadline: Deadline) -> None:
-        """Until all nodes can compare effects, this one does it just before the write. Raises LmsError."""
-        compared = Command(effects_digest=digest)
-        compared.MergeFrom(command)
-        await self.previews.run(compared, deadline)
 
     @contextmanager
     def _below_limit(self, kind: str, request: lms.PostRequest, token_sha256: bytes) -> Iterator[None]:
@@ -342,9 +331,6 @@ class Writes:
         name, data = POSTS[kind].name, getattr(request, kind)
         await require_permission(self.reader, command.token_sha256, name, deadline)
         part = getattr(command, name)
-        if self.proposer.rules_version() < EXERCISES_VERSION and data.HasField("settings"):
-            data.settings.ClearField("exercise")  # the card then shows tests as up to 0.5.0
-        await self.proposer.require_nodes_for(POSTS[kind], request)
         part.request.CopyFrom(data)
         part.archive.SetInParent()
         tests = data.settings.tests

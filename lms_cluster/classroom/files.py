@@ -11,10 +11,8 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
-    BUCKET_VERSION,
     CHUNK_SESSIONS_VERSION,
     LARGE_FILES_VERSION,
-    LAST_CHUNK_VERSION,
     OWN_DIGESTS_VERSION,
 )
 from lms_cluster.classroom.validation import Fields
@@ -50,11 +48,6 @@ MEDIA_TYPE_MAX = 127
     action="store a chunk",
     label="part of a file arrives",
     once=False,
-    new_fields={
-        "PutChunk.file_sha256": LARGE_FILES_VERSION,
-        "PutChunk.place": LARGE_FILES_VERSION,
-        "PutChunk.object": BUCKET_VERSION,
-    },
 )
 def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     """A chunk with a token is stored only while that session lasts: an upload must not store data of a person
@@ -77,7 +70,6 @@ def put_chunk(data: PutChunk, context: ApplyContext) -> lms.PostResponse:
     action="move files",
     label="the bucket is updated",
     once=False,
-    since=BUCKET_VERSION,
 )
 def move_files(data: MoveFiles, context: ApplyContext) -> lms.PostResponse:
     """A chunk that was deleted on its way stays deleted."""
@@ -130,7 +122,6 @@ def _store_chunk(chunk: bytes) -> bytes:
     label="a file is complete",
     audit=AuditPolicy.NOT,
     once=False,
-    new_fields={"PutFile.last_chunk": LAST_CHUNK_VERSION},
 )
 def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     """Combines stored chunks into a file. The accepting node has verified the SHA-256 of the whole file."""
@@ -162,8 +153,6 @@ def put_file(data: PutFile, context: ApplyContext) -> lms.PostResponse:
     action="delete unused uploads",
     label="unused files are deleted",
     once=False,
-    since=6,
-    new_fields={"DeleteUploads.expired_drafts": 12},
 )
 def delete_uploads(data: DeleteUploads, context: ApplyContext) -> lms.PostResponse:
     blobs.delete_unused(data.files, data.chunks)

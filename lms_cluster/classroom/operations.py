@@ -24,7 +24,6 @@ from lms_cluster.classroom.permissions import (
     require_allowed,
     wrong_role,
 )
-from lms_cluster.classroom.rules_versions import FIRST_RULES_VERSION
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
 
@@ -82,13 +81,14 @@ class CommandType:
     prepare: Preparation | None = None
     """Runs on the accepting node, and completes the message with what depends on the course's time zone, or
     on rules that can change. A retry must get the same message. Returns what is added to the response."""
-    since: int = FIRST_RULES_VERSION
-    """The version of the rules that added the command. It is refused while a node has older ones."""
+    since: int = 0
+    """For a command that the last release lacks: the version of the rules that adds it. It is refused while a
+    node has older ones."""
     new_fields: Mapping[str, int] = field(default_factory=dict)
-    """The same for fields that were added later, as {"NewAnswer.wording": 9}."""
+    """The same for new fields, as {"NewPieceGrade.alone": 16}."""
     optional: str | tuple[str, ...] = ()
-    """Those new fields of the message that are left out instead. A retry is the same request with or without
-    them. A single name becomes a tuple."""
+    """Fields of the message that are left out instead while they are new. A retry is the same request with or
+    without them. That is a rule of apply, so a name stays here. A single name becomes a tuple."""
     handler: Handler = field(init=False)
 
     def __post_init__(self) -> None:

@@ -15,6 +15,10 @@ RULES_VERSION: Final = 16
 """The newest version. The first change of the rules after a release increases it, so that old entries are
 replayed by the old rules. A new command or field is such a change: it is proposed only when all nodes know
 it."""
+PREVIOUS_RULES_VERSION: Final = RULES_VERSION - 1
+"""The version of new commands during a rolling upgrade. No node that lacks it may run beside this one."""
+PREVIOUS_RELEASE: Final = "0.9.0"
+"""The first release that knows PREVIOUS_RULES_VERSION."""
 
 # Each of the following is the first version for which its description holds.
 

@@ -13,7 +13,6 @@ from lms_cluster.classroom.operations import COMMANDS, command
 from lms_cluster.classroom.people.accounts import ACCOUNT_EVENTS
 from lms_cluster.classroom.permissions import ADMINISTRATOR, STAFF
 from lms_cluster.classroom.reversal import ENTRIES_MAX, LIFETIME_MS, Change, reversals_with, stored_changes
-from lms_cluster.classroom.rules_versions import UNDO_VERSION
 from lms_cluster.errors import invalid_field, lms_error
 from protos import lms_pb2 as lms
 from storage.state.events import drop_events_of_entry, entry_has_events
@@ -29,7 +28,6 @@ from storage.state.sets import records
     action="undo their changes",
     label="a change is undone",
     correctable=True,
-    since=UNDO_VERSION,
 )
 def undo(data: lms.NewUndo, context: ApplyContext) -> lms.PostResponse:
     reversals = _own_reversals(data, context)

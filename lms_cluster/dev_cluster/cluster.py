@@ -28,6 +28,7 @@ from lms_cluster.dev_cluster.local_runner import RUNNER, TOKEN_FILE, LocalRunner
 from lms_cluster.dev_cluster.process import POLL_SECONDS, Process, free_ports, is_listening, stop_together
 from lms_cluster.dev_cluster.web_chat import URL_VARIABLE, WEB, WebAddress, WebChat
 from lms_cluster.node.data_dir import init_node
+from lms_cluster.node.old_releases import obstacle_to_rolling
 from lms_cluster.operator_client import OperationRefused, OperatorClient, leader_of, operator_client
 from lms_cluster.runner.sandbox import SandboxError
 from protos import lms_pb2 as lms
@@ -407,6 +408,8 @@ def restart_all(cluster: LocalCluster) -> None:
     cluster.require_running()
     leader = cluster.wait_for_leader()
     views = cluster.operator().statuses()
+    if obstacle := obstacle_to_rolling(views):
+        raise ClusterError(f"Nothing was changed: {obstacle}. Run {COMMAND} down, and then {COMMAND} up.")
     for node_id in sorted(views, key=lambda node_id: (views[node_id] is not None, node_id == leader)):
         print(f"restarting {node_id} …", flush=True)
         cluster.node(node_id).stop()

@@ -20,7 +20,7 @@ from lms_cluster.errors import lms_error
 from lms_cluster.lmsctl import remote_backups
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.node.health import RESUME_BYTES
-from lms_cluster.operator_client import OperationRefused, OperatorClient, Views, leader_of, operator_client
+from lms_cluster.operator_client import OperatorClient, Views, leader_of, operator_client
 from protos import lms_pb2 as lms
 from protos.problems import in_english
 from raft import SnapshotDamaged
@@ -68,13 +68,7 @@ class _Node:
     header: lms.BackupHeader = field(default_factory=lms.BackupHeader)
 
     def write_database(self, path: Path) -> None:
-        try:
-            self.header = receive(self.client.backup(self.id, BACKUP_SECONDS, database_only=True), path)
-        except OperationRefused as refused:
-            if refused.reason != "INVALID_FIELD":
-                raise
-            # Up to 0.6.0, the database has all files.
-            self.header = receive(self.client.backup(self.id, BACKUP_SECONDS), path)
+        self.header = receive(self.client.backup(self.id, BACKUP_SECONDS, database_only=True), path)
 
     def read_chunks(self, keys: Sequence[bytes]) -> Mapping[bytes, bytes | None]:
         return self.client.read_chunks(self.id, keys)
@@ -96,10 +90,7 @@ def _backup(arguments: argparse.Namespace) -> None:
             raise CommandFailed(str(lms_error("BACKUP_INCOMPLETE"))) from None
         finally:
             _show("")
-        state = (
-            "verified" if node.header.verified else f"not verified, because {node.id} runs an earlier release"
-        )
-        print(f"{target}: the state of {node.id} at index {node.header.index}, {size}, {state}")
+        print(f"{target}: the state of {node.id} at index {node.header.index}, {size}, verified")
         if arguments.keep:
             # Each goes at once, so that no half of a backup has a backup's name.
             for old in _replaced_by(target, arguments.keep):

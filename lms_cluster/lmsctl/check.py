@@ -13,6 +13,7 @@ from typing import Final
 from documents.confinement import NEEDS
 from lms_cluster.config import CertificateExpired, ClusterConfig, ConfigError, load_config, should_test_secret
 from lms_cluster.mail.check import check_mail
+from lms_cluster.node.old_releases import obstacle_to_rolling
 from lms_cluster.operator_client import OperatorClient
 from lms_cluster.public_address import Visit, visit
 from protos.problems import (
@@ -140,6 +141,8 @@ def check_caught_up(config: ClusterConfig, node_id: str) -> tuple[State, str]:
 
 def check_restart(views: Views, node_id: str) -> tuple[State, str]:
     """Warns if the restart would pause a working classroom only because other nodes are missing."""
+    if obstacle := obstacle_to_rolling(views):
+        return State.CRITICAL, obstacle
     leader = leader_of(views)
     voters = set(leader.membership.voters if leader else ())
     ready = {

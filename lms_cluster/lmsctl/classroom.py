@@ -12,7 +12,7 @@ from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.operator_client import OperatorClient, operator_client
 from protos import lms_pb2 as lms
-from protos.receipts import DIGITS, read_receipt
+from protos.receipts import read_receipt
 from protos.shared.tls import CLIENT
 
 PASSWORD_VARIABLE = "HOMEROOM_ADMIN_PASSWORD"  # noqa: S105 -- the variable's name
@@ -136,9 +136,6 @@ def _verdicts(config: ClusterConfig, nodes: list[str], receipt: lms.VerifyReceip
     verdicts = []
     for node_id in nodes:
         answer = client.verify_receipt(node_id, receipt)
-        if answer and len(receipt.sha256) < DIGITS and not answer.accepts_short_digest:
-            print(f"{node_id} runs an older version, which cannot verify short receipts: upgrade it first")
-            continue
         print(f"{node_id} {answer.finding}" if answer else f"{node_id} does not answer")
         if answer and (answer.genuine or answer.applied_index >= receipt.index):
             verdicts.append(answer.genuine)

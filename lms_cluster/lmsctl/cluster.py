@@ -3,6 +3,7 @@
 import argparse
 from collections.abc import Iterator, Mapping, Sequence
 
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.operator_client import Views, leader_of, operator_client
@@ -136,7 +137,8 @@ def _mismatches(
         yield f"{node_id} is in the configuration, but it is not a member of the cluster"
     states: dict[int, dict[str, str]] = {}
     for node_id, view in views.items():
-        if view and view.state_hash:
+        # Older releases hash other tables.
+        if view and view.state_hash and view.rules_version >= PREVIOUS_RULES_VERSION:
             states.setdefault(view.applied_index, {})[node_id] = view.state_hash
     for index, hashes in states.items():
         if len(set(hashes.values())) > 1:

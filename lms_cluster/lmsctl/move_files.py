@@ -4,7 +4,6 @@ import argparse
 import math
 import time
 
-from lms_cluster.classroom.rules_versions import BUCKET_VERSION
 from lms_cluster.config import ClusterConfig, load_config
 from lms_cluster.lmsctl.errors import CommandFailed
 from lms_cluster.node.health import Alarm
@@ -40,8 +39,6 @@ def move_files(config: ClusterConfig, *, to_bucket: bool, is_only_copy: bool = F
     """Starts the move unless it runs, and waits for its end. Raises CommandFailed, OperationRefused."""
     client = operator_client(config)
     views = client.statuses()
-    if older := [node for node, view in views.items() if view and view.rules_version < BUCKET_VERSION]:
-        raise CommandFailed(f"upgrade {', '.join(older)} first; nothing was changed")
     state = client.move_files(lms.MoveFilesRequest(to_bucket=to_bucket))
     if state.shared and not is_only_copy:
         raise CommandFailed(

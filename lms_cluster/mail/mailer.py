@@ -25,7 +25,6 @@ from lms_cluster.classroom.mail.outbox import (
     mailed_since,
     refusal_codes,
 )
-from lms_cluster.classroom.rules_versions import MAIL_CAUSES_VERSION, MAIL_VERSION
 from lms_cluster.config import MailConfig
 from lms_cluster.errors import LmsError, translatable
 from lms_cluster.mail.composing import ComposedMail, compose_mail
@@ -135,8 +134,6 @@ class Mailer:
     async def _work(self, mail: MailConfig) -> bool:
         """Returns whether more mails may be due."""
         if not self._reader.read_now(mailed_since):
-            if self._proposer.rules_version() < MAIL_VERSION:
-                return False
             await self._propose(Command(switch_mail=SwitchMail(on=True)))
         if time.monotonic() >= self._look_at:
             await self._queue_unseen(mail)
@@ -245,8 +242,7 @@ class Mailer:
                 cause=refusal.cause.value,
             )
             record.refusal, record.reply_code = owed.refusals + 1, refusal.code
-            if self._proposer.rules_version() >= MAIL_CAUSES_VERSION:
-                record.cause = refusal.cause.value
+            record.cause = refusal.cause.value
         else:
             _log.info("mail sent", number=owed.number, kind=owed.kind)
             self._failure, self._retry_seconds = None, 0.0

@@ -56,8 +56,7 @@ def seconds_ahead(peer: float, sent: float, elapsed: float) -> float:
 
 @dataclass(frozen=True, slots=True)
 class Comparison:
-    """`ahead`: the clocks of other voters, in seconds relative to this node's. Voters of a release that sends
-    no clock are not included."""
+    """`ahead`: the clocks of other voters, in seconds relative to this node's."""
 
     ahead: Mapping[NodeId, float]
     voters: int
@@ -145,11 +144,13 @@ class ClockMonitor:
             node for node in status.membership.members if node != status.node_id and addresses.get(node)
         ]
         replies = await asyncio.gather(*(self._measure(addresses[node]) for node in others))
-        of_voters = {node: reply for node, reply in zip(others, replies, strict=True) if node in voters}
-        ahead = {node: seconds for node, (_, seconds) in of_voters.items() if seconds is not None}
+        ahead = {
+            node: seconds
+            for node, seconds in zip(others, replies, strict=True)
+            if node in voters and seconds is not None
+        }
         comparison = Comparison(ahead, len(voters), is_voter=status.node_id in voters)
-        answers = sum(has_answered for has_answered, _ in of_voters.values())
-        has_majority = comparison.is_majority(answers + comparison.is_voter)
+        has_majority = comparison.is_majority(len(ahead) + comparison.is_voter)
         if not has_majority or self._has_jumped(offset):
             return
         if comparison.is_majority(comparison.agreeing(WRONG_SECONDS)):
@@ -170,13 +171,13 @@ class ClockMonitor:
         undecided = not comparison.is_majority(len(differing))
         return {} if undecided and not self._has_jumped(self._agreed) else differing
 
-    async def _measure(self, address: str) -> tuple[bool, float | None]:
-        """Whether the node answers, and how far its clock is ahead. Release 0.1.0 does not send its clock."""
+    async def _measure(self, address: str) -> float | None:
+        """How far the node's clock is ahead. None if it does not answer."""
         sent, began = self.wall(), self.steady()
         status = await self.ask(address)
-        if status is None or not status.clock_ms:
-            return status is not None, None
-        return True, seconds_ahead(status.clock_ms / 1000, sent, self.steady() - began)
+        if status is None:
+            return None
+        return seconds_ahead(status.clock_ms / 1000, sent, self.steady() - began)
 
     def _offset(self) -> float:
         return self.wall() - self.steady()

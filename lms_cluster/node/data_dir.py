@@ -169,7 +169,7 @@ def _founding(config: ClusterConfig, node_id: str, if_used: str) -> Iterator[Pat
         if exists(path / LOG_FILE) or exists(path / STATE_FILE):
             raise DataDirError(f"{path} is not empty. {if_used} and run the command again")
         yield path
-        # A founder that starts late must not put the new cluster on the rules of the first release.
+        # A founder that starts late must not put the new cluster on the rules of the previous release.
         founders = dict.fromkeys(config.addresses, RULES_VERSION)
         (path / RULES_FILE).write_text(json.dumps(founders), encoding="utf-8")
 

@@ -100,7 +100,7 @@ class Fence:
 
     async def wait_for_old_leaders(self) -> None:
         """Call it when this node answers, so that they can learn of the recovery, and before it serves.
-        Raises DataDirError if one does not stop, as in release 0.5.0."""
+        Raises DataDirError if one does not stop."""
         deadline = time.monotonic() + OLD_LEADER_SECONDS_MAX
         while self.cluster_id().replaced and (leaders := await self._old_leaders()):
             if time.monotonic() > deadline:

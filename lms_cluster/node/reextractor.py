@@ -16,7 +16,6 @@ from lms_cluster.classroom.materials.reextraction import (
     loses_words,
     next_to_reextract,
 )
-from lms_cluster.classroom.rules_versions import STYLES_VERSION
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.node.stored_texts import stored_sections
@@ -58,7 +57,7 @@ class Reextractor:
                     break
 
     async def _next(self) -> Material | None:
-        if not self.proposer.leads or self.proposer.rules_version() < STYLES_VERSION:
+        if not self.proposer.leads:
             return None
         return await self.reader.read(partial(next_to_reextract, EXTRACTION_VERSION))
 

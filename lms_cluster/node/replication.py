@@ -22,14 +22,7 @@ from lms_cluster.classroom.course.details import clock_changes
 from lms_cluster.classroom.deadline_minutes import exact_until
 from lms_cluster.classroom.operations import COMMANDS, CommandType
 from lms_cluster.classroom.permissions import Principal, principal_of
-from lms_cluster.classroom.rules_versions import (
-    EFFECTS_VERSION,
-    FIRST_RULES_VERSION,
-    HAND_IN_VERSION,
-    MADE_TIME_VERSION,
-    RULES_VERSION,
-    SECOND_RULES_VERSION,
-)
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION, RULES_VERSION
 from lms_cluster.classroom.standing.earlier_work import exact_until_ms
 from lms_cluster.classroom.times import instant_ms, utc_offset_changes
 from lms_cluster.errors import LmsError, lms_error, not_leader
@@ -39,7 +32,7 @@ from lms_cluster.node.contents import Contents
 from lms_cluster.node.health import DISK_ALMOST_FULL, DiskMonitor, disk_almost_full
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command, Outcome, UtcOffsetChange
-from raft import Index, NodeId, NotProposed, OutcomeUnknown, ReadUnavailable, Role, Status
+from raft import Index, NotProposed, OutcomeUnknown, ReadUnavailable, Role, Status
 from raft.runtime.raft_node import RaftNode
 from storage.state.classroom import Classroom
 from storage.state.history import applied_index, state_hash
@@ -87,54 +80,29 @@ class Proposer:
         return self.raft_node.status().role is Role.LEADER
 
     def rules_version(self) -> int:
-        """The version of the rules for new commands: that in use, or a newer one that all members know."""
-        if not self.all_nodes_know_the_rules():
-            return FIRST_RULES_VERSION
-        version: int = RULES_VERSION
-        while version > SECOND_RULES_VERSION and self._nodes_below(version):
-            version -= 1
-        return version
-
-    def all_nodes_know_the_rules(self) -> bool:
-        """Whether all nodes know the rules of release 0.2.0."""
-        return not self.outdated_nodes()
-
-    def outdated_nodes(self) -> list[NodeId]:
-        """The members that keep the cluster on the rules of release 0.1.0."""
-        return self._nodes_below(SECOND_RULES_VERSION)
+        """The version of the rules for new commands: the newest, once all members know it."""
+        is_upgrading = self.rules and self.rules.nodes_below(RULES_VERSION)
+        return PREVIOUS_RULES_VERSION if is_upgrading else RULES_VERSION
 
     async def require_nodes_for(self, declared: CommandType, message: Message) -> None:
         """Raises LmsError NODES_OUTDATED if a node does not know a part of this Command or PostRequest."""
         known = self.rules_version()
-        if known < RULES_VERSION and (needed := declared.rules_needed(message)) > known:
-            await self._require_nodes(needed)
-
-    def _nodes_below(self, rules_version: int) -> list[NodeId]:
-        return self.rules.nodes_below(rules_version) if self.rules else []
-
-    async def _require_nodes(self, rules_version: int) -> None:
-        if self.rules:
-            await self.rules.wait_for_nodes(rules_version)
-        is_newer = rules_version > SECOND_RULES_VERSION
-        if nodes := self._nodes_below(rules_version) if is_newer else self.outdated_nodes():
-            raise lms_error("NODES_OUTDATED", nodes=", ".join(nodes))
+        if self.rules and known < RULES_VERSION and declared.rules_needed(message) > known:
+            await self.rules.require_upgraded_members()
 
     def command_for(self, request: lms.PostRequest, token_sha256: bytes) -> Command:
         """A command without its data, for a client's request."""
         command = new_command(request.request_id, token_sha256)
-        if request.HasField("first_sent") and self.all_nodes_know_the_rules():
-            command.first_sent_ms = instant_ms(request.first_sent) or 0
-        if request.HasField("made_at") and self.rules_version() >= MADE_TIME_VERSION:
-            command.made_ms = instant_ms(request.made_at) or 0
-        if request.HasField("work_arrived_at") and self.rules_version() >= HAND_IN_VERSION:
+        command.first_sent_ms = instant_ms(request.first_sent) or 0
+        command.made_ms = instant_ms(request.made_at) or 0
+        if request.HasField("work_arrived_at"):
             command.work_arrived_ms = instant_ms(request.work_arrived_at) or 0
             command.work_shown_ms = instant_ms(request.work_shown_at) or 0
         command.preview_effects = request.preview_effects
-        if request.HasField("effects_digest") and self.rules_version() >= EFFECTS_VERSION:
+        if request.HasField("effects_digest"):
             command.effects_digest = request.effects_digest
-        if request.refused_request_id and self.rules_version() >= EFFECTS_VERSION:
-            command.refused_request_id = request.refused_request_id
-        command.check_held_work = request.check_held_work and self.rules_version() >= EFFECTS_VERSION
+        command.refused_request_id = request.refused_request_id
+        command.check_held_work = request.check_held_work
         return command
 
     async def check(self, command: Command, deadline: Deadline) -> None:
@@ -146,7 +114,7 @@ class Proposer:
             await self.require_nodes_for(COMMANDS[kind], command)
         # Responses can depend on the rules, and all nodes must compute the same history hash.
         command.version = min(command.version, self.rules_version())
-        if self.clock_changes and command.version >= SECOND_RULES_VERSION and not command.utc_offset_changes:
+        if self.clock_changes and not command.utc_offset_changes:
             # Any command can lead to new late penalties.
             command.utc_offset_changes.extend(self.clock_changes(command.time_ms))
         self.disk.require_room()

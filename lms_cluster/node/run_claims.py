@@ -22,9 +22,6 @@ SILENCE_SECONDS = 30.0
 EXERCISE_PASSES = 5
 """An exercise runs once for each visibility, and can repeat its build."""
 
-_Ability = tuple[str, bool]
-"""It has an environment, and whether the run is an exercise."""
-
 
 @dataclass(slots=True)
 class Claim:
@@ -34,7 +31,7 @@ class Claim:
     run: Run
     lapses_at: float
     ends_at: float
-    abilities: Collection[_Ability]
+    environments: Collection[str]
     """A runner whose slots are busy only renews claims, which shows that it is there for all of these."""
 
 
@@ -48,8 +45,8 @@ class RunClaims:
         """The owners of runs, the next one first."""
         self._lapses: Counter[tuple[str, int]] = Counter()
         """By id and ticket."""
-        self._heard_at: dict[_Ability, float] = {}
-        """When a runner with each ability has last called."""
+        self._heard_at: dict[str, float] = {}
+        """When a runner with each environment has last called."""
 
     def claim(
         self,
@@ -57,21 +54,18 @@ class RunClaims:
         runner: bytes,
         environments: Collection[str],
         describe: Callable[[Waiting], Run],
-        *,
-        knows_exercises: bool = False,
     ) -> Run | None:
         """Claims the next run. Owners take turns. A person has one run at a time, so that their slow programs
         leave the other slots free, and their newest first, because it is the one that counts."""
         now = self._clock()
         self._update(waiting)
-        abilities = {(name, is_exercise) for name in environments for is_exercise in (False, knows_exercises)}
-        self._heard_at |= dict.fromkeys(abilities, now)
+        self._heard_at |= dict.fromkeys(environments, now)
         if sum(claim.runner == runner for claim in self._claims.values()) >= CLAIMS_PER_RUNNER_MAX:
             return None
         taken = {_key(claim.waiting) for claim in self._claims.values()}
         busy = {claim.waiting.owner for claim in self._claims.values() if not claim.waiting.in_rerun}
         ready = (each for each in waiting if not each.awaits_check)
-        offered = (each for each in ready if _need(each) in abilities and _key(each) not in taken)
+        offered = (each for each in ready if each.environment in environments and _key(each) not in taken)
         free = {each.owner: each for each in offered if self._lapses[_key(each)] < TRIES}
         owner = next((owner for owner in self._turns if owner in free and owner not in busy), None)
         if owner is None:
@@ -81,7 +75,7 @@ class RunClaims:
         # A runner may repeat a command with the files that it has left out.
         passes = EXERCISE_PASSES if free[owner].is_exercise else 2 if run.settings.command else 1
         ends_at = now + passes * (run.settings.limits.seconds + EXTRA_SECONDS)
-        self._claims[run.claim] = Claim(free[owner], runner, run, now + LEASE_SECONDS, ends_at, abilities)
+        self._claims[run.claim] = Claim(free[owner], runner, run, now + LEASE_SECONDS, ends_at, environments)
         self._turns[owner] = self._turns.pop(owner)
         return run
 
@@ -91,7 +85,7 @@ class RunClaims:
         if claim is None or claim.runner != runner or claim.lapses_at <= now:
             raise lms_error("CLAIM_LOST")
         claim.lapses_at = min(now + LEASE_SECONDS, claim.ends_at)
-        self._heard_at |= dict.fromkeys(claim.abilities, now)
+        self._heard_at |= dict.fromkeys(claim.environments, now)
         return claim
 
     def end(self, claim_id: str) -> None:
@@ -106,8 +100,8 @@ class RunClaims:
         """The environments that have no runner, and runs of which that was not reported yet."""
         silent_since = self._clock() - SILENCE_SECONDS
         self._heard_at = {name: time for name, time in self._heard_at.items() if time > silent_since}
-        unmet = {_need(each) for each in waiting if not each.delayed} - self._heard_at.keys()
-        return sorted({name for name, _ in unmet}) if self._started_at <= silent_since else []
+        unmet = {each.environment for each in waiting if not each.delayed} - self._heard_at.keys()
+        return sorted(unmet) if self._started_at <= silent_since else []
 
     def _update(self, waiting: Sequence[Waiting]) -> None:
         """Ends lapsed claims, and forgets what no longer waits."""
@@ -120,10 +114,6 @@ class RunClaims:
             self._lapses &= Counter(dict.fromkeys(map(_key, waiting), TRIES))
         owners = dict.fromkeys(each.owner for each in waiting)
         self._turns = {owner: None for owner in self._turns if owner in owners} | owners
-
-
-def _need(waiting: Waiting) -> _Ability:
-    return waiting.environment, waiting.is_exercise
 
 
 def _key(waiting: Waiting) -> tuple[str, int]:

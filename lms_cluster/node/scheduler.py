@@ -38,7 +38,8 @@ class ReminderScheduler:
     _has_silent_hold: bool = field(default=False, init=False)
 
     def problems(self) -> list[Problem]:
-        """Nodes up to 0.5.0 cannot apply a hold with its notification, so administrators get an alert."""
+        """During a rolling upgrade, a hold cannot be applied and notifies nobody. So administrators get an
+        alert."""
         return [problem(SOLUTION_WAITS, "", translatable("SOLUTION_WAITS"))] if self._has_silent_hold else []
 
     async def run(self) -> None:
@@ -76,4 +77,4 @@ class ReminderScheduler:
 
 def _holds_item(command: Command) -> bool:
     item, week = command.publish_scheduled, command.publish_scheduled_week
-    return bool(item.awaited_id or item.needs_approval or week.unapproved_ids)
+    return bool(item.needs_approval or week.unapproved_ids)

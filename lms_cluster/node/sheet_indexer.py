@@ -5,7 +5,6 @@ from dataclasses import dataclass
 from functools import partial
 
 from documents.extraction import EXTRACTION_VERSION
-from lms_cluster.classroom.rules_versions import SHEETS_VERSION
 from lms_cluster.classroom.search.sheets import sheets_to_index
 from lms_cluster.errors import LmsError
 from lms_cluster.node.replication import Proposer, Reader
@@ -29,17 +28,14 @@ class SheetIndexer:
     async def run(self) -> None:
         while True:
             await asyncio.sleep(POLL_SECONDS)
-            if self._is_on_duty() and not await self._index_all():
+            if self.proposer.leads and not await self._index_all():
                 await asyncio.sleep(RETRY_SECONDS)
-
-    def _is_on_duty(self) -> bool:
-        return self.proposer.leads and self.proposer.rules_version() >= SHEETS_VERSION
 
     async def _index_all(self) -> bool:
         """Returns False after a failure. A file that cannot be fetched does not keep the others out."""
         has_succeeded = True
         for sha256, name in await self.reader.read(partial(sheets_to_index, EXTRACTION_VERSION)):
-            if not self._is_on_duty():
+            if not self.proposer.leads:
                 break
             try:
                 sections = await stored_sections(self.reader, name, sha256, "a sheet")

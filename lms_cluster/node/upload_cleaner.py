@@ -63,8 +63,8 @@ class UploadCleaner:
         has_drafts = await self.reader.read(
             lambda: bool(expired_drafts(now_ms) or with_expired_drafts(now_ms))
         )
-        if not (files or chunks or has_drafts) or not self.proposer.all_nodes_know_the_rules():
-            return  # nodes of an older release would refuse the command, and their history would differ
+        if not (files or chunks or has_drafts):
+            return
         # One file at a time, so that no entry takes long to apply.
         batches = [DeleteUploads(files=[file]) for file in files]
         batches += [

@@ -14,11 +14,11 @@ class Attempt:
     session_sha256: bytes = b""
     """The session whose user connects their account; empty for a sign-in."""
     begun_ms: int = 0
-    """The state carries it to the node that finishes the sign-in. 0 while a node of 0.5.0 may do that."""
+    """The state carries it to the node that finishes the sign-in."""
 
     @property
     def state(self) -> str:
-        return f"{self._derived('state')}{self.begun_ms or ''}"
+        return f"{self._derived('state')}{self.begun_ms}"
 
     @property
     def nonce(self) -> str:
@@ -39,7 +39,7 @@ class Attempt:
         return sha256(self.nonce.encode()).hexdigest()
 
     def _derived(self, purpose: str) -> str:
-        message = f"{purpose}{self.begun_ms or ''}".encode() + self.session_sha256
+        message = f"{purpose}{self.begun_ms}".encode() + self.session_sha256
         return _base64(hmac.digest(self.secret.encode(), message, "sha256"))
 
 

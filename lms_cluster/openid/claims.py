@@ -50,7 +50,7 @@ def authentication_ms(claims: Claims, config: SignInConfig) -> int:
 
 
 def details_in(claims: Claims, config: SignInConfig) -> ProviderIdentity:
-    """The fields that release 0.5.0 does not know."""
+    """What apply needs to tell whose account it is, and whether the authentication is new."""
     email = _lower(_line(claims.get("email")))[:EMAIL_CHARACTERS_MAX]
     vouched = [email] if _has_verified_email(claims, config) else []
     if config.claim != "email" and (value := _roster_value(claims, config)):

@@ -13,13 +13,6 @@ from lms_cluster.classroom.questions.tutoring import (
     pending_tutor_queries,
     tutor_policy,
 )
-from lms_cluster.classroom.rules_versions import (
-    CONVERSATIONS_VERSION,
-    PRIVATE_QUESTIONS_VERSION,
-    SHORT_ANSWERS_LATER_VERSION,
-    STUDY_VERSION,
-    UNSURE_ANSWERS_VERSION,
-)
 from lms_cluster.tutor_client.client import TutorClient, TutorFailed
 from lms_cluster.tutor_client.meaning_search import Read
 from protos import lms_pb2 as lms
@@ -39,21 +32,18 @@ from protos.tutor_pb2 import (
 
 
 async def ask_tutor(
-    read: Read, tutor: TutorClient, query: PendingQuery, meaning: Meaning, now_ms: int, rules_version: int
+    read: Read, tutor: TutorClient, query: PendingQuery, meaning: Meaning, now_ms: int
 ) -> RecordTutorAnswer | None:
-    """Uses the current passages and policy. None if an instructor has answered in the meantime. Apart from
-    marks, the result has only what nodes with `rules_version` can store. Raises what
-    `TutorClient.answer` raises."""
+    """Uses the current passages and policy. None if an instructor has answered in the meantime. Raises
+    what `TutorClient.answer` raises."""
 
     def view() -> GetLLMAnswerRequest | None:
         if all(each.query_id != query.query_id for each in pending_tutor_queries()):
             return None
         passages = passages_for(abridged(query.text), now_ms, meaning, query.asker)
         step, passages = study_request(query.query_id, now_ms, passages) if query.study else (None, passages)
-        can_continue = rules_version >= CONVERSATIONS_VERSION
-        conversation = conversation_for(query.query_id, now_ms, passages) if can_continue else None
+        conversation = conversation_for(query.query_id, now_ms, passages)
         opened = opened_passages(query.query_id, now_ms, passages)
-        can_explain = rules_version >= PRIVATE_QUESTIONS_VERSION
         return GetLLMAnswerRequest(
             query_id=query.query_id,
             query=query.text,
@@ -62,8 +52,8 @@ async def ask_tutor(
             policy=POLICY_HINT if tutor_policy() == lms.TUTOR_POLICY_HINT else POLICY_QUOTE,
             conversation=conversation,
             step=step,
-            quotes_first=rules_version >= SHORT_ANSWERS_LATER_VERSION,
-            explaining=explaining_for(query.query_id, now_ms) if can_explain else None,
+            quotes_first=True,
+            explaining=explaining_for(query.query_id, now_ms),
         )
 
     if (request := await read(view)) is None:
@@ -75,10 +65,7 @@ async def ask_tutor(
     if hint and (quotes or response.mode not in (ANSWER_MODE_HINT, ANSWER_MODE_ABSTAINED)):
         raise TutorFailed("it quoted where it may give hints only")
     answer = answer_of(response)
-    if rules_version < UNSURE_ANSWERS_VERSION:
-        del answer.parts[:]  # the text has all parts
-    if rules_version >= STUDY_VERSION:
-        answer.study = lms.Study.ValueType(response.study)
+    answer.study = lms.Study.ValueType(response.study)
     return RecordTutorAnswer(
         query_id=query.query_id,
         answer=answer,
@@ -86,7 +73,7 @@ async def ask_tutor(
         slots=response.slots,
         about_opened=_is_about(list(request.opened.passages), response),
         explained=response.explained,
-        next_steps=response.next_steps if rules_version >= STUDY_VERSION else (),
+        next_steps=response.next_steps,
     )
 
 

@@ -22,7 +22,6 @@ from lms_cluster.classroom.questions.tutoring import (
     count_pending_tutor_queries,
     pending_tutor_queries,
 )
-from lms_cluster.classroom.rules_versions import CONVERSATIONS_VERSION, MARKED_QUOTES_VERSION
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.asking import ask_tutor
 from lms_cluster.tutor_client.client import QuestionRejected, TutorClient, TutorFailed, TutorUnavailable
@@ -181,8 +180,7 @@ class TutorDispatcher:
         """A question that may be a later turn, or about the opened item, counts as such and stays private."""
         answer = lms.Answer(text=GIVEN_UP_TEXT, by_tutor=True, abstained=True)
         record = RecordTutorAnswer(query_id=query.query_id, answer=answer)
-        if self.proposer.rules_version() >= CONVERSATIONS_VERSION:
-            record.continues = await self.reader.read(partial(may_continue, query.query_id))
+        record.continues = await self.reader.read(partial(may_continue, query.query_id))
         record.about_opened = await self.reader.read(partial(has_opened_item, query.query_id))
         return record
 
@@ -192,9 +190,7 @@ class TutorDispatcher:
         if self.search.is_available:
             deadline = Deadline.after(QUESTION_SECONDS)
             meaning = await self.search.for_question(query.text, self.reader.now_ms(), deadline)
-
-        now_ms, version = self.reader.now_ms(), self.proposer.rules_version()
-        return await ask_tutor(self.reader.read, self.tutor, query, meaning, now_ms, version)
+        return await ask_tutor(self.reader.read, self.tutor, query, meaning, self.reader.now_ms())
 
     async def _pause_asking(self, seconds: float) -> None:
         """Ends early when the tutor becomes reachable."""
@@ -204,9 +200,6 @@ class TutorDispatcher:
             await self.tutor.wait_reachable(seconds)
 
     async def _record(self, record: RecordTutorAnswer) -> None:
-        if self.proposer.rules_version() < MARKED_QUOTES_VERSION:
-            for citation in record.answer.citations:
-                del citation.marks[:]
         if await try_record(self.proposer, "answer", record.query_id, Command(record_tutor_answer=record)):
             _log.info("tutor answered", query_id=record.query_id, abstained=record.answer.abstained)
 

@@ -9,7 +9,6 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.questions.explanation_requests import pending_explanations
 from lms_cluster.classroom.questions.explanations import explain_request
 from lms_cluster.classroom.questions.model_server import recorded_setting
-from lms_cluster.classroom.rules_versions import MODEL_SERVER_VERSION
 from lms_cluster.node.replication import Proposer, Reader
 from lms_cluster.tutor_client.client import TutorClient, TutorUnavailable
 from lms_cluster.tutor_client.recording import try_record
@@ -56,8 +55,7 @@ class ExplanationWriter:
         if server := self.server:
             setting.id, setting.host, setting.model = server.id, server.host, server.model
             setting.explanations_per_day = server.explanations_per_day
-        is_new = setting != self.reader.read_now(recorded_setting)
-        if not is_new or self.proposer.rules_version() < MODEL_SERVER_VERSION:
+        if setting == self.reader.read_now(recorded_setting):
             return
         if not await try_record(self.proposer, "model-server", "", Command(record_model_server=setting)):
             await asyncio.sleep(IDLE_SECONDS)

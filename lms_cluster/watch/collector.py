@@ -192,8 +192,6 @@ class NodeStream:
             case grpc.StatusCode.UNAVAILABLE:
                 if "refused" in details:
                     self._publish_down(STOPPED)
-            case grpc.StatusCode.UNIMPLEMENTED:
-                self._report("runs an older release, which cannot be watched")
             case grpc.StatusCode.CANCELLED:
                 pass  # by this process, or by a node that stops
             case _:

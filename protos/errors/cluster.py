@@ -77,5 +77,6 @@ FIELD_ERRORS = {
     "NOT_A_VOTER": "must be a voter of the cluster",
     "NOT_AN_ADDRESS": "must map node ids to host:port, not {node!r} to {address!r}",
     "OLDER_RELEASE": "names {node}, which runs an older release than the cluster: upgrade it first",
+    "OLD_RUNNER": "is not set, so this runner is too old: upgrade it",
     "NO_NODE": "or promote or remove must name a node",
 }

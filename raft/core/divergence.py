@@ -16,9 +16,8 @@ A node does not notice that the leader lacks its writes in three cases:
 - The leader no longer knows the terms at those indexes. It keeps TERM_SPANS_MAX spans of compacted entries.
 - The leader has compacted other entries of the same term at those indexes.
 
-In two cases the majority leaves the protocol instead of the node with the lost writes: that node was only
-paused and still leads a later term, or it runs release 0.4.0 or older and counts every vote. Both histories
-are kept then too.
+In one case the majority leaves the protocol instead of the node with the lost writes: that node was only
+paused, and still leads a later term. Both histories are kept then too.
 """
 
 from typing import TYPE_CHECKING, Final

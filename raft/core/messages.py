@@ -4,7 +4,7 @@
 grants one, it is the term of the planned campaign.
 
 Fields that are not compared only serve to detect a disk that was rolled back (see `witness` and
-`divergence`). A sender may leave them out, as earlier releases do.
+`divergence`). A sender may leave them out.
 """
 
 from dataclasses import dataclass, field
@@ -125,7 +125,7 @@ class ReadIndexRequest:
     term: Term
     id: int
     synced: bool = False
-    """The sender has forgotten no term. Nodes of 0.5.0 never say so."""
+    """The sender has forgotten no term."""
 
 
 @dataclass(frozen=True, slots=True)

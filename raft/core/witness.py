@@ -13,9 +13,6 @@ copy was made. Such a node was down or cut off since then, or it crashed before 
 which can take a second, or it crashed between its own pre-vote request and its answer to that of the older
 copy. Once that quorum has committed an entry, it ignores the records of the other history, and gives no vote
 to a candidate that carries them.
-
-Nodes of release 0.2.0 ignore the records and send none. An older copy of theirs is not detected, and as
-leaders they detect none.
 """
 
 from collections.abc import Iterable, Mapping

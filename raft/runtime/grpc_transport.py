@@ -94,7 +94,6 @@ SERVER_OPTIONS: Final = (
 )
 """For the server with RaftServicer."""
 CLUSTER_ID_HEADER: Final = "homeroom-cluster-id"
-"""Nodes of 0.1.0 do not send it."""
 ANOTHER_CLUSTER: Final = grpc.StatusCode.FAILED_PRECONDITION
 """The status of calls from nodes of another cluster."""
 _REFUSALS: Final = (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMENT)

@@ -9,10 +9,9 @@ import itertools
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, fields
 from functools import cache, lru_cache
-from operator import attrgetter
 from typing import Any
 
-from peewee import Case, Field, ModelSelect, Node
+from peewee import Case, Field, Node
 
 from raft import Index, Membership, Snapshot, Term
 from storage.migrations.classroom_db.audit_commands import RELEASED_DEEDS
@@ -29,12 +28,6 @@ from storage.state.models import REPLICATED
 from storage.state.models.course import Audit
 from storage.state.models.files import Chunk
 from storage.state.models.log import Applied, ChainCheckpoint
-from storage.state.released_questions.rows import (
-    THREADS_RULES_VERSION,
-    Column,
-    covered_models,
-    released_tables,
-)
 
 _decoded_membership = lru_cache(maxsize=8)(Membership.decode)
 """It is needed for every read, and seldom changes."""
@@ -114,7 +107,7 @@ def history_hash_at(index: Index) -> bytes | None:
     return None
 
 
-_RELEASED_ORDER = """
+_FIRST_TABLES = """
 applied stored_outcome event user session chunk stored_file file_chunk file_owner material material_text
 passage reading announcement assignment submission submission_file grade_version query answer
 answer_citation link_code audit rubric_line assignment_file extension reminder submission_receipt
@@ -122,7 +115,8 @@ rubric_score feedback_file regrade regrade_message follow_up endorsement answer_
 assignment_version assignment_version_file material_version course_term term_student quiz quiz_answer team
 team_member extra_attempt former_username text_version grade_weights course_group
 """.split()  # noqa: SIM905
-"""The order in which release 0.2.0 hashes its tables. Newer ones follow by version and name."""
+"""The hash begins with these tables. The others follow by version and name. The previous release has the same
+order, which a rolling upgrade needs."""
 
 
 def state_hash() -> str:
@@ -131,10 +125,8 @@ def state_hash() -> str:
     It leaves out what earlier releases do not have, as long as it is not used. So nodes of two releases have
     the same hash during an upgrade. Of a chunk only the key is used, which is the hash of its data.
     """
-    progress = load_progress()
-    with_old_nodes = progress is None or progress.rules_version < THREADS_RULES_VERSION
     digest = hashlib.sha256()
-    for table in _hashed_tables(with_old_nodes=with_old_nodes):
+    for table in _hashed_tables():
         rows = table.rows()
         first = list(itertools.islice(rows, 1))
         if first or table.since == FIRST_SCHEMA_VERSION:
@@ -147,13 +139,14 @@ def state_hash() -> str:
 class _HashedTable:
     """Keeps its SQL, because Peewee needs longer to build a query than SQLite to read a small table."""
 
-    def __init__(self, name: str, since: int, rows: ModelSelect[Any], columns: Sequence[Column]) -> None:
-        self.name, self.since = name, since
-        by_version = itertools.groupby(columns, key=attrgetter("since"))
-        self.added_defaults = [tuple(column.default for column in added) for _, added in by_version][:0:-1]
+    def __init__(self, model: type[BaseModel]) -> None:
+        self.name, self.since = model._meta.table_name, version_of(model)
+        self._fields = _hashed_fields(model)
+        by_version = itertools.groupby(self._fields, key=version_of)
+        self.added_defaults = [tuple(field.default for field in added) for _, added in by_version][:0:-1]
         """The defaults of the columns that each migration added, the newest migration first."""
-        self._fields = [column.field for column in columns]
-        self._select = CompiledSelect(rows.select(*(column.value for column in columns)))
+        rows = model.select(*map(_hashed_value, self._fields))
+        self._select = CompiledSelect(rows.order_by(*model._meta.get_primary_keys()))
 
     def rows(self) -> Iterator[tuple[Any, ...]]:
         for row in self._select.tuples():
@@ -161,26 +154,14 @@ class _HashedTable:
 
 
 @cache
-def _hashed_tables(*, with_old_nodes: bool) -> list[_HashedTable]:
-    tables = [
-        _HashedTable(
-            model._meta.table_name,
-            version_of(model),
-            model.select().order_by(*model._meta.get_primary_keys()),
-            _hashed_columns(model),
-        )
-        for model in REPLICATED
-        if not (with_old_nodes and model in covered_models())
-    ]
-    if with_old_nodes:
-        tables += [_HashedTable(old.name, old.since, old.rows, old.columns) for old in released_tables()]
-    return sorted(tables, key=_place_in_hash)
+def _hashed_tables() -> list[_HashedTable]:
+    return sorted(map(_HashedTable, REPLICATED), key=_place_in_hash)
 
 
 def _place_in_hash(table: _HashedTable) -> tuple[int, int, str]:
     name = table.name
-    released = _RELEASED_ORDER.index(name) if name in _RELEASED_ORDER else len(_RELEASED_ORDER)
-    return released, table.since, name
+    place = _FIRST_TABLES.index(name) if name in _FIRST_TABLES else len(_FIRST_TABLES)
+    return place, table.since, name
 
 
 def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> tuple[Any, ...]:
@@ -191,23 +172,18 @@ def _without_unused(row: tuple[Any, ...], added: Iterable[tuple[Any, ...]]) -> t
     return row
 
 
-def _hashed_columns(model: type[BaseModel]) -> list[Column]:
-    hashed: Iterable[Field]
+def _hashed_fields(model: type[BaseModel]) -> Sequence[Field]:
     if model is Chunk:
-        hashed = model._meta.get_primary_keys()
-    elif model is Applied:
-        # Term and membership come from the log, of which a node that joined late has less. Earlier
-        # releases did not record the version of the rules.
-        hashed = (Applied.id, Applied.log_index, Applied.time_ms, Applied.chain)
-    else:
-        hashed = sorted(model._meta.sorted_fields, key=version_of)
-    return [
-        Column(field.name, field, _as_released(field), version_of(field), field.default) for field in hashed
-    ]
+        return tuple(model._meta.get_primary_keys())
+    if model is Applied:
+        # Term and membership come from the log, of which a node that joined late has less. The version of
+        # the rules is unknown in the oldest files.
+        return Applied.id, Applied.log_index, Applied.time_ms, Applied.chain
+    return sorted(model._meta.sorted_fields, key=version_of)
 
 
-def _as_released(column: Field) -> Node:
-    """Releases up to 0.2.0 hash the phrase of an audit record."""
+def _hashed_value(column: Field) -> Node:
+    """The previous release hashes the oldest commands of the audit log by their phrases."""
     if column is Audit.command:
         return Case(column, list(RELEASED_DEEDS.items()), column)
     return column

@@ -10,8 +10,6 @@ import pytest
 from bot.client import Assignment, LmsError, Submission, Team
 from bot.client.connection import Calls
 from bot.core.previews import effects
-from lms_cluster.classroom.rules_versions import FIFTH_RULES_VERSION
-from lms_cluster.node.replication import Proposer
 from storage.state.models import submissions
 from tests.bot.client.intercepting import intercept
 from tests.cards.course import mid_term
@@ -140,16 +138,6 @@ async def test_a_button_is_checked_after_the_bot_has_forgotten_its_effects():
         (card,) = await course.play("grace: [Release]")
         assert card.refused
         assert "Linus gets 3 / 20." in card.text.plain
-
-
-async def test_during_an_upgrade_the_accepting_node_compares_and_no_digest_enters_the_log(monkeypatch):
-    async with mid_term() as course:
-        monkeypatch.setattr(Proposer, "rules_version", lambda _: FIFTH_RULES_VERSION)
-        commands = []
-        course.classroom.after_each(commands.append)
-        assert (await course.play(f"{SCENES['extend'].script}\n{LONGER}\ngrace: [Confirm]"))[-1].refused
-        assert (await course.play("grace: [Confirm]"))[-1].saved
-        assert not any(each.HasField("effects_digest") or each.refused_request_id for each in commands)
 
 
 async def test_showing_a_card_does_nothing_that_is_no_post():

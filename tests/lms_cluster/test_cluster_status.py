@@ -2,6 +2,7 @@
 
 import pytest
 
+from lms_cluster.classroom.rules_versions import RULES_VERSION
 from lms_cluster.lmsctl import cluster
 from lms_cluster.lmsctl.backups import backup_source
 from protos.lms_pb2 import (
@@ -33,6 +34,7 @@ def view(node_id: str, **fields: object) -> GetClusterStatusResponse:
         "commit_index": 300,
         "applied_index": 300,
         "synced": True,
+        "rules_version": RULES_VERSION,
         "role": NODE_ROLE_FOLLOWER,
         "membership": MEMBERS,
         "disk_free": 5 << 30,

@@ -4,10 +4,12 @@ import hashlib
 import shutil
 import subprocess
 from contextlib import nullcontext
+from functools import partial
 from pathlib import Path
 
 import pytest
 
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION
 from lms_cluster.lmsctl.check import State, check_restart
 from lms_cluster.lmsctl.deploy import remote
 from lms_cluster.lmsctl.deploy.command import refuse_losses
@@ -180,7 +182,7 @@ def test_a_deployment_can_be_repeated(server: remote.Remote, tmp_path: Path, nam
 )
 def test_a_restart_waits_for_the_nodes_that_the_majority_needs(nodes: str, waits: bool) -> None:
     states = {f"n{number}": state for number, state in enumerate(nodes.split(), 1)}
-    view = lms.GetClusterStatusResponse
+    view = partial(lms.GetClusterStatusResponse, rules_version=PREVIOUS_RULES_VERSION)
     views = {
         "up": view(),
         "down": None,

@@ -12,6 +12,7 @@ from pathlib import Path
 import pytest
 
 from lms_cluster.config import load_config
+from lms_cluster.lmsctl.check import check_restart
 from lms_cluster.lmsctl.deploy import busy_times, service_files, upgrade
 from lms_cluster.lmsctl.deploy.machines import Machine, plan
 from lms_cluster.lmsctl.errors import CommandFailed
@@ -129,23 +130,29 @@ def test_an_upgrade_brings_new_lines_and_keeps_the_operators_edits(folder):
         assert "RestartSec=7" in conflicting.read_text()
 
 
+STOPPED = [f"stopped homeroom-node@n{number}" for number in (1, 2, 3)]
+
+
 @dataclass
 class NotingRemote:
     machine: Machine
     steps: list[str]
     progress: list[str]
     failing: str
+    check: str = "HOMEROOM OK - a restart of n1 need not wait for another node"
 
     def announce(self, doing):
         pass
 
     def run(self, step, *arguments):
+        if step == "start_node":
+            self.steps.append(f"start-{arguments[-1].rpartition('@')[2]}")
         if step in ("backup", "upgrade"):
             self.steps.append(arguments[-1].rpartition("@")[2] if step == "upgrade" else step)
             if self.steps[-1] == self.failing:
                 raise CommandFailed("unhealthy")
         outputs = {"name_backup": ["/the/backup"], "service_files": ["homeroom-tutor.service:Earlier"]}
-        return {"progress": self.progress, **outputs}.get(step, [])
+        return {"progress": self.progress, "check_restart": [self.check], **outputs}.get(step, [])
 
 
 @pytest.mark.parametrize(
@@ -154,6 +161,8 @@ class NotingRemote:
         ([], "backup n1 n2 n3 homeroom-tutor homeroom-backup.timer homeroom-web nginx"),
         ([], "backup n1 n2"),
         (["begun", "upgraded homeroom-node@n2", "stopped homeroom-node@n3"], "n3 n2 n1"),
+        (["backed up", *STOPPED], "start-n1 start-n2 start-n3 n1 n2 n3"),
+        (["begun", "upgraded homeroom-node@n1", *STOPPED[1:]], "start-n1 start-n2 start-n3 n2 n3 n1"),
     ],
 )
 def test_an_upgrade_keeps_its_order_and_ends_at_the_first_failure(folder, progress, expected):
@@ -162,6 +171,22 @@ def test_an_upgrade_keeps_its_order_and_ends_at_the_first_failure(folder, progre
     with pytest.raises(CommandFailed, match=r"(?s)unhealthy.*To go on.*To go back.*/the/backup"):
         upgrade.change_to("1.0", remotes, folder)
     assert steps == expected.split()
+
+
+def test_running_nodes_that_are_too_old_get_a_backup_and_no_other_change(folder):
+    state, line = check_restart({"n2": lms.GetClusterStatusResponse(rules_version=14)}, "n1")
+    steps, before = [], set(folder.iterdir())
+    remotes = [NotingRemote(each, steps, [], "", f"HOMEROOM {state.name} - {line}") for each in plan(folder)]
+    with pytest.raises(CommandFailed, match=r"(?s)^a rolling .* 0\.9\.0.* n2\..* stop 'homeroom-node@\*'"):
+        upgrade.change_to("1.0", remotes, folder)
+    assert (steps, set(folder.iterdir())) == (["backup"], before)
+
+
+def test_stopped_nodes_are_not_upgraded_without_a_backup(folder):
+    steps = []
+    with pytest.raises(CommandFailed, match=r"no backup can be made\. Start the nodes"):
+        upgrade.change_to("1.0", [NotingRemote(each, steps, STOPPED, "") for each in plan(folder)], folder)
+    assert not steps
 
 
 def test_a_stopped_upgrade_keeps_the_earlier_units_of_services_that_it_has_not_reached(folder):

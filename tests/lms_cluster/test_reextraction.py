@@ -12,7 +12,6 @@ from documents.extraction import EXTRACTION_VERSION
 from lms_cluster.classroom.materials.reextraction import next_to_reextract
 from lms_cluster.classroom.questions.outdated_answers import current_text
 from lms_cluster.node import reextractor
-from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import (
     PublishMaterial,
@@ -238,25 +237,14 @@ def test_a_material_that_an_earlier_release_scheduled_never_opens_with_its_old_t
     assert (course.one("ann", lms.KIND_MATERIAL, "M1").material.text, waiting(course)) == ("", "M1")
 
 
-async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
-    course: Course, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_the_leader_reads_each_file_once(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
     course.accepted("grace", version=8, publish_material=stored(course, b"# Help\nAsk us.", "notes.md"))
     course.accepted("grace", version=8, publish_material=stored(course, b"no PDF"))
     table = stored(course, b"| Part | Weight |\n|---|---|\n| Exam | 40 |", "table.md")
     table.sections[0].text = "|Part|Weight|\n|-|-|\n|Exam|40|"
     course.accepted("grace", version=8, publish_material=table)
     course.classroom.checkpoint()
-    versions = [10, 11]
-    applied_before: list[int] = []
-
-    def rules_version(proposer: Proposer) -> int:
-        if versions:
-            applied_before.append(classroom.kinds.total())
-        return versions.pop() if versions else 12
-
     monkeypatch.setattr(reextractor, "POLL_SECONDS", 0.01)
-    monkeypatch.setattr(Proposer, "rules_version", rules_version)
     async with SoloClassroom(state=whole_state(course.path)) as classroom:
 
         async def is_done() -> bool:
@@ -266,7 +254,7 @@ async def test_the_leader_reads_each_file_once_when_all_nodes_know_how(
         await eventually(is_done)
         with classroom.reading():
             assert list(map(current_text, (1, 2, 3))) == ["Ask us.", OLD, table.sections[0].text]
-        assert (applied_before, classroom.kinds) == ([0, 0], {"reextract_material": 3})
+        assert classroom.kinds == {"reextract_material": 3}
 
 
 @pytest.mark.parametrize(("version", "lengths"), [(11, [1_400]), (12, [238] * 5 + [210])])

@@ -12,7 +12,6 @@ import pytest_asyncio
 from bot.client import AssignmentRules, File, LmsError, NewQuizAnswer, QuizQuestion
 from lms_cluster.config import HourlyLimits
 from lms_cluster.node import upload_cleaner
-from lms_cluster.node.replication import Proposer
 from protos.lms_pb2 import SavedDrafts
 from storage.state.models.files import Chunk, StoredFile
 from tests.solo.classroom import SoloClassroom, seated
@@ -194,19 +193,6 @@ async def test_a_file_that_is_in_no_submission_is_deleted_after_six_hours(
     clock.time += timedelta(minutes=1)
     await eventually(lambda: stored() == (1, 1))
     assert (await classroom.client.as_user(ada).download(receipt.item.id))[1] == b"my essay"
-
-
-async def test_nothing_is_deleted_before_all_nodes_know_how(
-    classroom: SoloClassroom, clock: Clock, monkeypatch: pytest.MonkeyPatch, cleaned
-) -> None:
-    monkeypatch.setattr(Proposer, "all_nodes_know_the_rules", lambda proposer: False)
-    await upload(classroom, await sign_in(classroom.client, "ada"), b"never handed in")
-    await cleaned()
-    clock.time += timedelta(hours=6)
-    await cleaned()
-    assert not classroom.kinds["delete_uploads"]
-    monkeypatch.setattr(Proposer, "all_nodes_know_the_rules", lambda proposer: True)
-    await eventually(lambda: classroom.kinds["delete_uploads"] == 1)
 
 
 async def test_the_copy_of_a_draft_and_then_its_file_are_deleted_180_days_after_its_last_change(

@@ -51,12 +51,12 @@ from tests.storage.released_files import (
 pytestmark = pytest.mark.slow
 
 LAST = 332
-SEVENTH_STATE_HASH = "87e85145d2801ae451524c81b0dd88fd21fe0c73a8c0a90419a5f500cff5e114"
+SEVENTH_STATE_HASH = "30ffa476da283499ce659bdeab3f50a5df5a80803aba9f345ead10af1e985878"
 """The same for the seventh release."""
 EIGHTH_STATE_HASH = "4489cd4b1427f3d93ddffaac167316789478257be88466eb53af3b32bf23aede"
-"""The same for the eighth release."""
+"""From the eighth release on, as the release itself computes it."""
 NINTH_STATE_HASH = "dfd61ceeb9dfd32e2a5eeb8952bdc63702c89c64d2882fe2554e73ac40f69c41"
-"""The same for the ninth release."""
+"""The ninth release must get the same hash during a rolling upgrade."""
 
 
 def _unpack(release: str, folder: Path) -> None:
@@ -99,7 +99,7 @@ def test_a_released_node_keeps_its_vote_its_log_and_its_classroom(folder: Path) 
             assert search_passages("Who elects a leader?", 1)[0].material_title == "Raft 0"
 
 
-def test_nodes_of_both_releases_have_the_same_state_hash_during_an_upgrade(folder: Path) -> None:
+def test_the_first_release_keeps_its_state(folder: Path) -> None:
     with closing(Classroom(folder / "classroom.db", apply_command)) as classroom:
         assert classroom.state_hash() == STATE_HASH
 

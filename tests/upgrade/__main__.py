@@ -1,5 +1,5 @@
 """`python -m tests.upgrade COMMIT`: upgrades three nodes from an earlier release while a course runs,
-again while cards are open, with large files, and with threads of every kind."""
+and again while cards are open. Nodes that are too old for that are stopped first."""
 
 import argparse
 import os
@@ -11,8 +11,13 @@ import tomllib
 from pathlib import Path
 
 from bot.client.node_versions import RELEASE_MIN
+from lms_cluster.classroom.rules_versions import PREVIOUS_RELEASE
 
 HERE = Path(__file__).resolve().parent
+
+
+def _numbers(version: str) -> list[int]:
+    return [int(part) for part in version.split(".")[:2]]
 
 
 def main() -> None:
@@ -21,9 +26,7 @@ def main() -> None:
     parser.add_argument("--students", type=int, default=20, metavar="N", help="9 or more (20)")
     parser.add_argument("--seed", type=int, default=2026, metavar="N", help="of the events (2026)")
     parser.add_argument("--python", default=sys.executable, help="the interpreter of the first upgraded node")
-    parser.add_argument(
-        "--only", choices=("course", "cards", "files", "threads"), help="run one of the upgrades"
-    )
+    parser.add_argument("--only", choices=("course", "cards"), help="run one of the rolling upgrades")
     arguments = parser.parse_args()
     folder = Path(tempfile.mkdtemp(prefix="homeroom-upgrade-"))
     archive, release = folder / "release.tar", folder / "release"
@@ -40,14 +43,14 @@ def main() -> None:
     }
     scripts = {"course": [arguments.seed, arguments.students, arguments.python], "cards": []}
     version = tomllib.loads((release / "pyproject.toml").read_text())["project"]["version"]
-    if [int(part) for part in version.split(".")[:2]] < [int(part) for part in RELEASE_MIN.split(".")[:2]]:
+    if _numbers(version) < _numbers(PREVIOUS_RELEASE):
+        if arguments.only:
+            raise SystemExit(f"A rolling upgrade needs {PREVIOUS_RELEASE} or later. Leave out --only.")
+        scripts = {"stopped": []}
+    elif _numbers(version) < _numbers(RELEASE_MIN):
         del scripts["cards"]
         if arguments.only in {None, "cards"}:
             print(f"The cards are left out: the new bot needs nodes of {RELEASE_MIN} or later.")
-    if not (release / "storage/chunk_folder.py").exists():
-        scripts["files"] = []
-    if (release / "lms_cluster/classroom/threads").exists():
-        scripts["threads"] = []
     for name, options in scripts.items():
         play = [sys.executable, str(HERE / f"{name}.py"), str(folder / name), *map(str, options)]
         if (

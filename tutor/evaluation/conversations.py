@@ -152,7 +152,7 @@ async def _play(conversations: dict[str, list[LabelledTurn]], tutor: Pipeline) -
                 TutorTurn.create(thread=row)
                 (query,) = pending_tutor_queries()
                 meaning = await search.for_question(text, NOW_MS, Deadline.after(SECONDS))
-                record = await ask_tutor(read, client, query, meaning, NOW_MS, RULES_VERSION)
+                record = await ask_tutor(read, client, query, meaning, NOW_MS)
                 if record is None:
                     raise RuntimeError("a pending question was not asked")
                 record_tutor_answer(

@@ -17,7 +17,6 @@ from lms_cluster.classroom.effect import Effect, preview_message
 from lms_cluster.classroom.permissions import Principal, principal_of
 from lms_cluster.classroom.publishing.publications import materials_to_publish
 from lms_cluster.classroom.publishing.reverses import publication_by_undo
-from lms_cluster.classroom.rules_versions import EFFECTS_VERSION
 from lms_cluster.classroom.submissions.counted_time import arrival_periods
 from lms_cluster.classroom.times import instant_ms
 from lms_cluster.errors import lms_error
@@ -51,7 +50,7 @@ class EarlySolution:
         preview.effects.extend(self.preview.effects)
         preview.digest = digest_of([preview.digest, self.preview.digest])
 
-    def require_yes(self, request: lms.PostRequest, command: Command, others: int, version: int) -> None:
+    def require_yes(self, request: lms.PostRequest, command: Command, others: int) -> None:
         """Puts the yes into the command. `others` is the digest of its other effects. A client that does not
         compare effects approves the file instead, and what it schedules is put on hold later. Raises LmsError
         EFFECTS_CHANGED, FILE_NEEDS_APPROVAL."""
@@ -67,7 +66,7 @@ class EarlySolution:
             if each.HasField("effects_digest"):
                 each.effects_digest = others
         ends_hold = self.is_at_once and request.HasField("schedule_change")
-        if (is_agreed or ends_hold) and version >= EFFECTS_VERSION:
+        if is_agreed or ends_hold:
             command.agreed_dates.extend(self.dates)
 
 

@@ -118,13 +118,7 @@ def _move_cutoff(data: lms.NewAssignmentChange, zone: ZoneInfo) -> lms.PostRespo
     label="{author} changes {assignment_id}",
     correctable=True,
     prepare=_move_cutoff,
-    since=8,
-    new_fields={
-        "NewAssignmentChange.move_cutoff": 9,
-        "NewAssignmentChange.rescoring": 13,
-        "NewAssignmentChange.group": ASSIGNMENT_GROUPS_VERSION,
-        **NEW_CONTENT_FIELDS,
-    },
+    new_fields=NEW_CONTENT_FIELDS,
 )
 def change_assignment(data: lms.NewAssignmentChange, context: ApplyContext) -> lms.PostResponse:
     assignment = editable_assignment(data.assignment_id)
@@ -252,7 +246,6 @@ def _rescoring(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="withdraw assignments",
     label="{author} withdraws {assignment_id}",
-    since=8,
 )
 def withdraw_assignment(data: lms.NewAssignmentWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Its submissions and grades stay readable."""

@@ -84,7 +84,6 @@ def extended_members(assignment: Assignment, student: str, before_ms: int, new_m
     action="allow another attempt",
     label="another attempt is allowed",
     final="FINAL_CHANGE",
-    since=8,
 )
 def allow_attempt(data: lms.NewExtraAttempt, context: ApplyContext) -> lms.PostResponse:
     """The other members of a team also get one, because they would keep the earlier work otherwise. A new due

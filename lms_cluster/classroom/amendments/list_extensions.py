@@ -27,7 +27,6 @@ from storage.state.sets import insert_rows, next_number, records, tuples, values
     assistants=lms.PERMISSION_EXTENSIONS,
     action="grant extensions to several students",
     label="extensions are granted",
-    since=14,
 )
 def grant_extensions(data: lms.NewExtensionList, context: ApplyContext) -> lms.PostResponse:
     assignment = assignment_to_prepare(data.assignment_id, context)

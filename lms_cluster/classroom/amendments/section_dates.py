@@ -68,7 +68,6 @@ def _without_cutoff(data: lms.NewSectionDue) -> lms.NewSectionDue:
     label="a section gets its own due date for {assignment_id}",
     fingerprint=_without_cutoff,
     prepare=_move_cutoff,
-    since=9,
 )
 def set_section_due(data: lms.NewSectionDue, context: ApplyContext) -> lms.PostResponse:
     """PostResponse.changed is the number of students whose date changes."""

@@ -53,8 +53,6 @@ declare_event(
     final=lambda data: "" if data.decline else "FINAL_CHANGE",
     # A time is accepted only for the newest attempt.
     has_effects=False,
-    since=9,
-    new_fields={"NewSentTimeAcceptance.decline": 12},
 )
 def accept_sent_time(data: lms.NewSentTimeAcceptance, context: ApplyContext) -> lms.PostResponse:
     """Accepts the time for all members of the team, except those who have handed in again since."""

@@ -79,7 +79,6 @@ def plan_work(data: lms.NewStaffSubmission, context: ApplyContext) -> PlannedWor
     action="hand in for a student",
     label="work is handed in for a student",
     final="FINAL_WORK",
-    since=13,
 )
 def submit_for_student(data: lms.NewStaffSubmission, context: ApplyContext) -> lms.PostResponse:
     assignment, student, dates, time_ms, teammates = plan_work(data, context)

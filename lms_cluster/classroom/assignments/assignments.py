@@ -40,7 +40,6 @@ from lms_cluster.classroom.quiz_content.pictures import check_pictures
 from lms_cluster.classroom.quiz_content.question_groups import question_count
 from lms_cluster.classroom.quiz_content.quiz_questions import check_quiz, put_quiz, quizzes_of
 from lms_cluster.classroom.rules_versions import (
-    ASSIGNMENT_GROUPS_VERSION,
     CRITERION_NAMES_VERSION,
     GROUP_CHOICE_VERSION,
     PUBLICATION_VERSION,
@@ -95,39 +94,7 @@ _FOR_HANDING_IN = frozenset(
     {"cutoff", "attempts_max", "late", "quiz", "best_attempt", "late_days_max", "final_grade"}
 )
 """The fields of NewAssignment that an exam on paper cannot have."""
-NEW_CONTENT_FIELDS = {
-    "QuizQuestion.hundredths": 9,
-    "QuizQuestion.unit": 9,
-    "QuizQuestion.short_text": 9,
-    "QuizQuestion.texts": 9,
-    "QuizQuestion.match_case": 9,
-    "QuizQuestion.essay": 11,
-    "QuizQuestion.items": 11,
-    "QuizQuestion.opinion": 11,
-    "QuizQuestion.group": 13,
-    "QuizQuestion.pictures": 13,
-    "QuizQuestion.fixed_choices": 13,
-    "QuizQuestion.partial_credit": 16,
-    "NewQuiz.groups": 13,
-    "NewQuiz.settings": 13,
-    "NewAssignment.awaited_week_id": 14,
-    "NewAssignment.unpublished": PUBLICATION_VERSION,
-    "NewAssignment.ratings_due": 14,
-    "NewAssignment.rating_criteria": 14,
-    "NewAssignment.hundredths": 9,
-    "NewAssignment.reviews": 14,
-    "NewAssignment.reviews_until": 14,
-    "NewAssignment.review_names": 14,
-    "NewAssignment.on_paper": 9,
-    "NewAssignment.pass_percent": 14,
-    "NewAssignment.best_attempt": 9,
-    "NewAssignment.late_days_max": 9,
-    "NewAssignment.final_grade": 13,
-    "LatePolicy.steps": 14,
-    "NewAssignment.group": ASSIGNMENT_GROUPS_VERSION,
-    "NewAssignment.uncounted": GROUP_CHOICE_VERSION,
-    "NewAssignment.resit": ASSIGNMENT_GROUPS_VERSION,
-}
+NEW_CONTENT_FIELDS = {"QuizQuestion.partial_credit": 16, "NewAssignment.uncounted": GROUP_CHOICE_VERSION}
 """The version of the rules that added each field, for creating and for changing an assignment."""
 _autograders = CompiledSelect(Autograder.select().where(Autograder.assignment.in_(LIST_PARAMETER)))
 
@@ -225,7 +192,7 @@ def find_extensions(search: Search) -> list[lms.Item]:
     action="set assignments",
     label="{author} creates an assignment",
     correctable=True,
-    new_fields={"PostRequest.quiz": 8, "NewAssignment.quiz": 8, **NEW_CONTENT_FIELDS},
+    new_fields=NEW_CONTENT_FIELDS,
 )
 def create_assignment(data: lms.NewAssignment, context: ApplyContext) -> lms.PostResponse:
     data = with_first_policy(data, context.version)

@@ -20,7 +20,6 @@ from lms_cluster.classroom.autograding.queue import (
 )
 from lms_cluster.classroom.autograding.results import end_finished_rerun
 from lms_cluster.classroom.autograding.settings import (
-    EXERCISE_FIELDS,
     autograder_of,
     checked_settings,
     existing_autograder,
@@ -37,7 +36,6 @@ from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
 from lms_cluster.classroom.quiz_content.quiz_questions import quizzes_of
-from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.standing.grade_versions import IS_SCORE_OF_GRADE
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -58,8 +56,6 @@ from storage.state.sets import among
     label="{author} sets tests",
     correctable=True,
     fingerprint=lambda data: data.request,
-    since=11,
-    new_fields=EXERCISE_FIELDS | {"NewAutograder.accepted_checks": EXERCISES_VERSION},
 )
 def set_autograder(data: SetAutograder, context: ApplyContext) -> lms.PostResponse:
     assignment = editable_assignment(data.request.assignment_id)
@@ -147,7 +143,6 @@ def _store(
     action="run tests again",
     label="the tests of {assignment_id} run again",
     correctable=True,
-    since=11,
 )
 def rerun_tests(data: lms.NewRerun, context: ApplyContext) -> lms.PostResponse:
     assignment = existing_assignment(data.assignment_id)

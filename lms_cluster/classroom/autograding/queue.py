@@ -47,7 +47,6 @@ class Waiting(NamedTuple):
     """It was reported that no runner takes it, or that needs no report."""
     in_rerun: bool = False
     is_exercise: bool = False
-    """A runner of 0.5.0 would not know which files are the student's."""
     awaits_check: bool = False
     """No runner gets it until the set-up of its tests was checked."""
 

@@ -17,7 +17,6 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
-from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.submissions.claims import PIECE
 from protos import lms_pb2 as lms
 from protos.command_pb2 import RecordTestResult, ReportMissingRunner
@@ -63,8 +62,6 @@ class _Member(NamedTuple):
     action="record the result of a test run",
     label="a test run ends",
     once=False,
-    since=11,
-    new_fields={"TestReport.is_whole": EXERCISES_VERSION},
 )
 def record_test_result(data: RecordTestResult, context: ApplyContext) -> lms.PostResponse:
     """Every result changes the run's ticket. So a second one, or one of earlier tests, finds nothing."""
@@ -206,7 +203,6 @@ def end_finished_reruns(context: ApplyContext) -> None:
     action="report that no runner takes a test run",
     label="test runs wait for a runner",
     once=False,
-    since=11,
 )
 def report_missing_runner(data: ReportMissingRunner, context: ApplyContext) -> lms.PostResponse:
     """Work and the checks of a set-up go on waiting, and other trials fail."""

@@ -51,7 +51,6 @@ def all_runners() -> list[lms.RegisteredRunner]:
     action="add or remove a runner",
     label="the operator changes the runners",
     audit=AuditPolicy.OPERATOR,
-    since=11,
 )
 def change_runner(data: lms.ChangeRunnerRequest, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -84,7 +83,6 @@ def check_environments(data: RecordEnvironments) -> None:
     action="record the environments of a runner",
     label="a runner names its environments",
     once=False,
-    since=11,
 )
 def record_environments(data: RecordEnvironments, context: ApplyContext) -> lms.PostResponse:
     runner = runner_name(data.token_sha256)

@@ -6,7 +6,6 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import attached, check_description
 from lms_cluster.classroom.points import rubric_of
-from lms_cluster.classroom.rules_versions import EXERCISES_VERSION
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.errors import lms_error
 from protos import limits
@@ -15,12 +14,6 @@ from protos.command_pb2 import TestArchive
 from storage.state.connection import PARAMETER, CompiledSelect
 from storage.state.models.assignments import Assignment
 from storage.state.models.autograding import Autograder
-
-EXERCISE_FIELDS = {
-    f"{message}.{name}": EXERCISES_VERSION
-    for message in ("AutograderSettings", "TestArchive")
-    for name in ("exercise", "hand_in", "kind", "folder")
-}
 
 _autograder = CompiledSelect(Autograder.select().where(Autograder.assignment == PARAMETER))
 

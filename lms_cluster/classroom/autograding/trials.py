@@ -14,7 +14,6 @@ from lms_cluster.classroom.autograding.reports import (
 )
 from lms_cluster.classroom.autograding.runners import environment_exists
 from lms_cluster.classroom.autograding.settings import (
-    EXERCISE_FIELDS,
     autograder_of,
     checked_settings,
     existing_autograder,
@@ -56,8 +55,6 @@ declare_event(
     correctable=True,
     has_effects=False,
     fingerprint=lambda data: data.request,
-    since=11,
-    new_fields=EXERCISE_FIELDS,
 )
 def start_trial(data: StartTrial, context: ApplyContext) -> lms.PostResponse:
     request = data.request

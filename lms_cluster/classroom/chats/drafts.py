@@ -30,7 +30,6 @@ _files = CompiledSelect(DraftFile.select(DraftFile.file).where(DraftFile.user ==
     label="a draft is saved",
     audit=AuditPolicy.NOT,
     once=False,
-    since=12,
 )
 def save_drafts(data: lms.SavedDrafts, context: ApplyContext) -> lms.PostResponse:
     """Ignores all but the next version, so that a late or repeated request undoes nothing."""

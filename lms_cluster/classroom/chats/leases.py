@@ -19,8 +19,6 @@ STANDBY_MS: Final = 7 * 24 * 3_600_000
     roles=CLUSTER,
     action="hold a lease",
     label="bots agree on which one acts",
-    since=11,
-    new_fields={"HoldLease.name": 12},
 )
 def hold_lease(data: HoldLease, context: ApplyContext) -> lms.PostResponse:
     lease = stored_lease(data)

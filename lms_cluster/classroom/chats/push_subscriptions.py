@@ -24,7 +24,6 @@ DEVICES_MAX: Final = 10
     correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=14,
 )
 def set_push_subscription(data: lms.NewPushSubscription, context: ApplyContext) -> lms.PostResponse:
     """The node has checked the address and the keys. A browser gets the notifications of one session."""
@@ -54,7 +53,6 @@ def set_push_subscription(data: lms.NewPushSubscription, context: ApplyContext) 
     action="send notifications to devices",
     label="notifications to devices are recorded",
     once=False,
-    since=14,
 )
 def record_pushes(data: RecordPushes, context: ApplyContext) -> lms.PostResponse:
     """Positions only advance, so the late record of an earlier leader undoes nothing."""

@@ -13,7 +13,7 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.people.accounts import user_items
 from lms_cluster.classroom.permissions import CLUSTER
-from lms_cluster.classroom.rules_versions import FIRST_CHAT_VERSION, MINI_APP_VERSION
+from lms_cluster.classroom.rules_versions import FIRST_CHAT_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import SaveChats, SavedChat
 from protos.limits import CHATS_AT_ONCE, CURSORS_AHEAD_MAX
@@ -34,13 +34,6 @@ Row = dict[str, Any]
     action="save chats",
     label="a bot saves its chats",
     once=False,
-    since=11,
-    new_fields={
-        "ChatRecord.browser_zone": 13,
-        "ChatRecord.telegram_bot_id": MINI_APP_VERSION,
-        "ChatRecord.telegram_user_id": MINI_APP_VERSION,
-        "SavedChat.telegram_sha256": MINI_APP_VERSION,
-    },
 )
 def save_chats(data: SaveChats, context: ApplyContext) -> lms.PostResponse:
     rows = changed_rows(data.chats, context.index, context.now_ms)

@@ -54,7 +54,6 @@ declare_event(
     action="rename users",
     label="a user is renamed",
     correctable=True,
-    since=8,
 )
 def rename_user(data: lms.NewName, context: ApplyContext) -> lms.PostResponse:
     (context.detail,) = _rename([data], context)
@@ -115,12 +114,7 @@ def _rename_account(data: lms.NewName, context: ApplyContext) -> str:
     action="import users",
     label="users are imported",
     correctable=True,
-    new_fields={
-        "NewRoster.renames": 9,
-        "RosterRow.sections": 9,
-        "RosterRow.email": 9,
-        "NewRoster.dropped": OWNERS_VERSION,
-    },
+    new_fields={"NewRoster.dropped": OWNERS_VERSION},
 )
 def rename_and_import(data: lms.NewRoster, context: ApplyContext) -> lms.PostResponse:
     """Renamed users count as changed."""

@@ -56,7 +56,6 @@ def notify_moved(usernames: Iterable[str], context: ApplyContext) -> None:
     action="put people into sections",
     label="sections are set",
     has_effects=False,
-    since=9,
 )
 def set_sections(data: lms.NewSections, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

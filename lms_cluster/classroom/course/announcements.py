@@ -84,7 +84,6 @@ class Readers(NamedTuple):
     roles=STAFF,
     action="announce",
     label="{author} makes an announcement",
-    new_fields={"NewAnnouncement.sections": 9, "NewAnnouncement.without_work": 12},
 )
 def announce(data: lms.NewAnnouncement, context: ApplyContext) -> lms.PostResponse:
     checked = checked_announcement(data, context)
@@ -196,7 +195,6 @@ def show_announcement(row: Announcement, how: Showing, context: ApplyContext) ->
     action="correct announcements",
     label="{author} corrects an announcement",
     correctable=True,
-    since=8,
 )
 def edit_announcement(data: lms.NewAnnouncementEdit, context: ApplyContext) -> lms.PostResponse:
     row = ids.ANNOUNCEMENT.existing(Announcement, data.announcement_id)

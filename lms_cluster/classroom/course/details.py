@@ -97,7 +97,6 @@ def _without_configuration(data: lms.NewCourseDetails) -> lms.NewCourseDetails:
     action="change the course's title or time zone",
     label="the course's title or time zone is changed",
     fingerprint=_without_configuration,
-    since=15,
 )
 def set_course_details(data: lms.NewCourseDetails, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -131,7 +130,6 @@ def due_after_edit(configured: lms.CourseDetails) -> list[Command]:
     roles=CLUSTER,
     action="take the title or time zone from cluster.toml",
     label="the title or time zone follows cluster.toml",
-    since=15,
 )
 def follow_configuration(data: FollowConfiguration, context: ApplyContext) -> lms.PostResponse:
     _store(dict.fromkeys(_edited_keys(data.configured), _NOT_SET), context)

@@ -25,7 +25,7 @@ from lms_cluster.classroom.course.assignment_publication import is_due_before, s
 from lms_cluster.classroom.course.early_solutions import awaited_assignment, awaited_in_week
 from lms_cluster.classroom.course.sync_records import move_origin
 from lms_cluster.classroom.events import MailText, Showing, declare_event
-from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, own_files
+from lms_cluster.classroom.materials.captions import own_files
 from lms_cluster.classroom.materials.material_changes import hide, published_material, put_version
 from lms_cluster.classroom.materials.materials import (
     add_material,
@@ -100,12 +100,6 @@ def _requested(data: ScheduleMaterial) -> lms.NewScheduledMaterial:
     label="{author} schedules a material",
     correctable=True,
     fingerprint=_requested,
-    since=9,
-    new_fields={
-        "ScheduleMaterial.awaited_week_id": 14,
-        "ScheduleMaterial.unpublished": PUBLICATION_VERSION,
-        **CAPTIONS_FIELD,
-    },
 )
 def schedule_material(data: ScheduleMaterial, context: ApplyContext) -> lms.PostResponse:
     new = checked_version(data.version, context, replaced_files(data)).material
@@ -142,8 +136,6 @@ def replaced_files(data: ScheduleMaterial) -> tuple[str | None, str | None]:
     action="schedule announcements",
     label="{author} schedules an announcement",
     correctable=True,
-    since=9,
-    new_fields={"NewAnnouncement.without_work": 12},
 )
 def schedule_announcement(data: lms.NewScheduledAnnouncement, context: ApplyContext) -> lms.PostResponse:
     if data.announcement.without_work:
@@ -204,7 +196,6 @@ def _changed_item(row: Scheduled, author_name: str, context: ApplyContext) -> lm
     action="move or cancel what is scheduled",
     label="{author} changes the schedule",
     final=lambda data: "" if data.HasField("at") else "FINAL_DELETION",
-    since=9,
 )
 def change_schedule(data: lms.NewScheduleChange, context: ApplyContext) -> lms.PostResponse:
     """After a cancellation, a material that was to return stays withdrawn, and an assignment or announcement
@@ -317,8 +308,7 @@ def _due_publications(now_ms: int) -> list[PublishScheduled]:
     label="a scheduled item is published",
     audit=AuditPolicy.NAMELESS,
     once=False,
-    since=9,
-    new_fields={"PublishScheduled.awaited_id": 12, "PublishScheduled.needs_approval": GATE_VERSION},
+    new_fields={"PublishScheduled.needs_approval": GATE_VERSION},
 )
 def publish_scheduled(data: PublishScheduled, context: ApplyContext) -> lms.PostResponse:
     """The author of an announcement is notified too, and so learns that it was sent."""

@@ -19,7 +19,6 @@ from storage.state.models.support import SupportContact
     roles=INSTRUCTOR | ADMINISTRATOR,
     action="set the contact for students in distress",
     label="the course's contact is changed",
-    since=10,
 )
 def set_support_contact(data: lms.NewSupportContact, context: ApplyContext) -> lms.PostResponse:
     """An empty text removes the contact."""

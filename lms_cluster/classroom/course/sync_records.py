@@ -46,7 +46,6 @@ _DECISION: Final = ids.IdKind("", "decision")
     correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=10,
 )
 def record_sync(data: lms.NewSyncRecords, context: ApplyContext) -> lms.PostResponse:
     """The audit log has the changes themselves, which are ordinary commands."""

@@ -79,12 +79,7 @@ declare_event(
     label="{author} starts a new term",
     final="FINAL_TERM",
     prepare=move_dates,
-    since=8,
-    new_fields={
-        "NewTerm.move_weeks": 9,
-        "NewTerm.later_dates": 15,
-        "NewTerm.solutions": TERM_SOLUTIONS_VERSION,
-    },
+    new_fields={"NewTerm.solutions": TERM_SOLUTIONS_VERSION},
     optional=("later_dates", "solutions"),
 )
 def start_term(data: lms.NewTerm, context: ApplyContext) -> lms.PostResponse:

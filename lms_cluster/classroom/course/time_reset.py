@@ -16,7 +16,6 @@ from storage.state.models.assignments import Assignment, Reminder
     action="reset the classroom's time",
     label="the classroom's time is reset",
     audit=AuditPolicy.OPERATOR,
-    since=7,
 )
 def reset_time(data: ResetTime, context: ApplyContext) -> lms.PostResponse:
     """Work that was submitted while the time was ahead counts as submitted now. Notifications that were sent

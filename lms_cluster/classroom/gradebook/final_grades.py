@@ -28,7 +28,6 @@ from storage.state.sets import among, tuples
     roles=INSTRUCTOR,
     action="set final grades",
     label="a final grade is set",
-    since=13,
 )
 def set_final_grade(data: lms.NewFinalGrade, context: ApplyContext) -> lms.PostResponse:
     student, grade = existing_student(data.student).username, data.grade

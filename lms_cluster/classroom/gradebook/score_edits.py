@@ -61,7 +61,6 @@ from storage.state.sets import among, grouped, next_number, values
     roles=STAFF,
     action="enter scores",
     label="scores are entered",
-    since=13,
 )
 def enter_scores(data: lms.NewScores, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

@@ -49,19 +49,7 @@ _FEEDBACK_TAG = 0x12
     action="import grades",
     label="grades are imported",
     correctable=True,
-    new_fields={
-        "PostRequest.exact_grade_import": 8,
-        "ImportedGrade.hundredths": 8,
-        "ImportedGrade.bonus": 8,
-        "ImportedGrade.excused": 8,
-        "ImportedGrade.recorded": 8,
-        "ImportedGrade.rubric": 9,
-        "NewGradeImport.staged_sha256": 9,
-        "NewGradeImport.missing_work": 9,
-        "NewGradeImport.keep_scores": 13,
-        "NewGradeImport.skip_conflicts": 16,
-        "ImportedGrade.overwrites": 16,
-    },
+    new_fields={"NewGradeImport.skip_conflicts": 16, "ImportedGrade.overwrites": 16},
     optional=("missing_work", "keep_scores"),
 )
 def import_grades(data: lms.NewGradeImport, context: ApplyContext) -> lms.PostResponse:

@@ -42,7 +42,6 @@ def _due_reviews(now_ms: int) -> list[ReviewTotals]:
     action="report corrected course totals",
     label="course totals are checked",
     once=False,
-    since=9,
 )
 def review_totals(data: ReviewTotals, context: ApplyContext) -> lms.PostResponse:
     """Notifies the instructors of each term in which a total is higher now. Idempotent."""

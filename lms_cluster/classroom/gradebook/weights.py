@@ -75,18 +75,7 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="define the course total",
     label="the course total is defined",
-    since=8,
-    new_fields={
-        "GradeGroup.weight_hundredths": 9,
-        "GradeGroup.extra_credit": 9,
-        "NewGradeWeights.rules": 13,
-        "TotalRule.cap": 14,
-        "TotalRule.share": 14,
-        "TotalRule.admits_to": 14,
-        "TotalRule.below": 14,
-        "TotalRule.keeps_grade": 14,
-        "NewGradeWeights.uncounted": GROUP_CHOICE_VERSION,
-    },
+    new_fields={"NewGradeWeights.uncounted": GROUP_CHOICE_VERSION},
 )
 def set_weights(data: lms.NewGradeWeights, context: ApplyContext) -> lms.PostResponse:
     before = stored_weights(0)

@@ -56,8 +56,6 @@ def checked_change(
     action="change comments",
     label="{author} changes a comment",
     final=lambda data: "" if data.HasField("replacement") else "FINAL_DELETION",
-    since=12,
-    new_fields={"Deduction.remainder": 13, "Deduction.divisor": 13},
 )
 def change_comment(data: lms.NewCommentChange, context: ApplyContext) -> lms.PostResponse:
     """Every grader may do it: it only writes drafts, which they could also write one by one."""

@@ -43,7 +43,6 @@ def ungraded_pieces(assignment: Assignment) -> dict[int, list[int]]:
     label="the grading of {assignment_id} is divided",
     correctable=True,
     has_effects=False,
-    since=9,
 )
 def divide_grading(data: lms.NewDivision, context: ApplyContext) -> lms.PostResponse:
     """Graders keep the piece that they have claimed."""

@@ -302,16 +302,6 @@ def _release_draft(draft: GradeVersion, submission: Submission, context: ApplyCo
     roles=STAFF,
     action="grade",
     label="a submission is graded",
-    new_fields={
-        "PostRequest.exact_grade": 8,
-        "RubricScore.hundredths": 8,
-        "NewGrade.hundredths": 8,
-        "NewGrade.bonus": 8,
-        "NewGrade.excused": 8,
-        "NewGrade.assignment_id": 8,
-        "NewGrade.student": 8,
-        "NewGrade.keep_scores": 13,
-    },
     optional="keep_scores",
 )
 def grade(data: lms.NewGrade, context: ApplyContext) -> lms.PostResponse:
@@ -493,7 +483,6 @@ def _joined_feedback(old: Feedback, new: Feedback) -> Feedback:
     assistants=lms.PERMISSION_RELEASE,
     action="release grades",
     label="grades are released",
-    new_fields={"NewRelease.team": 9, "NewRelease.sections": 9, "NewRelease.drafts_digest": 11},
 )
 def release(data: lms.NewRelease, context: ApplyContext) -> lms.PostResponse:
     """Releases the newest draft of every student's newest graded attempt, and gives the zeros for missing

@@ -35,7 +35,6 @@ GRADE_EVENTS = lms.EVENT_KIND_GRADE_RELEASED, lms.EVENT_KIND_GRADE_RECALCULATED
     assistants=lms.PERMISSION_RELEASE,
     action="hide released grades",
     label="released grades are hidden",
-    since=15,
 )
 def hide_grades(data: lms.NewGradeHiding, context: ApplyContext) -> lms.PostResponse:
     """Hides every released version of every attempt, since an earlier one would take the grade's place."""

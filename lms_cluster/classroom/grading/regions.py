@@ -29,8 +29,6 @@ _regions = CompiledSelect(Region.select().where(Region.assignment == PARAMETER))
     label="a region of {assignment_id} is marked",
     correctable=True,
     has_effects=False,
-    since=13,
-    new_fields={"NewRegion.on_every_page": 14},
 )
 def set_region(data: lms.NewRegion, context: ApplyContext) -> lms.PostResponse:
     assignment, place = existing_assignment(data.assignment_id), data.place

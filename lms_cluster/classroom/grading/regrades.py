@@ -51,7 +51,6 @@ declare_event(
     action="ask for a regrade",
     label="a student asks for a regrade",
     has_effects=False,
-    new_fields={"NewRegrade.mark_id": 12},
 )
 def request_regrade(data: lms.NewRegrade, context: ApplyContext) -> lms.PostResponse:
     """Refers to the attempt whose released grade counts. A further message joins an open request."""
@@ -109,7 +108,6 @@ def reply_regrade(data: lms.NewRegradeReply, context: ApplyContext) -> lms.PostR
     action="withdraw a regrade request",
     label="a student withdraws a regrade request",
     has_effects=False,
-    since=13,
 )
 def withdraw_regrade(data: lms.NewRegradeWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Only their own, while it is open. They can ask again."""

@@ -128,8 +128,7 @@ def _usernames(condition: Expression) -> set[str]:
     action="approve and reject requests to join",
     label="requests to join are approved or rejected",
     correctable=True,
-    since=9,
-    new_fields={"JoinApproval.bring_back": 10, "JoinApproval.code": OWNERS_VERSION},
+    new_fields={"JoinApproval.code": OWNERS_VERSION},
 )
 def decide_join_requests(data: lms.NewJoinDecisions, context: ApplyContext) -> lms.PostResponse:
     """Skips what somebody else has decided meanwhile, so that several people can approve at once."""
@@ -284,7 +283,6 @@ def _due_expiries(now_ms: int) -> list[ExpireJoinRequests]:
     action="reject expired requests to join",
     label="requests to join expire",
     once=False,
-    since=10,
 )
 def expire_join_requests(_: ExpireJoinRequests, context: ApplyContext) -> lms.PostResponse:
     """A request belongs to no account, so no erasure could be sure to find its text."""

@@ -37,7 +37,6 @@ CODE_LENGTH = 10
     label="the invitation is changed",
     correctable=True,
     has_effects=False,
-    since=9,
 )
 def set_invitation(data: lms.NewInvitation, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

@@ -40,7 +40,7 @@ from storage.state.sets import insert_rows, values
 JOIN_REQUEST = IdKind("J", "request")
 
 
-@command("ask_to_join", roles=CLUSTER, action="ask to join", label="somebody asks to join", since=9)
+@command("ask_to_join", roles=CLUSTER, action="ask to join", label="somebody asks to join")
 def ask_to_join(data: AskToJoin, context: ApplyContext) -> lms.PostResponse:
     """A changed request gets a new number, so that nobody approves a text that they have not seen."""
     if is_repeated(data):
@@ -152,7 +152,6 @@ class NewStudents:
     roles=CLUSTER,
     action="withdraw a request to join",
     label="a request to join is withdrawn",
-    since=9,
 )
 def withdraw_join_request(data: WithdrawJoinRequest, context: ApplyContext) -> lms.PostResponse:
     JoinRequest.delete().where(JoinRequest.token_sha256 == data.token_sha256).execute()

@@ -8,7 +8,6 @@ from lms_cluster.classroom.people.accounts import is_person, open_session
 from lms_cluster.classroom.people.mailboxes import doubt_addresses
 from lms_cluster.classroom.people.namesakes import is_named_after_foreign_address
 from lms_cluster.classroom.people.provider_accounts import (
-    IDENTITY_FIELDS,
     connect,
     former_owners_of_addresses,
     matching_user,
@@ -32,8 +31,6 @@ from storage.state.models.people import Session, User
     roles=CLUSTER,
     action="log in",
     label="somebody signs in",
-    since=11,
-    new_fields=IDENTITY_FIELDS,
 )
 def sign_in_by_provider(data: SignInByProvider, context: ApplyContext) -> lms.PostResponse:
     """The request id follows from the nonce, so an ID token works once. `changed` is 1 if the account's

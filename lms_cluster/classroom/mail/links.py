@@ -47,7 +47,6 @@ EARLIER_LINKS_MAX: Final = 5
     action="mail sign-in links",
     label="invitations are mailed",
     final="FINAL_MAIL",
-    since=11,
 )
 def mail_invitations(data: lms.NewMailInvitations, context: ApplyContext) -> lms.PostResponse:
     """An invitation replaces the links that were mailed to the person before. A doubtful address gets one
@@ -94,7 +93,6 @@ def uninvited(now_ms: int) -> list[str]:
     action="request a sign-in link",
     label="somebody requests a sign-in link",
     once=False,
-    since=11,
 )
 def request_mail_link(data: RequestMailLink, context: ApplyContext) -> lms.PostResponse:
     """Anybody can request one for any address. So the response is always the same, and earlier links stay
@@ -168,7 +166,6 @@ def may_get_link(mail: OwedMail, now_ms: int) -> bool:
     action="mail sign-in links",
     label="a sign-in link is mailed",
     once=False,
-    since=11,
 )
 def issue_mail_link(data: IssueMailLink, context: ApplyContext) -> lms.PostResponse:
     """The links of the latest attempts stay valid: those mails may have arrived."""

@@ -131,7 +131,6 @@ def recipient_of(username: str) -> Recipient:
     action="send e-mail",
     label="notifications are to be mailed",
     once=False,
-    since=11,
 )
 def queue_notification_mails(data: QueueNotificationMails, context: ApplyContext) -> lms.PostResponse:
     """Leaves out people whose events are in a mail already, so that two leaders cannot owe it twice."""
@@ -184,9 +183,7 @@ def is_unsubscribed(username: str) -> bool:
     return _unsubscribed.first(username) is not None
 
 
-@command(
-    "unsubscribe", roles=CLUSTER, action="turn off their e-mail", label="somebody unsubscribes", since=11
-)
+@command("unsubscribe", roles=CLUSTER, action="turn off their e-mail", label="somebody unsubscribes")
 def unsubscribe(data: Unsubscribe, context: ApplyContext) -> lms.PostResponse:
     """The node has checked the code."""
     _subscribe(existing_user(data.username).username, on=False)
@@ -202,7 +199,6 @@ def unsubscribe(data: Unsubscribe, context: ApplyContext) -> lms.PostResponse:
     correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=11,
 )
 def set_mail(data: lms.NewMailSetting, context: ApplyContext) -> lms.PostResponse:
     if data.on and is_unsubscribed(context.author.username):

@@ -51,9 +51,7 @@ def require_mail() -> None:
         raise lms_error("MAIL_OFF")
 
 
-@command(
-    "switch_mail", roles=CLUSTER, action="turn e-mail on or off", label="e-mail is turned on or off", since=11
-)
+@command("switch_mail", roles=CLUSTER, action="turn e-mail on or off", label="e-mail is turned on or off")
 def switch_mail(data: SwitchMail, context: ApplyContext) -> lms.PostResponse:
     """Nothing that happened while mail was off is mailed later."""
     if data.on != bool(mailed_since()):
@@ -82,8 +80,6 @@ def owe(kind: MailKind, columns: Sequence[Field], rows: Sequence[Sequence[object
     action="send e-mail",
     label="a mail is recorded",
     once=False,
-    since=11,
-    new_fields={"RecordMail.cause": MAIL_CAUSES_VERSION},
 )
 def record_mail(data: RecordMail, context: ApplyContext) -> lms.PostResponse:
     mail: OwedMail | None = OwedMail.get_or_none(OwedMail.number == data.number)

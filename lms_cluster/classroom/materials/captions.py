@@ -6,12 +6,10 @@ expects a new material for each upload.
 
 from typing import Any
 
-from lms_cluster.classroom.rules_versions import CAPTIONS_VERSION
 from protos import lms_pb2 as lms
 from protos.shared import fixed_unicode
 from storage.state.models.materials import Material, MaterialVersion
 
-CAPTIONS_FIELD = {"NewMaterial.captions": CAPTIONS_VERSION}
 MEDIA_TYPES = {".vtt": "text/vtt", ".srt": "application/x-subrip"}
 
 

@@ -6,7 +6,7 @@ from lms_cluster.classroom import ids
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.effect import Effect, effects_of
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.materials.captions import CAPTIONS_FIELD, captions_columns, only_joins
+from lms_cluster.classroom.materials.captions import captions_columns, only_joins
 from lms_cluster.classroom.materials.materials import checked_version, columns_of, material_item
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import INSTRUCTOR
@@ -40,7 +40,6 @@ declare_event(
     assistants=lms.PERMISSION_MATERIALS,
     action="withdraw materials",
     label="{author} withdraws {material_id}",
-    since=8,
 )
 def withdraw_material(data: lms.NewMaterialWithdrawal, context: ApplyContext) -> lms.PostResponse:
     """Students are notified only if they were notified of the material."""
@@ -107,8 +106,6 @@ def _requested_version(data: ReplaceMaterial) -> lms.NewMaterialVersion:
     label="{author} replaces {material_id}",
     correctable=True,
     fingerprint=_requested_version,
-    since=8,
-    new_fields=CAPTIONS_FIELD,
 )
 def replace_material(data: ReplaceMaterial, context: ApplyContext) -> lms.PostResponse:
     """The material keeps its id. Its earlier version is kept, but no longer searched or quoted."""

@@ -13,7 +13,6 @@ from lms_cluster.classroom.deadlines.due_dates import due_dates
 from lms_cluster.classroom.events import MailText, declare_event
 from lms_cluster.classroom.files import EARLIER_FILES_MAX, attached
 from lms_cluster.classroom.materials.captions import (
-    CAPTIONS_FIELD,
     captions_columns,
     captions_of,
     captions_type,
@@ -95,7 +94,6 @@ declare_event(
     label="{author} publishes a material",
     has_effects=False,
     fingerprint=lambda data: data.material,
-    new_fields=CAPTIONS_FIELD,
 )
 def publish_material(data: PublishMaterial, context: ApplyContext) -> lms.PostResponse:
     """The accepting node has extracted the text, so that all nodes store the same."""

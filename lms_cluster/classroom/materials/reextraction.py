@@ -77,8 +77,6 @@ def _terms(parts: Iterable[Passage | Section]) -> list[tuple[str, str]]:
     action="read the file of a material again",
     label="the file of {material_id} is read again",
     once=False,
-    since=9,
-    new_fields={"ReextractMaterial.has_hidden_parts": HIDDEN_PARTS_VERSION},
 )
 def reextract_material(data: ReextractMaterial, context: ApplyContext) -> lms.PostResponse:
     """The file is the same, so this is no new version: students are not notified, and answers stay current

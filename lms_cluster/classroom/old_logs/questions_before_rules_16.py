@@ -41,7 +41,6 @@ from storage.state.models.threads import ANSWER_KINDS, Post, ShownAs, Thread
     action="send personal messages",
     label="somebody asks a question",
     audit=AuditPolicy.NAMELESS,
-    since=10,
 )
 def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -> lms.PostResponse:
     """With an assignment and a date, it is a request for more time."""
@@ -65,7 +64,6 @@ def send_personal_message(data: lms.NewPersonalMessage, context: ApplyContext) -
     label="a student adds to a question",
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewFollowUp.files": 10, "NewFollowUp.with_earlier": 13},
 )
 def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     thread = own_question(data.query_id, context)
@@ -81,7 +79,6 @@ def follow_up(data: lms.NewFollowUp, context: ApplyContext) -> lms.PostResponse:
     roles=STAFF,
     action="correct answers",
     label="{author} corrects the tutor",
-    new_fields={"NewCorrection.files": 10},
 )
 def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)
@@ -95,7 +92,6 @@ def correct(data: lms.NewCorrection, context: ApplyContext) -> lms.PostResponse:
     roles=STAFF,
     action="correct instructors' answers",
     label="{author} corrects an answer",
-    since=8,
 )
 def edit_answer(data: lms.NewAnswerEdit, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)

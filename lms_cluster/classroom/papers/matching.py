@@ -48,7 +48,6 @@ def losing_their_students(paper: Paper, student: str) -> list[Paper]:
     action="give papers to students",
     label="a paper gets its student",
     correctable=True,
-    since=13,
 )
 def match_paper(data: lms.NewPaperMatch, context: ApplyContext) -> lms.PostResponse:
     paper = paper_as_seen(data.id, data.seen_sha256)

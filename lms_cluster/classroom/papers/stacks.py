@@ -29,7 +29,6 @@ STACK = ids.IdKind("", "stack")
     label="scans arrive",
     correctable=True,
     has_effects=False,
-    since=13,
 )
 def add_papers(data: lms.NewPapers, context: ApplyContext) -> lms.PostResponse:
     assignment, sent = assignment_for_work(data.assignment_id), data.stack
@@ -71,7 +70,6 @@ def add_papers(data: lms.NewPapers, context: ApplyContext) -> lms.PostResponse:
     action="correct scans",
     label="scans are corrected",
     final=lambda data: "FINAL_DELETION" if data.stack_id else "",
-    since=13,
 )
 def change_papers(data: lms.NewPaperChange, context: ApplyContext) -> lms.PostResponse:
     stack = None

@@ -48,7 +48,6 @@ def plan_claim(data: lms.NewReviewClaim, context: ApplyContext) -> tuple[Pool, i
     action="get work to review",
     label="work is dealt for a review",
     audit=AuditPolicy.NOT,
-    since=14,
 )
 def claim_review(data: lms.NewReviewClaim, context: ApplyContext) -> lms.PostResponse:
     """The attempts also end after the cut-off, since an extension or a new due date can move that."""

@@ -124,7 +124,6 @@ declare_calculator(Source.REVIEWS, Calculator(_update))
     action="make grades from peer reviews",
     label="peer reviews become draft grades",
     correctable=True,
-    since=14,
 )
 def grade_reviews(data: lms.NewReviewGrades, context: ApplyContext) -> lms.PostResponse:
     pool, target = checked_request(data, context)

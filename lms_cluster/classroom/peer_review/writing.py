@@ -39,7 +39,6 @@ def own_review(review_id: str, context: ApplyContext) -> PeerReview:
     action="write reviews",
     label="a review is written",
     audit=AuditPolicy.NOT,
-    since=14,
 )
 def write_review(data: lms.NewPeerReview, context: ApplyContext) -> lms.PostResponse:
     review = own_review(data.id, context)
@@ -84,7 +83,6 @@ def _write_review_effects(data: lms.NewPeerReview, context: ApplyContext) -> Ite
     label="a review is hidden or shown",
     correctable=True,
     has_effects=False,
-    since=14,
 )
 def hide_review(data: lms.NewReviewHiding, context: ApplyContext) -> lms.PostResponse:
     review = ids.REVIEW.existing(PeerReview, data.id)

@@ -150,7 +150,6 @@ def enrolled_among(usernames: Iterable[str], past_term: int = 0) -> dict[str, bo
     roles=CLUSTER,
     action="log in",
     label="somebody signs in",
-    new_fields={"CreateSession.launch": MINI_APP_VERSION},
 )
 def create_session(data: CreateSession, context: ApplyContext) -> lms.PostResponse:
     """The node has checked the password; a link is checked here. The same token reopens the same session."""
@@ -194,7 +193,6 @@ def open_session(token_sha256: bytes, username: str, now_ms: int) -> None:
     label="somebody signs out",
     audit=AuditPolicy.NOT,
     once=False,
-    new_fields={"EndSession.others": PROOF_VERSION},
 )
 def end_session(data: EndSession, context: ApplyContext) -> lms.PostResponse:
     if data.others:
@@ -287,7 +285,6 @@ def _enroll_again(user: User, data: AddUser, context: ApplyContext) -> lms.PostR
     action="set up the classroom",
     label="the first administrator is added",
     fingerprint=without_password,
-    new_fields={"AddFirstAdministrator.teaches": 14},
 )
 def add_first_administrator(data: AddFirstAdministrator, context: ApplyContext) -> lms.PostResponse:
     if User.select().exists():
@@ -338,7 +335,6 @@ def store_disabled_users(usernames: Sequence[str], context: ApplyContext, *, dis
     label="an administrator also becomes an instructor",
     final="FINAL_CHANGE",
     has_effects=False,
-    since=8,
 )
 def start_teaching(_: lms.NewTeaching, context: ApplyContext) -> lms.PostResponse:
     """The author, an administrator, becomes an instructor as well."""

@@ -42,7 +42,6 @@ declare_event(
     label="the permissions of an assistant change",
     correctable=True,
     has_effects=False,
-    since=9,
 )
 def change_staff(data: lms.NewStaffChange, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

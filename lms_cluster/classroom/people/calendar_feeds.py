@@ -24,7 +24,6 @@ LABEL_CHARACTERS = 16
     correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
 )
 def set_calendar_feed(data: lms.NewCalendarFeed, context: ApplyContext) -> lms.PostResponse:
     """An existing address stays, because another device may use it."""

@@ -20,7 +20,6 @@ TOKEN_DIGEST_BYTES = 32
     label="a group chat is linked",
     correctable=True,
     has_effects=False,
-    since=8,
 )
 def link_group(data: lms.NewGroup, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()

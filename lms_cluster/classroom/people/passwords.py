@@ -92,7 +92,6 @@ def reset_administrator(data: ResetPassword, context: ApplyContext) -> lms.PostR
     correctable=True,
     has_effects=False,
     fingerprint=_requested_reset,
-    since=8,
 )
 def replace_password(data: ResetPassword, context: ApplyContext) -> lms.PostResponse:
     """After the author's password or sign-in link was visible to others."""

@@ -2,7 +2,6 @@
 the roster is no proof, so it opens only an account that nobody has used."""
 
 from collections.abc import Iterable
-from typing import Final
 
 from peewee import Expression, fn
 
@@ -36,19 +35,6 @@ from storage.state.models.invitations import JoinRequest
 from storage.state.models.mail import Mailbox
 from storage.state.models.people import ProviderAccount, Session, User
 from storage.state.sets import among, insert_rows, values
-
-IDENTITY_FIELDS: Final = {
-    f"ProviderIdentity.{name}": PROOF_VERSION
-    for name in (
-        "profile_sha256",
-        "authenticated_ms",
-        "issued_ms",
-        "addresses",
-        "stated_address",
-        "begun_ms",
-        "display_name",
-    )
-}
 
 declare_event(
     lms.EVENT_KIND_PROVIDER_CONNECTED,
@@ -202,8 +188,6 @@ def update_connection(username: str, identity: ProviderIdentity) -> None:
     roles=EVERYONE,
     action="connect their university account",
     label="somebody connects a university account",
-    since=11,
-    new_fields=IDENTITY_FIELDS,
 )
 def connect_provider(data: ConnectProvider, context: ApplyContext) -> lms.PostResponse:
     """The author has shown both accounts, so no claim has to match, and no session ends. Any session will do
@@ -247,8 +231,6 @@ def _describes(matching: User, identity: ProviderIdentity, author: str) -> bool:
     correctable=True,
     has_effects=False,
     fingerprint=lambda data: lms.NewOwnLink(),
-    since=11,
-    new_fields={"CreateOwnLink.passwords_off": 12},
 )
 def create_own_link(data: CreateOwnLink, context: ApplyContext) -> lms.PostResponse:
     """For those who sign in with the provider, which only a browser can do, and those without a password. The

@@ -44,7 +44,6 @@ def is_recognisable() -> Expression:
     action="reconnect university accounts",
     label="university accounts are reconnected",
     final="FINAL_CHANGE",
-    since=12,
 )
 def allow_reconnection(_: lms.NewReconnection, context: ApplyContext) -> lms.PostResponse:
     """Ends nothing: an old subject works until a new one replaces it."""

@@ -44,8 +44,6 @@ OPEN_IN_GROUP_MS = 365 * DAY_MS
     label="{author} opens a poll",
     correctable=True,
     has_effects=False,
-    since=13,
-    new_fields={"NewPoll.prepared_poll_id": 14, "NewPoll.register_id": 14},
 )
 def open_poll(data: lms.NewPoll, context: ApplyContext) -> lms.PostResponse:
     fields = Fields()
@@ -173,7 +171,6 @@ def _shuffle(question: lms.QuizQuestion) -> None:
     label="{author} closes or changes a poll",
     final=lambda data: "FINAL_ANSWER" if data.show_answer else "",
     has_effects=False,
-    since=13,
 )
 def change_poll(data: lms.NewPollChange, context: ApplyContext) -> lms.PostResponse:
     poll, lecture = _asked_in_lecture(data.poll_id, context)

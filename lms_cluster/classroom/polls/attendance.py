@@ -45,8 +45,6 @@ from storage.state.sets import among, grouped, tuples, update_rows
     label="attendance is corrected",
     correctable=True,
     has_effects=False,
-    since=13,
-    new_fields={"NewAttendance.register_id": 14},
 )
 def correct_attendance(data: lms.NewAttendance, context: ApplyContext) -> lms.PostResponse:
     lecture = LECTURE.existing(Lecture, data.lecture_id)

@@ -142,8 +142,6 @@ declare_calculator(Source.ATTENDANCE, Calculator(_update, _meetings_and_polls))
     action="grade attendance",
     label="attendance is graded",
     correctable=True,
-    since=13,
-    new_fields={"NewAttendanceGrades.register_id": 14},
 )
 def grade_attendance(data: lms.NewAttendanceGrades, context: ApplyContext) -> lms.PostResponse:
     settings = checked_request(data)

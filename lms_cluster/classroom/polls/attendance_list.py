@@ -34,8 +34,6 @@ _KEY = Attendance.lecture, Attendance.student
     label="attendance is taken",
     correctable=True,
     has_effects=False,
-    since=14,
-    new_fields={"NewAttendanceList.in_advance": 15},
 )
 def take_attendance(data: lms.NewAttendanceList, context: ApplyContext) -> lms.PostResponse:
     fields = Fields(named_max=1)

@@ -31,7 +31,6 @@ def existing_prepared_poll(prepared_id: str) -> PreparedPoll:
     label="{author} prepares a poll",
     correctable=True,
     has_effects=False,
-    since=14,
 )
 def prepare_poll(data: lms.NewPreparedPoll, context: ApplyContext) -> lms.PostResponse:
     if data.prepared_poll_id or data.removed:

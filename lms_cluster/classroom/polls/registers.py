@@ -61,7 +61,6 @@ def register_item(row: Register, column: lms.AttendanceColumn | None = None) -> 
     label="a register of attendance is changed",
     correctable=True,
     has_effects=False,
-    since=14,
 )
 def set_register(data: lms.NewRegister, context: ApplyContext) -> lms.PostResponse:
     if data.register_id or data.removed:

@@ -29,7 +29,6 @@ WRONG_CODES_MAX = 10
     label="a student votes",
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
 )
 def vote(data: lms.NewVote, context: ApplyContext) -> lms.PostResponse:
     poll, student = POLL.existing(Poll, data.poll_id), context.author.username

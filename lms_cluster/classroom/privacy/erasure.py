@@ -97,7 +97,6 @@ def erased_work(usernames: Sequence[str]) -> tuple[ModelSelect[Submission], Mode
     action="erase people",
     label="an administrator erases personal data",
     final="FINAL_ERASURE",
-    since=9,
 )
 def erase(data: lms.NewErasure, context: ApplyContext) -> lms.PostResponse:
     people = people_to_erase(data)

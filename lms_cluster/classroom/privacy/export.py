@@ -2,12 +2,12 @@
 nothing that the user could not see otherwise."""
 
 import json
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from datetime import UTC, datetime, timedelta
 from typing import Any, Final
 
 from google.protobuf.json_format import MessageToDict
-from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple
+from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple, fn
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.shown_questions import request_as_sent
@@ -41,14 +41,10 @@ from storage.state.models.personal_messages import TimeRequest
 from storage.state.models.polls import Attendance, Lecture
 from storage.state.models.submissions import Submission, SubmissionFile, SubmissionReceipt
 from storage.state.models.teams import Team
-from storage.state.models.threads import IS_ANSWER, Post, Thread
-from storage.state.models.tutor import AnswerRating
+from storage.state.models.threads import IS_ANSWER, IS_STUDENT_REPLY, Post, PostKind, ShownAs, Thread
+from storage.state.models.tutor import IS_TUTORS_POST, AnswerRating, TutorAnswer
 from storage.state.personal import Content, content_of, message_in
-from storage.state.released_questions.rows import Column, covered_models, released_tables
 from storage.state.sets import tuples, values
-
-_Table = tuple[str, "ModelSelect[Any]", Sequence[Column]]
-"""The name, the rows and the columns."""
 
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
 _IDS: Final[Mapping[Any, ids.IdKind]] = {
@@ -63,6 +59,7 @@ _IDS: Final[Mapping[Any, ids.IdKind]] = {
 }
 _ENUMS: Final[Mapping[Field, Any]] = {
     User.role: lms.Role,
+    Thread.audience: lms.ThreadAudience,
     Thread.recipient: lms.Recipient,
     Post.state: lms.PostState,
     Explanation.state: lms.ExplanationState,
@@ -76,10 +73,12 @@ def own_data(principal: Principal, now_ms: int) -> bytes:
     names = dict(User.select(User.username, User.display_name).tuples().iterator())
     names[principal.username] = principal.username
     tables = {}
-    for name, rows, columns in _own_rows(principal):
-        tables[name] = [
+    for rows in _own_rows(principal):
+        meta = rows.model._meta
+        columns = [field for field in meta.sorted_fields if content_of(field) is not Content.SECRET]
+        tables[meta.table_name] = [
             dict(item for cell in zip(columns, row, strict=True) for item in _items(*cell, names))
-            for row in tuples(rows.select(*(column.value for column in columns)))
+            for row in tuples(rows.select(*columns))
         ]
     _hide_written_order(tables)
     _describe_meetings(tables["attendance"], principal.username)
@@ -134,7 +133,7 @@ def _peer_reviews(principal: Principal, now_ms: int) -> Iterator[dict[str, Any]]
 
 def own_file(principal: Principal, sha256: str) -> lms.File:
     """Raises LmsError NO_SUCH_FILE, WRONG_ROLE."""
-    for _, rows, _ in _own_rows(principal):
+    for rows in _own_rows(principal):
         for column in file_columns(rows.model):
             if row := rows.where(column == sha256).first():
                 name = getattr(row, "name", sha256)
@@ -142,26 +141,23 @@ def own_file(principal: Principal, sha256: str) -> lms.File:
     raise lms_error("NO_SUCH_FILE", item=principal.username)
 
 
-def _own_rows(principal: Principal) -> Iterator[_Table]:
+def _own_rows(principal: Principal) -> Iterator[ModelSelect[Any]]:
     if not principal.roles & EVERYONE:
         raise wrong_role(EVERYONE, "KIND_USER")
     visible = _visible()
-    for name, rows, columns in _tables_of(principal.username):
-        yield name, rows.where(visible[rows.model]) if rows.model in visible else rows, columns
-
-
-def _tables_of(username: str) -> Iterator[_Table]:
-    """Programs read the export, so threads keep the tables of the releases."""
     for model, owned in owned_models():
-        if owned.exported and model not in covered_models():
-            rows = (
-                model.select().where(belongs_to(model, [username])).order_by(*model._meta.get_primary_keys())
-            )
-            fields = [field for field in model._meta.sorted_fields if content_of(field) is not Content.SECRET]
-            yield model._meta.table_name, rows, [Column(field.name, field, field) for field in fields]
-    for table in released_tables():
-        if table.owner is not None:
-            yield table.name, table.rows.where(table.owner == username), table.columns
+        if owned.exported:
+            rows = model.select().where(_is_own(model, principal.username))
+            rows = rows.order_by(*model._meta.get_primary_keys())
+            yield rows.where(visible[model]) if model in visible else rows
+
+
+def _is_own(model: type[BaseModel], username: str) -> Expression:
+    """A student's reply belongs to its author, and not to the asker, who may not even know that name."""
+    is_own = belongs_to(model, [username])
+    if model is Post:
+        is_own = (IS_STUDENT_REPLY & (Post.author == username)) | (~IS_STUDENT_REPLY & is_own)
+    return is_own
 
 
 def _visible() -> Mapping[type[BaseModel], Expression]:
@@ -170,6 +166,7 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
     released = GradeVersion.select(GradeVersion.submission, GradeVersion.version).where(is_released)
     is_returned = ~is_unreturned_paper()
     returned = Submission.select(Submission.number).where(is_returned)
+    is_shown = Post.state != lms.POST_STATE_HIDDEN
     return {
         **{
             part: part.submission.in_(returned.where(Submission.number == part.submission))
@@ -179,7 +176,8 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
         | Submission.number.in_(released.select(GradeVersion.submission)),
         GradeVersion: is_released,
         RegradeMark: is_mark_of_shown_grade(),
-        Post: ~IS_ANSWER | (Post.state != lms.POST_STATE_HIDDEN),
+        Post: ~IS_ANSWER | is_shown,
+        TutorAnswer: fn.EXISTS(Post.select(Post.number).where(IS_TUTORS_POST, is_shown)),
         **{
             part: Tuple(part.submission, part.version).in_(released)
             for part in (RubricScore, FeedbackFile, GradeMark, MissedInTests)
@@ -187,10 +185,10 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
     }
 
 
-def _items(exported: Column, stored: Any, names: Mapping[str, str]) -> Iterator[tuple[str, object]]:
+def _items(column: Field, stored: Any, names: Mapping[str, str]) -> Iterator[tuple[str, object]]:
     """Yields the JSON members for one cell, with ids, times and names as in the chat. `names` maps usernames
     to what is shown for them."""
-    name, column = exported.name, exported.field
+    name = column.name
     value = column.python_value(stored)
     target = column.rel_model if isinstance(column, ForeignKeyField) else None
     if name.endswith("_ms"):
@@ -211,6 +209,10 @@ def _items(exported: Column, stored: Any, names: Mapping[str, str]) -> Iterator[
         yield name, ids.QUERY.id(value) if value else None
     elif message := message_in(column):
         yield name, MessageToDict(message.FromString(value), preserving_proto_field_name=True)
+    elif column is Post.kind:
+        yield name, PostKind(value).name.lower()
+    elif column is Post.shown_as:
+        yield "shows_name", value != ShownAs.PSEUDONYM
     elif column in _ENUMS:
         yield name, _ENUMS[column].Name(value).rpartition("_")[2].lower()
     else:

@@ -22,7 +22,6 @@ from storage.state.personal import OnRestore, on_restore
     label="all sessions and links end",
     audit=AuditPolicy.OPERATOR,
     once=False,
-    since=12,
 )
 def revoke_secrets(data: RevokeSecrets, context: ApplyContext) -> lms.PostResponse:
     revoke_all(resets_passwords=data.resets_passwords)

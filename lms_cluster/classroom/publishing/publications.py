@@ -33,7 +33,7 @@ from lms_cluster.classroom.publishing.states import (
 )
 from lms_cluster.classroom.publishing.transitions import require_right, set_state, warnings
 from lms_cluster.classroom.quiz_content.question_groups import question_count
-from lms_cluster.classroom.rules_versions import GATE_VERSION, PUBLICATION_VERSION
+from lms_cluster.classroom.rules_versions import GATE_VERSION
 from lms_cluster.classroom.times import instant_ms, utc
 from lms_cluster.classroom.validation import Fields
 from lms_cluster.classroom.week_members import unpublished_assignments, unpublished_materials, week_of
@@ -60,7 +60,6 @@ def _requested(data: lms.NewPublication) -> lms.NewPublication:
     action="publish or unpublish items",
     label="{author} publishes or unpublishes something",
     fingerprint=_requested,
-    since=PUBLICATION_VERSION,
     new_fields={"NewPublication.unapproved_ids": GATE_VERSION},
 )
 def set_publication(data: lms.NewPublication, context: ApplyContext) -> lms.PostResponse:

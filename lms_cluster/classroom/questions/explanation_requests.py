@@ -17,7 +17,7 @@ from lms_cluster.classroom.questions.turns import study_request_of, turn_of, tut
 from lms_cluster.classroom.questions.tutoring import LOGISTICS_MODEL, tutor_policy
 from lms_cluster.classroom.questions.visibility import is_about_feedback, readable_question
 from lms_cluster.classroom.quizzes.attempt_rows import quiz_without_help
-from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION, MODEL_SERVER_VERSION, RULES_VERSION
+from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION, RULES_VERSION
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS, timestamp
 from lms_cluster.errors import LmsError, lms_error
 from protos import lms_pb2 as lms
@@ -63,11 +63,6 @@ declare_event(lms.EVENT_KIND_EXPLANATION_ENDED, of=lms.KIND_QUERY, mail=None)
     label="a student asks for an explanation",
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
-    since=MODEL_SERVER_VERSION,
-    new_fields={
-        "NewExplanation.by_default": MODEL_CONTEXT_VERSION,
-        "NewExplanation.ends_default": MODEL_CONTEXT_VERSION,
-    },
 )
 def request_explanation(data: lms.NewExplanation, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)
@@ -127,7 +122,6 @@ def _add_request(thread: Thread, server: ModelServer, notice: int, attempt: int,
     action="record an explanation",
     label="the language model replies",
     once=False,
-    since=MODEL_SERVER_VERSION,
 )
 def record_explanation(data: RecordExplanation, context: ApplyContext) -> lms.PostResponse:
     """Keeps the first result of an attempt. It drops the text if, for example, an exam has begun since."""

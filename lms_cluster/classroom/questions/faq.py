@@ -163,8 +163,6 @@ def _wordings(thread: Thread) -> list[str]:
     action="reword questions in the FAQ",
     label="{author} rewords a question",
     correctable=True,
-    since=8,
-    new_fields={"NewWording.of_answer": 13},
 )
 def reword_question(data: lms.NewWording, context: ApplyContext) -> lms.PostResponse:
     """The thread keeps the original question."""

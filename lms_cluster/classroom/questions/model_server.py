@@ -8,7 +8,6 @@ tutor compares it with its own, so no prompt goes to a server that the instructo
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import ADMINISTRATOR, CLUSTER, INSTRUCTOR, Principal
-from lms_cluster.classroom.rules_versions import MODEL_CONTEXT_VERSION, MODEL_SERVER_VERSION
 from lms_cluster.classroom.times import timestamp
 from lms_cluster.errors import lms_error
 from protos import lms_pb2 as lms
@@ -38,7 +37,6 @@ def recorded_setting() -> RecordModelServer:
     action="record the model server",
     label="the model server has changed",
     once=False,
-    since=MODEL_SERVER_VERSION,
 )
 def record_model_server(data: RecordModelServer, context: ApplyContext) -> lms.PostResponse:
     ModelServer.delete().where(ModelServer.id != data.id).execute()
@@ -54,7 +52,6 @@ def record_model_server(data: RecordModelServer, context: ApplyContext) -> lms.P
     action="check the language model",
     label="the operator has checked the language model",
     audit=AuditPolicy.OPERATOR,
-    since=MODEL_SERVER_VERSION,
 )
 def record_model_check(data: lms.RecordModelCheckRequest, context: ApplyContext) -> lms.PostResponse:
     """A failure turns explanations off, because the instructor has agreed to another result."""
@@ -75,8 +72,6 @@ def record_model_check(data: lms.RecordModelCheckRequest, context: ApplyContext)
     label="explanations are turned on or off",
     correctable=True,
     has_effects=False,
-    since=MODEL_SERVER_VERSION,
-    new_fields={"NewModelConsent.by_default": MODEL_CONTEXT_VERSION},
 )
 def set_explanations(data: lms.NewModelConsent, context: ApplyContext) -> lms.PostResponse:
     context.detail = "off"

@@ -60,7 +60,6 @@ def add_time_request(
     action="decide requests for more time",
     label="a request for more time is decided",
     final="FINAL_MESSAGE",
-    since=10,
 )
 def decide_time_request(data: lms.NewTimeDecision, context: ApplyContext) -> lms.PostResponse:
     """Granting makes an ordinary extension, and never takes time away: a student who has got the requested

@@ -113,15 +113,6 @@ declare_event(
     label="somebody asks a question",
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
-    new_fields={
-        "NewQuery.corrected": 10,
-        "NewQuery.opened_id": 10,
-        "NewQuery.new_subject": 10,
-        "NewQuery.files": 10,
-        "NewQuery.quotes_grade": 12,
-        "NewQuery.study": 13,
-        "NewQuery.study_ids": 13,
-    },
     optional=("corrected", "opened_id", "new_subject", "study", "study_ids"),
 )
 def ask(data: lms.NewQuery, context: ApplyContext) -> lms.PostResponse:
@@ -236,7 +227,6 @@ def reply_as_asker(thread: Thread, data: lms.NewReply, context: ApplyContext) ->
     label="a question is resolved",
     correctable=True,
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewResolution.dismissed_ids": 9},
 )
 def resolve(data: lms.NewResolution, context: ApplyContext) -> lms.PostResponse:
     """The asker can always resolve a question, staff a private one only after it has an answer. Resolving
@@ -292,7 +282,6 @@ def _resolve_in_class(thread_id: str, context: ApplyContext) -> lms.PostResponse
     label="a student rates an answer",
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
-    new_fields={"NewRating.with_earlier": 13},
 )
 def rate(data: lms.NewRating, context: ApplyContext) -> lms.PostResponse:
     """Rates the tutor's answer. "Wrong" reopens the question and notifies the instructors, once until one of

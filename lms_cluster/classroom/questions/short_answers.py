@@ -16,7 +16,6 @@ from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
 from lms_cluster.classroom.questions.posts import change_post, posts_of
 from lms_cluster.classroom.questions.tutoring import tutor_policy
-from lms_cluster.classroom.rules_versions import SHORT_ANSWERS_LATER_VERSION
 from protos import lms_pb2 as lms
 from protos import tutor_pb2 as tutor
 from protos.command_pb2 import RecordShortAnswers
@@ -79,7 +78,6 @@ def _slot(row: ShortAnswerSlot) -> tutor.ShortAnswerSlot:
     action="record the tutor's short answers",
     label="the tutor completes its answer to {query_id}",
     once=False,
-    since=SHORT_ANSWERS_LATER_VERSION,
 )
 def record_short_answers(data: RecordShortAnswers, context: ApplyContext) -> lms.PostResponse:
     """Removes the slots, so a repetition has no effect."""

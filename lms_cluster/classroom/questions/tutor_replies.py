@@ -64,20 +64,6 @@ declare_event(lms.EVENT_KIND_TUTOR_DELAYED, of=lms.KIND_QUERY, mail=None)
     action="record the tutor's answer",
     label="the tutor answers {query_id}",
     once=False,
-    new_fields={
-        "Answer.files": 10,
-        "Answer.parts": 9,
-        "Answer.short_answer_pending": 9,
-        "Answer.study": 13,
-        "Answer.next_steps": 13,
-        "Answer.next_term": 13,
-        "Citation.marks": 12,
-        "RecordTutorAnswer.next_steps": 13,
-        "RecordTutorAnswer.about_opened": 10,
-        "RecordTutorAnswer.continues": 9,
-        "RecordTutorAnswer.explained": 10,
-        "RecordTutorAnswer.slots": 9,
-    },
 )
 def record_tutor_answer(data: RecordTutorAnswer, context: ApplyContext) -> lms.PostResponse:
     """Records the first answer only, and none after an instructor's. Long answers are cut: refusing them

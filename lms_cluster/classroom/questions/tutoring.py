@@ -118,11 +118,6 @@ def _unquotable() -> CompiledSelect[Material]:
     action="set the tutor's policy",
     label="the tutor's policy is changed",
     has_effects=False,
-    new_fields={
-        "NewTutoring.code_check_off": 10,
-        "NewTutoring.protection_off": 10,
-        "NewTutoring.reuses_questions": 14,
-    },
 )
 def set_tutoring(data: lms.NewTutoring, context: ApplyContext) -> lms.PostResponse:
     """While the tutor is off, its questions stay pending. Their askers are notified once."""

@@ -57,24 +57,6 @@ ANSWER_AGAIN_MS = 15 * 60_000
     # An answer names its question and attempt.
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=8,
-    new_fields={
-        "NewQuizAnswer.version": 9,
-        "NewQuizAnswer.text": 9,
-        "NewQuizAnswer.draft": 12,
-        "NewQuizAnswer.remove_draft": 12,
-        "NewQuizAnswer.undecided_sha256": 12,
-        "NewQuizAnswer.salt": 12,
-        "NewQuizAnswer.shown": 12,
-        "NewQuizAnswer.sent_again": 12,
-        "NewQuizAnswer.replaces": 12,
-        "NewQuizAnswer.clear": 12,
-        "NewQuizAnswer.keep_open": 12,
-        "NewQuizAnswer.open_items": 12,
-        "NewQuizAnswer.typed_at": 12,
-        "NewQuizAnswer.was_offline": 12,
-        "NewQuizAnswer.left": 15,
-    },
     optional="version",
 )
 def answer_quiz(data: lms.NewQuizAnswer, context: ApplyContext) -> lms.PostResponse:

@@ -78,7 +78,6 @@ def require_replaceable(
     # The request names the revisions of the answers.
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=12,
 )
 def hand_in_quiz(data: lms.NewQuizHandIn, context: ApplyContext) -> lms.PostResponse:
     """The attempt counts from its latest answer, as at the close, so the button makes nobody late."""

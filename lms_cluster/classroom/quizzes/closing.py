@@ -165,7 +165,6 @@ def _due_closings(now_ms: int) -> list[CloseQuiz]:
     return [CloseQuiz(assignment_id=id_) for id_ in quizzes_to_close(now_ms - ANSWER_DELAY_MAX_MS)]
 
 
-# Without `since`: there are quizzes only if all nodes know them.
 @command(
     "close_quiz",
     roles=CLUSTER,

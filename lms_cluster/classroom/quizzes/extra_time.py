@@ -29,7 +29,6 @@ from storage.state.sets import among, tuples
     label="an extension is granted",
     # Who is writing changes by the second, and more time harms none of them.
     has_effects=False,
-    since=13,
 )
 def set_extra_time(data: lms.NewExtraTime, context: ApplyContext) -> lms.PostResponse:
     student, fields = existing_student(data.student), Fields()

@@ -107,7 +107,6 @@ def _due_marks(now_ms: int) -> list[MarkUptime]:
     action="note that the cluster is up",
     label="a time limit runs",
     once=False,
-    since=13,
 )
 def mark_uptime(data: MarkUptime, context: ApplyContext) -> lms.PostResponse:
     note_uptime(context)
@@ -145,7 +144,6 @@ def _add_losses(hit: list[tuple[Attempt, int]], now_ms: int) -> None:
     label="a chat was down",
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
 )
 def report_outage(data: lms.NewOutage, context: ApplyContext) -> lms.PostResponse:
     """This is only the client's word, so it adds no time by itself."""

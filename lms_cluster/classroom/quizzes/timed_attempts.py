@@ -57,8 +57,6 @@ declare_event(
     label="a student starts {assignment_id}",
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
-    new_fields={"NewQuizStart.version": 15},
 )
 def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostResponse:
     assignment, student = changeable_assignment(data.assignment_id), context.author.username
@@ -93,7 +91,6 @@ def start_quiz(data: lms.NewQuizStart, context: ApplyContext) -> lms.PostRespons
     final=lambda data: "FINAL_TIME" if data.minutes or data.give_back else "",
     # Who is writing changes by the second, and more time harms none of them.
     has_effects=False,
-    since=13,
 )
 def add_time(data: lms.NewAddedTime, context: ApplyContext) -> lms.PostResponse:
     assignment, fields = changeable_assignment(data.assignment_id), Fields()

@@ -235,7 +235,6 @@ def with_unused_ratings(assignment: Assignment, students: Collection[str]) -> se
     action="turn ratings into grades",
     label="ratings of teammates become grades",
     correctable=True,
-    since=14,
 )
 def grade_ratings(data: lms.NewRatingGrades, context: ApplyContext) -> lms.PostResponse:
     plan = _plan_for(data)

@@ -50,7 +50,6 @@ def last_request_ms(assignment: Assignment, now_ms: int) -> int:
     action="rate their teammates",
     label="a student rates their team",
     has_effects=False,
-    since=14,
 )
 def rate_team(data: lms.NewTeamRating, context: ApplyContext) -> lms.PostResponse:
     """A released factor closes its team's ratings: a second grade would reveal the one that has changed."""
@@ -114,7 +113,6 @@ def _due_requests(now_ms: int) -> list[RequestRatings]:
     action="ask students to rate their teammates",
     label="the teams of {assignment_id} are asked for ratings",
     once=False,
-    since=14,
 )
 def request_ratings(data: RequestRatings, context: ApplyContext) -> lms.PostResponse:
     if data.assignment_id not in ratings_to_request(context.now_ms, context.version):

@@ -11,7 +11,6 @@ from documents.formats import format_of
 from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.operations import command
 from lms_cluster.classroom.permissions import CLUSTER
-from lms_cluster.classroom.rules_versions import SHEETS_VERSION
 from protos import lms_pb2 as lms
 from protos.command_pb2 import IndexSheet
 from storage.state import sheet_index
@@ -37,7 +36,6 @@ def sheets_to_index(extraction: int) -> list[tuple[str, str]]:
     action="index the file of an assignment",
     label="the file of an assignment is indexed",
     once=False,
-    since=SHEETS_VERSION,
 )
 def index_sheet(data: IndexSheet, context: ApplyContext) -> lms.PostResponse:
     """Changes nothing if the sheet was removed or indexed meanwhile."""

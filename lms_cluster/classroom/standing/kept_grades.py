@@ -105,7 +105,6 @@ declare_event(
     label="late penalties are corrected",
     final="FINAL_CHANGE",
     has_effects=False,
-    since=10,
 )
 def correct_grades(data: lms.NewGradeCorrection, context: ApplyContext) -> lms.PostResponse:
     """Forgets the kept penalties, zeros and lateness. The state machine then recalculates those grades."""

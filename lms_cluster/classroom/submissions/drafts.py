@@ -15,7 +15,6 @@ from lms_cluster.classroom.context import ApplyContext
 from lms_cluster.classroom.files import delete_drafts, store_small_file
 from lms_cluster.classroom.operations import AuditPolicy, command
 from lms_cluster.classroom.permissions import STUDENT
-from lms_cluster.classroom.rules_versions import ATTEMPTS_VERSION
 from lms_cluster.classroom.validation import Fields
 from protos import lms_pb2 as lms
 from protos.limits import DRAFT_ENTRIES_MAX, DRAFTS_BYTES_MAX, OPEN_DRAFTS_MAX
@@ -58,7 +57,6 @@ _homework = CompiledSelect(
     label="a draft is changed",
     audit=AuditPolicy.NOT,
     once=False,
-    since=ATTEMPTS_VERSION,
 )
 def change_draft(data: lms.DraftChange, context: ApplyContext) -> lms.PostResponse:
     if data.new_file:

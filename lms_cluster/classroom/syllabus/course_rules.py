@@ -52,15 +52,6 @@ declare_event(
     assistants=lms.PERMISSION_ASSIGNMENTS,
     action="set late days and letter grades",
     label="the rules of the course are set",
-    since=9,
-    new_fields={
-        "NewCourseRules.regrade_days": 13,
-        "LetterScale.exact": 13,
-        "NewCourseRules.late": 14,
-        "NewCourseRules.numbers": 14,
-        "LetterScale.pass_mark": 14,
-        "LetterScale.numbers": 14,
-    },
 )
 def set_course_rules(data: lms.NewCourseRules, context: ApplyContext) -> lms.PostResponse:
     """Nobody is notified of a part that stays the same."""
@@ -148,7 +139,6 @@ def find_course_rules(search: Search) -> list[lms.Item]:
     assistants=lms.PERMISSION_EXTENSIONS,
     action="give extra late days",
     label="a student gets extra late days",
-    since=9,
 )
 def grant_late_days(data: lms.NewExtraLateDays, context: ApplyContext) -> lms.PostResponse:
     student = existing_student(data.student)

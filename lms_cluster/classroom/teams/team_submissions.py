@@ -95,17 +95,6 @@ def gets_new_work(assignment: Assignment, member: str, author: str, time_ms: int
     roles=STUDENT,
     action="submit",
     label="{author} hands in {assignment_id}",
-    new_fields={
-        "PostRequest.team_submission": 8,
-        "NewSubmission.members": 8,
-        "NewSubmission.sent_at": 9,
-        "NewSubmission.only_time": 12,
-        "NewSubmission.shorter_files": 12,
-        "NewSubmission.draft": 13,
-        "NewSubmission.answer_places": 13,
-        "NewSubmission.new_file": 15,
-        "Lateness.late_days": 9,
-    },
     optional=("sent_at", "draft"),
 )
 def submit_for_team(data: lms.NewSubmission, context: ApplyContext) -> lms.PostResponse:
@@ -202,8 +191,6 @@ def share_earlier_work(
     roles=STAFF,
     action="grade teams",
     label="a team is graded",
-    since=8,
-    new_fields={"NewGrade.keep_scores": 13},
 )
 def grade_team(data: lms.NewTeamGrade, context: ApplyContext) -> lms.PostResponse:
     """All members get the grade, or none. The penalty for late work depends on the due date of each."""

@@ -111,8 +111,6 @@ def _is_one_name(first: str, second: str, students: Mapping[str, str]) -> bool:
     action="change their team",
     label="a student changes a team",
     prepare=_resolve_names,
-    since=8,
-    new_fields={"NewTeamMembership.resolved_names": PARTNER_NAMES_VERSION},
     optional="resolved_names",
 )
 def change_membership(data: lms.NewTeamMembership, context: ApplyContext) -> lms.PostResponse:
@@ -199,8 +197,6 @@ def _leave(team: Team, context: ApplyContext) -> lms.PostResponse:
     action="set teams",
     label="teams are set",
     correctable=True,
-    since=8,
-    new_fields={"NewTeam.name": 15},
 )
 def set_teams(data: lms.NewTeams, context: ApplyContext) -> lms.PostResponse:
     """Teams that exist already do not change."""

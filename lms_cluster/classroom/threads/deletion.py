@@ -54,7 +54,6 @@ def class_threads() -> ModelSelect[Thread]:
     label="somebody changes a thread",
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
 )
 def delete_posts(data: lms.NewPostDeletion, context: ApplyContext) -> lms.PostResponse:
     thread, author = readable_thread(data.thread_id, context), context.author.username

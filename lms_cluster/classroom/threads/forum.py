@@ -45,7 +45,6 @@ def change_forum(**columns: int) -> None:
     action="turn class threads on or off",
     label="the setting for class threads is changed",
     has_effects=False,
-    since=13,
 )
 def set_forum_mode(data: lms.NewForumMode, context: ApplyContext) -> lms.PostResponse:
     if data.mode not in _MODES:

@@ -43,7 +43,6 @@ def own_mark(number: int, context: ApplyContext) -> ThreadMark:
     correctable=True,
     has_effects=False,
     audit=AuditPolicy.NOT,
-    since=13,
 )
 def mark_thread(data: lms.NewThreadMark, context: ApplyContext) -> lms.PostResponse:
     reader = context.author

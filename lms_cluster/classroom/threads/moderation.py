@@ -71,7 +71,6 @@ declare_event(
     label="somebody reports a post",
     has_effects=False,
     audit=AuditPolicy.NAMELESS,
-    since=13,
 )
 def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostResponse:
     """Staff are notified of the first open report. A student's second one counts only after an edit."""
@@ -104,7 +103,6 @@ def report_post(data: lms.NewPostReport, context: ApplyContext) -> lms.PostRespo
     action="moderate threads",
     label="{author} moderates a thread",
     correctable=True,
-    since=13,
 )
 def moderate_thread(data: lms.NewModeration, context: ApplyContext) -> lms.PostResponse:
     thread = readable_thread(data.thread_id, context)
@@ -243,7 +241,6 @@ def _change_faq(thread_id: str, data: lms.NewModeration, context: ApplyContext) 
     label="an administrator looks up who asked a question",
     final="FINAL_CHANGE",
     has_effects=False,
-    new_fields={"NewReveal.post": 13},
 )
 def reveal(data: lms.NewReveal, context: ApplyContext) -> lms.PostResponse:
     """Shows an administrator who wrote a post. The audit record has the question and the reason."""

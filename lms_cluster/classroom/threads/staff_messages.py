@@ -40,7 +40,6 @@ declare_event(
     label="a message is sent",
     final="FINAL_MESSAGE",
     has_effects=False,
-    since=14,
 )
 def message_students(data: lms.NewStaffMessage, context: ApplyContext) -> lms.PostResponse:
     students = _shuffled(chosen_students(data.usernames), context)

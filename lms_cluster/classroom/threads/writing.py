@@ -64,8 +64,6 @@ THREAD_CHARACTERS_MAX: Final = 300_000
     label="somebody asks a question",
     correctable=True,
     audit=AuditPolicy.NAMELESS,
-    since=13,
-    new_fields={"NewThread.time_request": 14},
 )
 def start_thread(data: lms.NewThread, context: ApplyContext) -> lms.PostResponse:
     for_class = data.audience == lms.THREAD_AUDIENCE_CLASS
@@ -149,8 +147,6 @@ def _follow(thread: LoadedThread, context: ApplyContext) -> lms.PostResponse:
     label="somebody replies in a thread",
     correctable=True,
     audit=AuditPolicy.NAMELESS,
-    since=13,
-    new_fields={"NewReply.handover": 14, "NewReply.corrects_tutor": 14, "NewReply.gap": 14},
 )
 def reply_in_thread(data: lms.NewReply, context: ApplyContext) -> lms.PostResponse:
     thread, is_staff = readable_thread(data.thread_id, context), context.author.is_staff
@@ -237,7 +233,6 @@ def _require_room(thread: LoadedThread, *, posts: int, characters: int) -> None:
     label="somebody edits a post",
     correctable=True,
     audit=AuditPolicy.NAMELESS,
-    since=13,
 )
 def edit_post(data: lms.NewPostEdit, context: ApplyContext) -> lms.PostResponse:
     thread = readable_thread(data.thread_id, context)

@@ -66,7 +66,6 @@ def _requested(data: lms.NewWeekPublication) -> lms.NewWeekPublication:
     action="publish weeks",
     label="{author} publishes or schedules a week",
     fingerprint=_requested,
-    since=14,
     new_fields=_HOLD_FIELD,
 )
 def publish_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:
@@ -115,7 +114,6 @@ def publish_week_effects(data: lms.NewWeekPublication, context: ApplyContext) ->
     label="a scheduled week is published",
     audit=AuditPolicy.NAMELESS,
     once=False,
-    since=14,
     new_fields=_HOLD_FIELD,
 )
 def publish_scheduled_week(data: lms.NewWeekPublication, context: ApplyContext) -> lms.PostResponse:

@@ -45,7 +45,6 @@ from storage.state.sets import among, grouped, tuples
     label="{author} changes a week",
     correctable=True,
     has_effects=False,
-    since=14,
     new_fields={"NewWeekChange.kept_ids": RETRACTIONS_VERSION},
     optional="kept_ids",
 )
@@ -115,7 +114,6 @@ def _delete(week: Week) -> None:
     label="{author} reorders the weeks",
     correctable=True,
     has_effects=False,
-    since=14,
 )
 def order_weeks(data: lms.NewWeekOrder, context: ApplyContext) -> lms.PostResponse:
     """The positions are the weeks' own numbers in another order, so a later week still comes last."""

@@ -118,8 +118,6 @@ def plan(folder: Path) -> list[Machine]:
     for name, address in tutor_names(config.tutors).items():
         unit = f"{prefix}-{name}.service"
         give(address, [unit], [TUTOR], for_tutors).services[f"{prefix}-{name}"] = address
-        if config.model_server:
-            _require_config_option(folder / unit, target)
     for address in webs:
         machine = give(
             address, [f"{prefix}-web.service", f"{prefix}-telegram.service"], [CLIENT], [CLUSTER_FILE]
@@ -150,21 +148,12 @@ def _https_files(folder: Path, settings: Settings) -> dict[str, File]:
     return {f"{settings.installation.folder}/{ACCOUNT_FILE}": File(folder / ACCOUNT_FILE)}
 
 
-def _require_config_option(unit: Path, target: str) -> None:
-    """Raises CommandFailed for a tutor's service that was prepared before 0.8.0."""
-    if "--config" not in unit.read_text(encoding="utf-8"):
-        raise CommandFailed(
-            f"for the model server, add --config {target}/{CLUSTER_FILE} to the line ExecStart in {unit}; "
-            "nothing was changed"
-        )
-
-
 def read_settings(path: Path) -> Settings:
     """Raises CommandFailed."""
     try:
         table = tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except FileNotFoundError:
-        raise CommandFailed(f"{path} is missing. lmsctl prepare writes it since version 0.6.0") from None
+        raise CommandFailed(f"{path} is missing. Name a folder that lmsctl prepare has written") from None
     except ValueError as error:
         raise CommandFailed(f"{path}: {error}") from None
     match table:

@@ -4,7 +4,8 @@ other changes to them. A service's process shows whether it has, so an interrupt
 import argparse
 import hashlib
 import zipfile
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from enum import IntEnum, auto
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Final
@@ -17,6 +18,7 @@ from lms_cluster.lmsctl.deploy.installation import OWN_SERVER_FOLDER
 from lms_cluster.lmsctl.deploy.machines import plan
 from lms_cluster.lmsctl.deploy.remote import Remote, connect
 from lms_cluster.lmsctl.errors import CommandFailed
+from lms_cluster.node.old_releases import NO_ROLLING_UPGRADE
 from protos.shared.backup_repository import EXAMPLES
 
 _BUSY_TIMES: Final = Path(__file__).with_name("busy_times.py")
@@ -24,6 +26,21 @@ _STOPPED: Final = """
 The upgrade has stopped. The services that it has not reached keep running.
 To go on, run this command again: it skips what is done.
 To go back, follow "Go back" in docs/operators/maintenance.md. The backup is {backup}"""
+_STOP_FIRST: Final = """{obstacle}. No service was changed.
+Now stop all nodes, on each of their machines: sudo systemctl stop '{prefix}-node@*'
+Then run this command again. The course is closed until it has started the nodes."""
+
+
+class _Place(IntEnum):
+    """The order of the services. Stopped nodes come first, because the majority needs them while another one
+    restarts. Upgraded ones are next, so that an unhealthy one stops this attempt too. A new bot needs
+    upgraded nodes."""
+
+    STOPPED_NODE = auto()
+    UPGRADED_NODE = auto()
+    EARLIER_NODE = auto()
+    TUTOR = auto()
+    OTHER = auto()
 
 
 def add_commands(areas: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -62,18 +79,25 @@ def change_to(release: str, remotes: Sequence[Remote], folder: Path) -> None:
     """Every machine has the release's programs. Raises CommandFailed, ConfigError, OSError."""
     first = remotes[0]
     states = {remote.machine.host: remote.run("progress", release) for remote in remotes}
-    # The earlier release could not restore the backup of an upgraded node.
-    if not any("begun" in lines for lines in states.values()):
-        first.announce("making a backup")
-        first.run("backup", release)
+    nodes = [(remote, name) for remote in remotes for name in remote.machine.services if "-node@" in name]
+    places = {_place(name, states[remote.machine.host]) for remote, name in nodes}
+    _back_up(release, first, states, is_closed=places == {_Place.STOPPED_NODE})
     backup = " ".join(first.run("name_backup", release))
     print(f"The backup from before the upgrade: {backup}", flush=True)
+    for line in first.run("check_restart", release):
+        if NO_ROLLING_UPGRADE in line:
+            prefix = first.machine.installation.prefix
+            raise CommandFailed(_STOP_FIRST.format(obstacle=line.partition(" - ")[2], prefix=prefix))
     try:
         installed = first.run("service_files", *service_files.options_of(folder))
         service_files.keep_earlier(folder, release)
         conflicts = service_files.update(folder, installed)
         for remote in remotes:
             remote.run("settings")
+        if _Place.EARLIER_NODE not in places:
+            # None of them can catch up until a majority runs.
+            for remote, name in nodes:
+                remote.run("start_node", release, name)
         services = [(remote, name) for remote in remotes for name in remote.machine.services]
         services.sort(key=lambda each: _place(each[1], states[each[0].machine.host]))
         for remote, name in services:
@@ -95,6 +119,20 @@ def change_to(release: str, remotes: Sequence[Remote], folder: Path) -> None:
         raise CommandFailed("the upgrade is complete, but the check has found a problem")
 
 
+def _back_up(release: str, first: Remote, states: Mapping[str, Sequence[str]], *, is_closed: bool) -> None:
+    """Makes the backup, unless that of an earlier attempt must serve. Raises CommandFailed, OSError."""
+    if any("begun" in lines for lines in states.values()):
+        return  # the earlier release could not restore the backup of an upgraded node
+    if not is_closed:
+        first.announce("making a backup")
+        first.run("backup", release)
+    elif "backed up" not in states[first.machine.host]:
+        raise CommandFailed(
+            "no node runs, so no backup can be made. Start the nodes, and run this command again; no service "
+            "was changed"
+        )
+
+
 def missing_backup_step(folder: Path) -> str:
     """How to set up remote backups; empty if the course has them, or the operator has refused them."""
     config = load_config(folder / CLUSTER_FILE)
@@ -106,14 +144,12 @@ def missing_backup_step(folder: Path) -> str:
     return f"Run {command}, with {EXAMPLES} as the PLACE."
 
 
-def _place(service: str, state: Sequence[str]) -> int:
-    """Stopped nodes come first, because the majority needs them while another one restarts. Upgraded ones
-    are next, so that an unhealthy one stops this attempt too. A new bot needs upgraded nodes."""
+def _place(service: str, state: Sequence[str]) -> _Place:
     if "-node@" not in service:
-        return 3 if "-tutor" in service else 4
+        return _Place.TUTOR if "-tutor" in service else _Place.OTHER
     if f"stopped {service}" in state:
-        return 0
-    return 1 if f"upgraded {service}" in state else 2
+        return _Place.STOPPED_NODE
+    return _Place.UPGRADED_NODE if f"upgraded {service}" in state else _Place.EARLIER_NODE
 
 
 def release_name(wheel: Path, constraints: Path) -> str:

@@ -40,6 +40,7 @@ step_stage() {
 step_progress() {
   take_turn
   if is_linked "$1" homeroom-node; then echo begun; fi
+  if [ -s "$RELEASES/$1/backup" ]; then echo backed up; fi
   for service in "${SERVICES[@]}"; do
     is_running "$service" || echo "stopped $service"
     if runs_release "$1" "$service"; then echo "upgraded $service"; fi
@@ -57,6 +58,10 @@ step_name_backup() {
   cat "$RELEASES/$1/backup" 2>/dev/null || echo "see $BACKUPS"
 }
 
+step_check_restart() {
+  LMSCTL_BIN=$RELEASES/$1/bin lmsctl check --restart "${NODES[0]}" || true
+}
+
 # Prints the files that the installed release writes for these options of `lmsctl prepare`.
 step_service_files() {
   "$BIN/lmsctl" prepare prepared "$@" >/dev/null
@@ -70,6 +75,11 @@ step_settings() {
   done
   step_install
 }
+
+step_start_node() {
+  take_turn
+  change_service "$1" homeroom-node "$2"
+} >&2
 
 step_upgrade() {
   local release=$1 service=$2

@@ -43,7 +43,7 @@ class ShownAs(IntEnum):
     PSEUDONYM = 0
     NAME = 1
     IMPLIED_NAME = 2
-    """The call for personal messages has no choice of a name. Only the released rows tell it from NAME."""
+    """The call for personal messages had no choice of a name. Only the state hash tells it from NAME."""
 
 
 STAFF_KINDS: Final = (PostKind.STAFF, PostKind.CORRECTION)

@@ -5,8 +5,8 @@ from datetime import timedelta
 import pytest
 
 from bot.client import NewAddedTime, NewQuizHandIn, Quiz, QuizQuestion, Submission
-from lms_cluster.node.replication import Proposer
 from tests.bot.web.timed_quizzes import QUESTIONS, publish
+from tests.solo.outdated import refuse_writes_as_outdated
 
 pytestmark = pytest.mark.slow
 in_chats = pytest.mark.parametrize("service", ["console", "telegram"])
@@ -160,7 +160,7 @@ async def test_a_text_that_the_nodes_could_not_store_keeps_its_time(
 ):
     await run_out(seconds)
     with monkeypatch.context() as upgrade:
-        upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
+        refuse_writes_as_outdated(upgrade)
         assert "Nothing was saved" in await ada.say(FIRST)
     clock.skip(minutes=8)
     classroom.run_scheduled()

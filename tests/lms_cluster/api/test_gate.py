@@ -9,7 +9,10 @@ import pytest
 from documents.errors import TOO_SLOW, ExtractionError
 from documents.screening import screen
 from lms_cluster.api.gate import inspector
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION
+from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
+from protos.problems import SOLUTION_WAITS
 from tests.lms_cluster.api.gate import MARKED, PUBLISHED, SOLVED, Api, api
 from tests.waiting import eventually
 
@@ -121,6 +124,16 @@ async def test_a_file_without_a_yes_is_held_at_its_time(api: Api, way: str) -> N
         publication={"items": [{"item_id": held.id, "state": PUBLISHED}]}, approved_files=[filled.sha256]
     )
     assert await api.titles_for_students() == ["Blank", "Filled"]
+
+
+async def test_during_an_upgrade_a_hold_is_reported_to_administrators(api: Api, monkeypatch) -> None:
+    monkeypatch.setattr(Proposer, "rules_version", lambda _: PREVIOUS_RULES_VERSION)
+    for title, name, content in (("Filled", "worksheet_done.md", b"42"), ("Blank", "worksheet.md", b"Why?")):
+        material = {"title": title, "file": await api.upload(name, content)}
+        await api.post(scheduled_material={"at": api.later(1), "material": material})
+    api.times.append(api.later(2))
+    await eventually(lambda: SOLUTION_WAITS in api.classroom.problems())
+    assert await eventually(api.titles_for_students) == ["Blank"]
 
 
 async def test_an_assignment_without_a_yes_stops_its_week(api: Api) -> None:

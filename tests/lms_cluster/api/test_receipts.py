@@ -11,8 +11,7 @@ from google.protobuf.timestamp_pb2 import Timestamp
 
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.lmsctl import main
-from lms_cluster.operator_client import OperatorClient
-from protos.lms_pb2 import NewAssignment, NewSubmission, VerifyReceiptRequest, VerifyReceiptResponse
+from protos.lms_pb2 import NewAssignment, NewSubmission, VerifyReceiptRequest
 from protos.receipts import short_receipt
 from tests.lms_cluster.cluster import Person, RunningCluster
 
@@ -98,34 +97,6 @@ async def test_every_node_knows_a_genuine_receipt_and_no_other(
         said, failure = await asyncio.to_thread(lmsctl, *words)
         assert failure == "lmsctl: this receipt is not genuine"
         assert said.count("\n") == 3
-
-
-async def test_a_node_of_an_older_version_says_nothing_against_a_short_receipt(
-    cluster: RunningCluster,
-    people: dict[str, Person],
-    lmsctl: Callable[..., tuple[str, str]],
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    """Such a node compares whole digests, and its answer has no `accepts_short_digest`."""
-    receipt = await hand_in(people)
-    short = short_receipt(receipt.submission_id, receipt.sha256, receipt.index, receipt.term)
-    verify = OperatorClient.verify_receipt
-
-    def mixed(
-        client: OperatorClient, node_id: str, request: VerifyReceiptRequest
-    ) -> VerifyReceiptResponse | None:
-        if node_id != "n1":
-            return verify(client, node_id, request)
-        return VerifyReceiptResponse(
-            finding="holds no such submission up to entry 99", applied_index=receipt.index
-        )
-
-    monkeypatch.setattr(OperatorClient, "verify_receipt", mixed)
-    said, failure = await asyncio.to_thread(lmsctl, short)
-    assert "n1 runs an older version, which cannot verify short receipts" in said
-    assert (said.splitlines()[-1], failure) == ("the receipt is genuine", "")
-    _, failure = await asyncio.to_thread(lmsctl, short, "--node", "n1")
-    assert "this receipt cannot be verified now" in failure
 
 
 async def test_who_does_not_hold_the_digest_learns_nothing_of_what_is_there(

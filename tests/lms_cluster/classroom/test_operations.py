@@ -18,21 +18,12 @@ from lms_cluster.classroom.operations import COLLECTIONS, COMMANDS, POSTS
 from lms_cluster.classroom.people.accounts import ACCOUNT_EVENTS
 from lms_cluster.classroom.permissions import CLUSTER, EVERYONE, principal_of
 from lms_cluster.classroom.rules_versions import (
-    EIGHTH_RULES_VERSION,
-    FIFTH_RULES_VERSION,
-    FIRST_RULES_VERSION,
-    FOURTH_RULES_VERSION,
     NINTH_RULES_VERSION,
     RULES_VERSION,
-    SECOND_RULES_VERSION,
-    SEVENTH_RULES_VERSION,
-    SIXTH_RULES_VERSION,
-    THIRD_RULES_VERSION,
 )
 from lms_cluster.classroom.scheduled_work import SCHEDULED
 from lms_cluster.errors import LmsError
 from lms_cluster.generate import ROOT, generated_files
-from lms_cluster.node.replication import Proposer
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from protos.rules.topics import TOPIC_OF_EVENT
@@ -168,22 +159,8 @@ def fields_in(
                 yield from fields_in(field.message_type, without | {name})
 
 
-@pytest.mark.parametrize(
-    ("version", "known"),
-    [
-        (SECOND_RULES_VERSION, (313, "42c7280824e8c81d")),
-        (THIRD_RULES_VERSION, (458, "64127194ec7d3e60")),
-        (FOURTH_RULES_VERSION, (505, "542d50fdeb0f1366")),
-        (FIFTH_RULES_VERSION, (646, "fef27ec904a7d5d7")),
-        (SIXTH_RULES_VERSION, (755, "dece126681ac4c61")),
-        (SEVENTH_RULES_VERSION, (1005, "19aeeb74d6056192")),
-        (EIGHTH_RULES_VERSION, (1171, "758d69d0415b1b8a")),
-        (NINTH_RULES_VERSION, (1214, "661186a3674c8a06")),
-    ],
-)
-def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
-    version: int, known: tuple[int, str]
-) -> None:
+def test_every_field_of_a_command_is_known_to_the_previous_release_or_declared_as_new() -> None:
+    version, known = NINTH_RULES_VERSION, (1214, "661186a3674c8a06")
     commands = frozenset(f"Command.{name}" for name in COMMANDS)
     # These are left out while a node does not know them.
     left_out = {"Command.made_ms", "Command.keep_scores", "Command.check_held_work", "Command.agreed_dates"}
@@ -202,16 +179,6 @@ def test_every_field_of_a_command_is_known_to_a_release_or_declared_as_new(
     assert (len(released), digest[:16]) == known, advice
 
 
-@pytest.mark.parametrize(("rules_version", "made_ms"), [(8, 0), (9, 1_000)])
-def test_the_time_of_a_press_enters_the_log_only_if_all_nodes_know_it(
-    rules_version: int, made_ms: int
-) -> None:
-    rules: Any = SimpleNamespace(nodes_below=lambda version: ["n2"] if version > rules_version else [])
-    unused: Any = None
-    request = lms.PostRequest(made_at={"seconds": 1})
-    assert Proposer(unused, unused, rules=rules).command_for(request, b"").made_ms == made_ms
-
-
 def test_declared_versions_and_fields_exist() -> None:
     for name, declared in COMMANDS.items():
         message = COMMAND_FIELDS[name].message_type
@@ -219,21 +186,18 @@ def test_declared_versions_and_fields_exist() -> None:
             f"PostRequest.{each}" for each in declared.posted
         }
         assert declared.new_fields.keys() <= fields, name
-        assert all(f"{message.name}.{each}" in declared.new_fields for each in declared.optional), name
-        assert max([declared.since, *declared.new_fields.values()]) <= RULES_VERSION, name
+        assert set(declared.optional) <= set(message.fields_by_name), name
+        assert {declared.since, *declared.new_fields.values()} <= {0, RULES_VERSION}, name
 
 
 @pytest.mark.parametrize(
     ("request_", "needed"),
     [
-        ({"assignment": {"late": {"percent": 10}}, "first_sent": {"seconds": 1}}, FIRST_RULES_VERSION),
-        ({"grade": {"points": 1}}, FIRST_RULES_VERSION),
-        ({"exact_grade": {"points": 1}}, 8),
-        ({"grade_import": {"grades": [{"points": 1}, {"excused": True}]}}, 8),
-        ({"assignment_change": {"assignment_id": "A1"}}, 8),
-        ({"assignment_change": {"assignment": {"quiz": {"questions": [{"hundredths": 50}]}}}}, 9),
-        ({"query": {"text": "Why?"}}, FIRST_RULES_VERSION),
-        ({"query": {"text": "Wyh?", "corrected": "Why?"}}, 10),
+        ({"assignment": {"late": {"percent": 10}}, "first_sent": {"seconds": 1}}, 0),
+        ({"assignment": {"uncounted": True}}, 16),
+        ({"grade_import": {"grades": [{"points": 1}]}}, 0),
+        ({"grade_import": {"grades": [{"points": 1}, {"overwrites": True}]}}, 16),
+        ({"counted_attempt": {}}, 16),
     ],
 )
 def test_a_request_needs_the_rules_of_its_newest_part(request_: dict[str, Any], needed: int) -> None:

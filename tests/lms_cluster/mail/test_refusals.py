@@ -9,7 +9,6 @@ from bot.client import PAGE_SIZE, User
 from lms_cluster.classroom.mail import outbox
 from lms_cluster.mail import mailer
 from lms_cluster.mail.replies import Reply, Step
-from lms_cluster.node.replication import Proposer
 from tests.lms_cluster.mail.sending import ANN, CLASS, inviting
 from tests.mail_server import HANG_UP, SENDER, SILENCE, MailServer
 from tests.waiting import eventually
@@ -72,17 +71,6 @@ async def test_a_connection_that_a_refusal_has_spoilt_is_replaced_at_once(
     async with inviting(server) as office:
         await office.invite("ann", "bob")
         assert (await server.next_mail()).recipients == ["bob@example.org"]
-
-
-async def test_no_cause_is_recorded_while_a_node_has_the_old_rules(
-    server: MailServer, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    server.replies[ANN] = "550 5.1.1 Unknown"
-    async with inviting(server) as office:
-        monkeypatch.setattr(Proposer, "rules_version", lambda _: 11)
-        await office.invite("ann", "bob")
-        await server.next_mail()
-        await office.reports("mail_undelivered", "has not accepted some mails (550 5.1.1)")
 
 
 async def test_mails_without_a_reply_hold_no_other_and_are_sent_once(

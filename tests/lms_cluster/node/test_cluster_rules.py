@@ -4,6 +4,7 @@ These nodes only report an older release. `python -m tests.upgrade` runs the cod
 """
 
 import asyncio
+import gzip
 import shutil
 from collections.abc import AsyncIterator
 from dataclasses import replace
@@ -11,28 +12,30 @@ from pathlib import Path
 
 import pytest
 
+from lms_cluster.__main__ import run
 from lms_cluster.api.admin_service import ClusterStatus
 from lms_cluster.api.limits import Deadline
-from lms_cluster.classroom.rules_versions import (
-    FIRST_RULES_VERSION,
-    RULES_VERSION,
-    SECOND_RULES_VERSION,
-    THIRD_RULES_VERSION,
-)
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION, RULES_VERSION
 from lms_cluster.config import NodeConfig
 from lms_cluster.dev_cluster.process import free_ports
 from lms_cluster.errors import LmsError
+from lms_cluster.lmsctl.check import State, check_restart
 from lms_cluster.node import cluster_rules, node
 from lms_cluster.node.data_dir import RULES_FILE, DataDirError, open_databases, restore_node
 from lms_cluster.node.membership import JoinRefused
+from lms_cluster.node.old_releases import obstacle_to_rolling, require_no_old_peer
 from lms_cluster.node.replication import new_command
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from raft import Entry, EntryKind
+from storage.files import LOG_FILE, STATE_FILE
 from tests.lms_cluster.cluster import NODES, SECONDS, RunningCluster
 from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
+
+TOO_OLD = PREVIOUS_RULES_VERSION - 1
+OLD_FILES = Path(__file__).parents[2] / "storage" / "fixtures" / f"rules_{TOO_OLD}"
 
 
 class MixedCluster(RunningCluster):
@@ -69,6 +72,13 @@ class MixedCluster(RunningCluster):
 
         await eventually(has_it)
 
+    async def until_reported_as_too_old(self, node_id: str) -> None:
+        async def is_reported() -> bool:
+            problems = (await self.status(await eventually(self.leader))).problems
+            return (node_id, "RELEASE_TOO_OLD") in [(each.subject, each.text.reason) for each in problems]
+
+        await eventually(is_reported)
+
     async def status(self, node_id: str) -> lms.GetClusterStatusResponse:
         return await self.admin(node_id).GetClusterStatus(lms.GetClusterStatusRequest(), wait_for_ready=True)
 
@@ -93,27 +103,69 @@ async def mixed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterato
 
 async def test_the_version_rises_with_the_oldest_member(mixed: MixedCluster, monkeypatch) -> None:
     monkeypatch.setattr(cluster_rules, "RECONNECT_SECONDS", 0.0)
-    mixed.reported["n3"] = 0  # release 0.1.0
+    mixed.reported["n3"] = PREVIOUS_RULES_VERSION
     await mixed.start()
-    await mixed.until_version("n1", FIRST_RULES_VERSION)
-    with pytest.raises(LmsError, match="n3"):
-        await mixed.version_through("n1", set_teams={})
-
-    await mixed.restart("n3", SECOND_RULES_VERSION)
-    await mixed.until_version("n1", SECOND_RULES_VERSION)
+    await mixed.until_version("n1", PREVIOUS_RULES_VERSION)
     await mixed.stop_node("n3")
     await mixed.restart("n1")  # it remembers what n3 has reported
-    assert await mixed.version_through("n1", set_teams={}) == SECOND_RULES_VERSION
-    assert await mixed.version_through("n1", answer={"query_id": "Q1"}) == SECOND_RULES_VERSION
-    with_new_field = lms.NewAnswer(query_id="Q1", same_query_ids=["Q2"])
+    assert await mixed.version_through("n1", create_assignment={}) == PREVIOUS_RULES_VERSION
+    with_new_field = lms.NewAssignment(uncounted=True)
     with pytest.raises(LmsError, match="n3"):
-        await mixed.version_through("n1", answer=with_new_field)
+        await mixed.version_through("n1", create_assignment=with_new_field)
 
     monkeypatch.setattr(cluster_rules, "RECONNECT_SECONDS", SECONDS)
-    waiting = asyncio.create_task(mixed.version_through("n1", answer=with_new_field))
+    waiting = asyncio.create_task(mixed.version_through("n1", create_assignment=with_new_field))
     mixed.reported.clear()
     await mixed.start_node("n3")
     assert await waiting == RULES_VERSION
+
+
+async def test_no_command_reaches_a_node_that_is_too_old(mixed: MixedCluster, monkeypatch) -> None:
+    monkeypatch.setattr(cluster_rules, "RECONNECT_SECONDS", 0.0)
+    mixed.reported["n3"] = TOO_OLD
+    await mixed.start_node("n3")
+    for node_id in ("n1", "n2"):
+        await mixed.start_node(node_id)
+
+    async def is_refused() -> bool:
+        try:
+            await mixed.version_through("n1")
+        except LmsError as error:
+            return error.reason == "NODES_OUTDATED" and "n3" in str(error)
+        return False
+
+    await eventually(is_refused)
+    await mixed.stop_node("n3")
+
+    async def is_accepted() -> bool:
+        return not await is_refused()
+
+    await eventually(is_accepted)
+    await mixed.populate()
+    assert await mixed.version_through("n1") == PREVIOUS_RULES_VERSION
+
+    await mixed.start_node("n3")
+    await mixed.until_reported_as_too_old("n3")
+    assert mixed.nodes["n3"]._classroom.rules_version() == 0
+    await mixed.stop_node("n1")
+    await asyncio.to_thread(require_no_old_peer, mixed.config, "n1")  # the cluster needs it
+
+
+async def test_a_node_does_not_start_beside_one_that_is_too_old_and_keeps_its_data(mixed) -> None:
+    mixed.reported["n3"] = TOO_OLD
+    await mixed.start_node("n3")
+    folder = mixed.config.node("n1").data
+    for name in (LOG_FILE, STATE_FILE):
+        (folder / name).write_bytes(gzip.decompress((OLD_FILES / f"{name}.gz").read_bytes()))
+    before = {path: path.read_bytes() for path in folder.iterdir()}
+    with pytest.raises(DataDirError, match=r"needs 0\.9\.0 or later, .* runs on n3\. Stop all nodes"):
+        await run(mixed.config, "n1")
+    assert {path: path.read_bytes() for path in folder.iterdir()} == before
+
+    views = {"n1": None, "n3": await mixed.status("n3")}
+    assert check_restart(views, "n1") == (State.CRITICAL, obstacle_to_rolling(views))
+    await mixed.stop_node("n3")
+    await asyncio.to_thread(require_no_old_peer, mixed.config, "n1")
 
 
 async def test_a_member_that_never_answered_does_not_lower_the_version(mixed: MixedCluster) -> None:
@@ -136,30 +188,26 @@ async def test_a_member_that_never_answered_does_not_lower_the_version(mixed: Mi
 
 
 async def test_a_node_without_data_does_not_raise_the_version_past_an_older_member(mixed) -> None:
-    mixed.reported["n3"] = THIRD_RULES_VERSION
+    mixed.reported["n3"] = PREVIOUS_RULES_VERSION
     await mixed.start()
-    await mixed.until_version("n1", THIRD_RULES_VERSION)
+    await mixed.until_version("n1", PREVIOUS_RULES_VERSION)
     await mixed.populate()
     await mixed.restart("n2", empty=True)
-    assert await mixed.version_through("n2") == THIRD_RULES_VERSION
+    assert await mixed.version_through("n2") == PREVIOUS_RULES_VERSION
 
 
 async def test_an_older_node_can_neither_join_nor_replace_a_member(mixed: MixedCluster) -> None:
     await mixed.start()
     people = await mixed.populate()
-    mixed.reported["n4"] = THIRD_RULES_VERSION
+    mixed.reported["n4"] = PREVIOUS_RULES_VERSION
     refused = await asyncio.wait_for((await mixed.join("n4")).ended, SECONDS)
     assert isinstance(refused, JoinRefused)
     assert "n4, which runs an older release" in str(refused)
     assert mixed.nodes["n1"]._raft_node.membership.members == NODES
 
-    async def is_reported() -> bool:
-        problems = (await mixed.status(await eventually(mixed.leader))).problems
-        return ("n3", "RELEASE_TOO_OLD") in [(each.subject, each.text.reason) for each in problems]
-
-    await mixed.restart("n3", THIRD_RULES_VERSION, empty=True)
+    await mixed.restart("n3", PREVIOUS_RULES_VERSION, empty=True)
     await mixed.status("n3")
-    await eventually(is_reported)
+    await mixed.until_reported_as_too_old("n3")
     await people["grace"].post(announcement=lms.NewAnnouncement(text="Still here"))
     assert await mixed.version_through("n1") == RULES_VERSION
     assert (await mixed.status("n3")).last_index == 0
@@ -191,7 +239,7 @@ async def test_the_version_survives_a_restore_and_a_snapshot(mixed: MixedCluster
 def test_the_highest_version_is_stored_and_an_older_release_does_not_open_it(tmp_path: Path) -> None:
     own = NodeConfig("n1", "127.0.0.1:1", tmp_path)
     store, classroom = open_databases(own)
-    for index, version in enumerate((RULES_VERSION + 1, FIRST_RULES_VERSION), start=1):
+    for index, version in enumerate((RULES_VERSION + 1, PREVIOUS_RULES_VERSION), start=1):
         classroom.apply([Entry(1, index, EntryKind.COMMAND, Command(version=version).SerializeToString())])
     classroom.close()
     store.close()

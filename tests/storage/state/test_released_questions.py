@@ -1,4 +1,4 @@
-"""The questions of schema 12 become threads, from which their old rows can still be read."""
+"""The questions of schema 12 become threads."""
 
 import gzip
 from contextlib import closing
@@ -11,7 +11,7 @@ from storage.migrations.classroom_db import SCHEMA
 from storage.sqlite import schema_version
 from storage.state.connection import bound_to, open_database
 from storage.state.models.personal_messages import UnmatchedAnswer
-from storage.state.released_questions.rows import covered_models, released_tables
+from storage.state.models.threads import Post
 from storage.state.sets import tuples
 
 pytestmark = pytest.mark.slow
@@ -34,17 +34,13 @@ def with_delayed_answer(folder: Path, packed: str) -> SqliteDatabase:
 
 
 @pytest.mark.parametrize("choices", ["", "0", "0,2"])
-def test_a_delayed_answer_is_unpacked_and_no_old_row_is_lost(tmp_path: Path, choices: str) -> None:
+def test_a_delayed_answer_is_unpacked_and_no_text_is_lost(tmp_path: Path, choices: str) -> None:
     with closing(with_delayed_answer(tmp_path, f"A1/2/3/4/{choices}")) as database, bound_to(database):
-        before = {
-            table.name: set(database.execute_sql(f"SELECT * FROM {table.name}"))
-            for table in released_tables()
-        }
+        tables = ("query", "follow_up", "answer")
+        before = [text for table in tables for (text,) in database.execute_sql(f"SELECT text FROM {table}")]
         SCHEMA.migrate(database)
         assert tuples(UnmatchedAnswer.select()) == [(MESSAGE, 1, 2, 3, 4, choices)]
-        for table in released_tables():
-            columns = [column.value for column in table.columns if column.since < 13]
-            assert set(tuples(table.rows.select(*columns))) == before[table.name], table.name
+        assert sorted(post.text for post in Post.select()) == sorted(before)
 
 
 def test_a_migration_that_fails_leaves_the_file_of_the_release(tmp_path: Path) -> None:
@@ -54,10 +50,3 @@ def test_a_migration_that_fails_leaves_the_file_of_the_release(tmp_path: Path) -
             SCHEMA.migrate(database)
         assert (schema_version(database), SCHEMA.matches(database)) == (12, True)
         assert list(database.execute_sql("SELECT * FROM query")) == before
-
-
-def test_a_later_column_of_threads_is_in_the_export() -> None:
-    """If this fails, append the column to its table in `released_questions/rows.py`."""
-    listed = {column.field for table in released_tables() for column in table.columns}
-    fields = (field for model in covered_models() for field in model._meta.sorted_fields)
-    assert {field for field in fields if hasattr(field, "since")} <= listed

@@ -8,12 +8,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.arguments import late_penalties
-from bot.client import GradeGroup, LmsError, weights_change
+from bot.client import GradeGroup, weights_change
 from bot.commands.assignments.change_assignment import FIELDS
 from bot.core.bad_values import BadFiles
 from bot.core.declarations.confirmation import PREPARED, Card
 from bot.settings.assignments import ASSIGNMENT_SETTINGS
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.assignments.assigning import Chats
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
@@ -89,19 +88,6 @@ async def test_a_file_for_another_field_is_not_ignored(chat: Chats) -> None:
     grace, assignment = await chat("grace"), await assign(chat)
     with pytest.raises(BadFiles, match="Only files and instructions"):
         await card(grace, assignment, "title", "Leaders", "a.csv")
-
-
-async def test_both_commands_wait_until_all_nodes_know_them(
-    chat: Chats, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    grace, assignment = await chat("grace"), await assign(chat)
-    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await card(grace, assignment, "title", "Leaders")
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await grace.run("withdrawassignment", assignment=assignment)
-    monkeypatch.undo()
-    assert "1 assignment" in (await (await chat("ada")).run("assignments")).text.plain
 
 
 @given(

@@ -12,10 +12,8 @@ from bot.core.engine import Engine
 from bot.core.messages import Incoming, Reply, Role
 from bot.core.registry import Registry
 from bot.state.store import BotStore
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.place import Place
-from tests.solo.classroom import SoloClassroom
 from tests.world import PEOPLE
 
 pytestmark = pytest.mark.slow
@@ -99,16 +97,3 @@ async def test_only_administrators_can_use_it(speaker: Speaker, client: LmsClien
         await client.as_user(token).post("r" * 32, NewTeaching())
     assert refused.value.reason == "WRONG_ROLE"
     assert not (await client.as_user(token).account()).administers
-
-
-async def test_it_waits_until_all_nodes_know_the_command(
-    chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    root = await chat("root")
-    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await root.run("teach")
-    assert not classroom.kinds["start_teaching"]
-    monkeypatch.undo()
-    await root.run("teach")
-    assert root.roles == BOTH

@@ -15,7 +15,6 @@ from bot.client import (
     NewScheduleChange,
     NewScheduledMaterial,
     NewUndo,
-    Scheduled,
 )
 from bot.content.course_folder.plan import carry_out
 from bot.core.context import using
@@ -27,13 +26,10 @@ from bot.core.previews.effects import (
     approving,
     collecting_previews,
 )
-from lms_cluster.node.replication import Proposer
-from protos.problems import SOLUTION_WAITS
 from tests.bot.commands.chatting import Chat
 from tests.bot.commands.conftest import Clock
 from tests.bot.course_folder.syncing import planned, request_id
 from tests.solo.classroom import SoloClassroom
-from tests.waiting import eventually
 
 pytestmark = pytest.mark.slow
 
@@ -46,12 +42,6 @@ async def grace(chat: Callable[[str], Awaitable[Chat]], clock: Clock) -> Chat:
     grace = await chat("grace")
     await grace.run("newassignment", title="Homework 1", points=5, due=clock() + timedelta(2))
     return grace
-
-
-@pytest.fixture
-def upgrading(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Proposer, "rules_version", lambda _: 11)
-    monkeypatch.setattr("lms_cluster.node.scheduler.POLL_SECONDS", 0.05)
 
 
 async def material(grace: Chat, title: str = TITLE) -> NewMaterial:
@@ -127,23 +117,6 @@ async def test_a_yes_does_not_cover_a_later_extension(
     clock.time += timedelta(hours=25)
     classroom.run_scheduled()
     assert await titles(grace) == []
-
-
-async def test_during_an_upgrade_a_hold_is_shown_and_reported_and_can_be_ended(
-    upgrading: None, grace: Chat, clock: Clock, classroom: SoloClassroom
-) -> None:
-    await grace.lms.post(
-        request_id(), NewScheduledMaterial(at=clock() + timedelta(1), material=await material(grace))
-    )
-    clock.time += timedelta(hours=25)
-    assert (await grace.lms.get(Scheduled, "P1")).awaited_id == "A1"
-    await eventually(lambda: SOLUTION_WAITS in classroom.problems())
-    write = partial(
-        grace.lms.post, request=NewScheduleChange(scheduled_id="P1", at=clock().replace(year=2000))
-    )
-    await agree(write, await asked(write))
-    await eventually(lambda: classroom.kinds["publish_scheduled"] == 1)
-    assert await titles(grace) == [TITLE]
 
 
 async def test_a_client_that_cannot_ask_approves_the_file_but_agrees_to_nothing_later(

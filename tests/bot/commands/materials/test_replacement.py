@@ -4,8 +4,7 @@ from collections.abc import Awaitable, Callable
 
 import pytest
 
-from bot.client import LmsClient, LmsError, Material
-from lms_cluster.node.replication import Proposer
+from bot.client import LmsClient, Material
 from tests.bot.commands.chatting import Chat, first_id, labels
 
 pytestmark = pytest.mark.slow
@@ -45,17 +44,6 @@ async def test_a_withdrawn_material_is_not_offered(chat: Chats) -> None:
     file = grace.attach("solutions.md", b"The answer is 43.")
     offered = await arg.choices(grace, {"title": None, "file": (file,)})
     assert [choice.value for choice in offered] == [second, "no"]
-
-
-async def test_it_waits_until_all_nodes_know_the_request(
-    chat: Chats, client: LmsClient, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    grace = await chat("grace")
-    material = await published(grace, "Solutions")
-    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await replaced(grace, client, material)
-    assert (await client.as_user(grace.token).get(Material, material)).text.endswith("The answer is 42.")
 
 
 async def test_the_card_of_a_withdrawal_names_other_materials_with_the_file(chat: Chats) -> None:

@@ -15,7 +15,6 @@ from bot.core.chat_state import ChatState
 from bot.core.messages import Reply, Unfinished
 from bot.core.richtext import code, quote, split
 from bot.state.store import BotStore
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.questions.asking import Chats, marked
 from tests.solo.classroom import SoloClassroom
 from tests.solo.marked_quotes import marked_answer, unmarked
@@ -45,16 +44,6 @@ async def test_a_thread_has_the_marks_and_the_source_has_only_their_paragraph(
     thread = await classroom.client.as_user(ada.token).tutor_turn("Q1")
     sent_by_instructor = replace(thread.answers[0], by_tutor=False, citations=(), details=None)
     assert thread.preview_of(sent_by_instructor) == "They are set anew. … They are set anew."
-
-
-async def test_an_answer_has_no_marks_while_a_node_cannot_store_them(
-    chat: Chats, classroom: SoloClassroom, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    classroom.set_tutor(lambda *_: marked_answer({"Clocks": CLOCKS}))
-    ada = await chat("ada")
-    monkeypatch.setattr(Proposer, "rules_version", lambda _: 11)
-    reply = await ada.run("ask", to=Recipient.TUTOR, question="Why do clocks drift?")
-    assert unmarked(CLOCKS) in render(reply.text, styled=False)
 
 
 def test_a_preview_has_the_marked_parts_and_the_quotes_without_marks() -> None:

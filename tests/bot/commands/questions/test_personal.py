@@ -6,13 +6,11 @@ from typing import Any, cast
 
 import pytest
 
-from bot.client import AssignmentRules, LmsError, QuizQuestion, Recipient
+from bot.client import AssignmentRules, QuizQuestion, Recipient
 from bot.commands.questions.more_time import later_dates
 from bot.core.dates import Calendar
 from bot.core.declarations.confirmation import NoCard
 from bot.core.parsing.parser import parse_arguments
-from lms_cluster.classroom.rules_versions import THIRD_RULES_VERSION
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.query_client import Queries
@@ -115,16 +113,3 @@ async def test_a_command_that_refuses_personal_messages_offers_none(chat: ChatOf
     choices = grace.command(name).args[0].choices
     assert choices is not None
     assert [each.value for each in await choices(cast("Any", grace), {})] == ["Q2"]
-
-
-async def test_during_an_upgrade_nothing_personal_is_sent_and_questions_stay_as_typed(
-    chat: ChatOf, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    ada = await chat("ada")
-    monkeypatch.setattr(Proposer, "_nodes_below", lambda _, version: ["n2"] * (version > THIRD_RULES_VERSION))
-    with pytest.raises(LmsError) as refusal:
-        await ada.run("personal", text="I am ill.")
-    assert refusal.value.reason == "NODES_OUTDATED"
-    await ada.lms.ask_tutor("question-1", "Wyh?", corrected="Why?")
-    stored = await Queries(ada.lms).queries()
-    assert [(each.text, each.spelling_corrected) for each in stored] == [("Wyh?", False)]

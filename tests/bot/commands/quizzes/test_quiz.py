@@ -4,13 +4,12 @@ from datetime import timedelta
 
 import pytest
 
-from bot.client import LmsClient, LmsError
+from bot.client import LmsClient
 from bot.commands.quizzes.new_quiz import _checked_text
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
 from bot.core.errors import BadArgument
 from bot.core.previews.effects import Preview, collecting_previews
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 from tests.bot.commands.quizzes.quizzing import CLOSES, QUESTIONS, Chats, publish
@@ -170,12 +169,6 @@ async def test_a_moved_quiz_has_one_new_date(chat: Chats) -> None:
     assert isinstance(shown, Card)
     (moved,) = [line for line in shown.reply.text.plain.splitlines() if "→" in line]
     assert moved == "Due: Tue 3 Nov 2026 15:00 CET → Tue 3 Nov 2026 18:00 CET"
-
-
-async def test_a_quiz_waits_until_all_nodes_know_it(chat: Chats, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 1 else [])
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await publish(chat)
 
 
 async def test_a_letter_that_is_the_text_of_another_choice_is_not_guessed(chat: Chats) -> None:

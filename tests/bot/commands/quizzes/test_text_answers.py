@@ -10,9 +10,9 @@ import pytest_asyncio
 from bot.client import Quiz, Submission
 from bot.core.engine import Engine
 from bot.core.parsing.stated_passwords import without_stated_passwords
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.quizzes.quizzing import CLOSES, publish
 from tests.bot.place import Chatting, as_shown
+from tests.solo.outdated import refuse_writes_as_outdated
 
 pytestmark = pytest.mark.slow
 
@@ -135,9 +135,9 @@ async def test_an_essay_with_distress_is_stored_but_a_cry_for_help_is_not(ada, s
 
 
 @pytest.mark.parametrize("is_reply", [True, False])
-async def test_a_text_waits_until_all_nodes_know_drafts(ada, stored, monkeypatch, is_reply):
+async def test_a_text_waits_until_the_nodes_are_upgraded(ada, stored, monkeypatch, is_reply):
     with monkeypatch.context() as upgrade:
-        upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
+        refuse_writes_as_outdated(upgrade)
         message = replace(ada.incoming(FIRST), reply_to=ada.place.ids[-1] if is_reply else "")
         assert "need an upgrade. Nothing was saved" in as_shown(await ada.hear(message))[0]
     await ada.press("Try again")

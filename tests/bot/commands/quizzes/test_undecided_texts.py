@@ -6,12 +6,10 @@ from hashlib import sha256
 import pytest
 import pytest_asyncio
 
-from bot.client import Grade, LmsClient, LmsError, Quiz, Submission, User, quizzes
-from bot.client.quizzes import new_quiz
+from bot.client import Grade, LmsClient, LmsError, Quiz, Submission, User
 from bot.core.dispatch.moves import after_move
 from bot.core.messages import Moment, View
 from bot.core.turn.repeatable import REPEATABLE_MAX
-from lms_cluster.node.replication import Proposer
 from tests.bot.client.intercepting import intercept
 from tests.bot.commands.quizzes.quizzing import close, lms, said
 from tests.cards.course import FILES, mid_term
@@ -442,24 +440,6 @@ async def test_an_unfinished_attempt_that_is_better_at_its_time_of_sending_is_no
     close(course)
     work = await lms(course, "grace").get(Submission, "S7")
     assert (work.held_unfinished, work.if_accepted.late) == (True, False)
-
-
-@pytest.mark.parametrize("then", ["ada: [Try again]", f"ada.2: /quiz Early | [Send a missing] | {FIRST}"])
-async def test_a_text_for_a_question_that_was_shown_during_the_upgrade_is_no_zero(course, then):
-    def as_an_earlier_bot(questions, *, practice, groups, settings):
-        return new_quiz(questions, practice=practice, groups=groups)
-
-    with pytest.MonkeyPatch.context() as upgrade:
-        upgrade.setattr(Proposer, "_nodes_below", lambda proposer, version: ["n2"] if version > 11 else [])
-        upgrade.setattr(quizzes, "new_quiz", as_an_earlier_bot)
-        await course.play('grace: essays.txt /newquiz Early "2026-11-05 12:02" | [Confirm]')
-        await course.play(f"clock: 1\nada: /quiz Early | {FIRST}\nclock: 5")
-        assert "0 points" not in await said(course, "grace: /missing A9")
-    await course.play("linus: /ask instructor Is the upgrade over?\nclock: 60")
-    assert "0 points" not in await said(course, "grace: /missing A9")
-    await course.play(then)
-    work = await lms(course, "grace").get(Submission, "S6")
-    assert (FIRST in work.text, work.held) == (True, True)
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,6 @@ from bot.commands.grading.team_grades import parse_versions
 from bot.content.tables.csv_files import BadSheet
 from bot.core.bad_values import BadFiles, BadValue
 from bot.core.declarations.confirmation import PREPARED, Card
-from lms_cluster.node.replication import Proposer
 from tests.bot.commands.chatting import Chat, labels
 from tests.bot.commands.conftest import Clock
 
@@ -151,18 +150,6 @@ async def test_a_disabled_member_does_not_hinder_the_grade_of_the_team(chat: Cha
         assert "Ada and Linus · Clocks: 8 / 10" in (await grace.run("grade", **grade)).text.plain
     finally:
         await root.run("enable", username="linus")
-
-
-async def test_without_teams_students_hand_in_during_an_upgrade(
-    chat: Chats, clock: Clock, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    assignment = await assign(chat, clock)
-    monkeypatch.setattr(Proposer, "outdated_nodes", lambda proposer: ["n2"])
-    assert "Handed in" in await hand_in(await chat("ada"), assignment)
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await set_teams(chat, assignment, "up to 2")
-    with pytest.raises(LmsError, check=lambda error: error.reason == "NODES_OUTDATED"):
-        await (await chat("ada")).run("team", assignment=assignment, partners="linus")
 
 
 async def test_instructors_see_the_work_of_a_team_once(chat: Chats, clock: Clock) -> None:

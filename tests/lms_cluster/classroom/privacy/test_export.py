@@ -37,8 +37,8 @@ def test_the_export_has_her_data_without_drafts_of_grades_and_secrets(marked: Co
 
 def test_nobody_else_gets_her_questions(marked: Course) -> None:
     for username in ("bob", "grace", "root"):
-        assert "query" not in json.loads(exported(marked, username))
-    assert [row["id"] for row in json.loads(exported(marked, "ann"))["query"]] == ["Q5"]
+        assert "thread" not in json.loads(exported(marked, username))
+    assert [row["id"] for row in json.loads(exported(marked, "ann"))["thread"]] == ["Q5"]
 
 
 def test_a_draft_for_work_that_was_not_handed_in_does_not_show(course: Course) -> None:

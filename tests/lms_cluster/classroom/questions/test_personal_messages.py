@@ -135,6 +135,6 @@ def test_the_export_has_the_message_and_its_request(course: Course) -> None:
     course.accepted("grace", decide_time_request={"query_id": "Q2"})
     with course.classroom.reading():
         data = json.loads(own_data(principal_of(token("ann")), course.now_ms))
-    assert [row["text"] for row in data["query"]] == [TEXT, TEXT]
-    rows = [(row["query"], row["state"], row["replaces"], row["decided_by"]) for row in data["time_request"]]
+    assert [row["text"] for row in data["post"] if row["kind"] == "first"] == [TEXT, TEXT]
+    rows = [(row["thread"], row["state"], row["replaces"], row["decided_by"]) for row in data["time_request"]]
     assert rows == [("Q1", "replaced", None, None), ("Q2", "declined", "Q1", "Grace")]
