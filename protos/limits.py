@@ -33,7 +33,7 @@ ANSWERS_MAX: Final = 20
 
 # Files
 FILE_BYTES_MAX: Final = 20 * 1024 * 1024
-"""A file that is held in memory, and every file until all nodes are newer than 0.6.0."""
+"""A file that is held in memory."""
 CHUNK_BYTES: Final = 256 * 1024
 """The nodes store a file in pieces of this size, and equal pieces once."""
 STORED_FILE_BYTES_MAX: Final = 4 * 1024**3

@@ -196,7 +196,6 @@ from protos.lms.chats_pb2 import HoldLeaseRequest as HoldLeaseRequest
 from protos.lms.chats_pb2 import HoldLeaseResponse as HoldLeaseResponse
 from protos.lms.chats_pb2 import SaveChatsRequest as SaveChatsRequest
 from protos.lms.chats_pb2 import SaveChatsResponse as SaveChatsResponse
-from protos.lms.class_lists_pb2 import Behind as Behind
 from protos.lms.class_lists_pb2 import BehindLimits as BehindLimits
 from protos.lms.class_lists_pb2 import Bounds as Bounds
 from protos.lms.class_lists_pb2 import CELL_STATE_DRAFT as CELL_STATE_DRAFT
@@ -246,8 +245,6 @@ from protos.lms.cluster_pb2 import GetChainCheckpointRequest as GetChainCheckpoi
 from protos.lms.cluster_pb2 import GetChainCheckpointResponse as GetChainCheckpointResponse
 from protos.lms.cluster_pb2 import GetClusterStatusRequest as GetClusterStatusRequest
 from protos.lms.cluster_pb2 import GetClusterStatusResponse as GetClusterStatusResponse
-from protos.lms.cluster_pb2 import GetShownIndexRequest as GetShownIndexRequest
-from protos.lms.cluster_pb2 import GetShownIndexResponse as GetShownIndexResponse
 from protos.lms.cluster_pb2 import Incident as Incident
 from protos.lms.cluster_pb2 import ListIncidentsRequest as ListIncidentsRequest
 from protos.lms.cluster_pb2 import ListIncidentsResponse as ListIncidentsResponse
@@ -948,8 +945,6 @@ class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Kind.ValueType],
     """The late days and letter grades of the course. One item, with the id "rules"."""
     KIND_LATE_DAYS: _Kind.ValueType  # 171
     """The late days of each student; none if the course has no budget. The id is the username."""
-    KIND_BEHIND: _Kind.ValueType  # 172
-    """Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
     KIND_GRADE_GRID: _Kind.ValueType  # 1560
     """Only for staff. One item, with the id "grid"."""
     KIND_STUDENT_LIST: _Kind.ValueType  # 2120
@@ -1056,8 +1051,6 @@ KIND_COURSE_RULES: Kind.ValueType  # 170
 """The late days and letter grades of the course. One item, with the id "rules"."""
 KIND_LATE_DAYS: Kind.ValueType  # 171
 """The late days of each student; none if the course has no budget. The id is the username."""
-KIND_BEHIND: Kind.ValueType  # 172
-"""Only for staff: the students who have missing work, a low total or no recent activity. The id is the username."""
 KIND_GRADE_GRID: Kind.ValueType  # 1560
 """Only for staff. One item, with the id "grid"."""
 KIND_STUDENT_LIST: Kind.ValueType  # 2120
@@ -1169,7 +1162,6 @@ class Item(_message.Message):
     SCORE_CHANGES_FIELD_NUMBER: _builtins.int
     COURSE_RULES_FIELD_NUMBER: _builtins.int
     LATE_DAYS_FIELD_NUMBER: _builtins.int
-    BEHIND_FIELD_NUMBER: _builtins.int
     GRADE_GRID_FIELD_NUMBER: _builtins.int
     STUDENT_LIST_FIELD_NUMBER: _builtins.int
     SCHEDULED_FIELD_NUMBER: _builtins.int
@@ -1273,8 +1265,6 @@ class Item(_message.Message):
     @_builtins.property
     def late_days(self) -> _gradebook_pb2.LateDays: ...
     @_builtins.property
-    def behind(self) -> _class_lists_pb2.Behind: ...
-    @_builtins.property
     def grade_grid(self) -> _class_lists_pb2.GradeGrid: ...
     @_builtins.property
     def student_list(self) -> _class_lists_pb2.StudentList: ...
@@ -1363,7 +1353,6 @@ class Item(_message.Message):
         score_changes: _effects_pb2.ScoreChanges | None = ...,
         course_rules: _gradebook_pb2.CourseRules | None = ...,
         late_days: _gradebook_pb2.LateDays | None = ...,
-        behind: _class_lists_pb2.Behind | None = ...,
         grade_grid: _class_lists_pb2.GradeGrid | None = ...,
         student_list: _class_lists_pb2.StudentList | None = ...,
         scheduled: _publishing_pb2.Scheduled | None = ...,
@@ -1390,11 +1379,11 @@ class Item(_message.Message):
         review_report: _peer_review_pb2.ReviewReport | None = ...,
         paper: _papers_pb2.Paper | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "peer_review", b"peer_review", "practice_set", b"practice_set", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "review_report", b"review_report", "scheduled", b"scheduled", "score_changes", b"score_changes", "search_hit", b"search_hit", "section", b"section", "sheet", b"sheet", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "team_ratings", b"team_ratings", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "peer_review", b"peer_review", "practice_set", b"practice_set", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "review_report", b"review_report", "scheduled", b"scheduled", "score_changes", b"score_changes", "search_hit", b"search_hit", "section", b"section", "sheet", b"sheet", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "team_ratings", b"team_ratings", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "behind", b"behind", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "peer_review", b"peer_review", "practice_set", b"practice_set", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "review_report", b"review_report", "scheduled", b"scheduled", "score_changes", b"score_changes", "search_hit", b"search_hit", "section", b"section", "sheet", b"sheet", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "team_ratings", b"team_ratings", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["announcement", b"announcement", "assignment", b"assignment", "audit", b"audit", "autograder", b"autograder", "comment", b"comment", "corrected_totals", b"corrected_totals", "course_rules", b"course_rules", "data", b"data", "division", b"division", "erasure", b"erasure", "extension", b"extension", "extra_time", b"extra_time", "faq_entry", b"faq_entry", "file_decision", b"file_decision", "final_grade", b"final_grade", "forum", b"forum", "gap", b"gap", "grade", b"grade", "grade_grid", b"grade_grid", "grade_weights", b"grade_weights", "graded_work", b"graded_work", "id", b"id", "invitation", b"invitation", "join_request", b"join_request", "late_days", b"late_days", "lecture", b"lecture", "live_poll", b"live_poll", "material", b"material", "materials_with_hidden_parts", b"materials_with_hidden_parts", "origin", b"origin", "paper", b"paper", "peer_review", b"peer_review", "practice_set", b"practice_set", "prepared_poll", b"prepared_poll", "progress", b"progress", "query", b"query", "quiz", b"quiz", "regions", b"regions", "register", b"register", "regrade", b"regrade", "review_report", b"review_report", "scheduled", b"scheduled", "score_changes", b"score_changes", "search_hit", b"search_hit", "section", b"section", "sheet", b"sheet", "stack", b"stack", "statistics", b"statistics", "student_list", b"student_list", "submission", b"submission", "team", b"team", "team_ratings", b"team_ratings", "term", b"term", "test_environment", b"test_environment", "test_run", b"test_run", "thread", b"thread", "timed_attempt", b"timed_attempt", "trial", b"trial", "tutor_passage", b"tutor_passage", "tutoring", b"tutoring", "user", b"user", "week", b"week"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "search_hit", "sheet", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "practice_set", "team", "team_ratings", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "behind", "grade_grid", "student_list", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "register", "extra_time", "stack", "peer_review", "review_report", "paper"]  # noqa: Y015
+    _WhichOneofReturnType_data: _TypeAlias = _typing.Literal["material", "assignment", "submission", "grade", "query", "thread", "faq_entry", "forum", "tutor_passage", "search_hit", "sheet", "announcement", "user", "progress", "extension", "regrade", "audit", "statistics", "tutoring", "grade_weights", "quiz", "practice_set", "team", "team_ratings", "term", "gap", "section", "erasure", "invitation", "join_request", "corrected_totals", "final_grade", "score_changes", "course_rules", "late_days", "grade_grid", "student_list", "scheduled", "week", "division", "regions", "graded_work", "comment", "materials_with_hidden_parts", "origin", "file_decision", "autograder", "test_run", "trial", "test_environment", "timed_attempt", "live_poll", "lecture", "prepared_poll", "register", "extra_time", "stack", "peer_review", "review_report", "paper"]  # noqa: Y015
     _WhichOneofArgType_data: _TypeAlias = _typing.Literal["data", b"data"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_data) -> _WhichOneofReturnType_data | None: ...
 
@@ -1506,8 +1495,6 @@ class Filter(_message.Message):
     REFUSED_MAIL_FIELD_NUMBER: _builtins.int
     NOT_ARRIVED_FIELD_NUMBER: _builtins.int
     SECTIONS_FIELD_NUMBER: _builtins.int
-    BELOW_PERCENT_FIELD_NUMBER: _builtins.int
-    QUIET_DAYS_FIELD_NUMBER: _builtins.int
     GRID_FIELD_NUMBER: _builtins.int
     SELECTION_FIELD_NUMBER: _builtins.int
     OWN_SHARE_FIELD_NUMBER: _builtins.int
@@ -1565,10 +1552,6 @@ class Filter(_message.Message):
     """Only for administrators: the users whose mail the server has refused, while it is repeated."""
     not_arrived: _builtins.bool
     """Only the students of the class who have never signed in."""
-    below_percent: _builtins.int
-    """For KIND_BEHIND: a total below this percentage is low. Absent: 60."""
-    quiet_days: _builtins.int
-    """For KIND_BEHIND: so many days without activity are too many. 0: 14."""
     own_share: _builtins.bool
     """With `assignment_id`: only the submissions that the caller is to grade by the assignment's Division."""
     subject_id: _builtins.str
@@ -1638,8 +1621,6 @@ class Filter(_message.Message):
         refused_mail: _builtins.bool = ...,
         not_arrived: _builtins.bool = ...,
         sections: _abc.Iterable[_builtins.str] | None = ...,
-        below_percent: _builtins.int | None = ...,
-        quiet_days: _builtins.int = ...,
         grid: _class_lists_pb2.GridFilter | None = ...,
         selection: _class_lists_pb2.Selection | None = ...,
         own_share: _builtins.bool = ...,
@@ -1652,13 +1633,11 @@ class Filter(_message.Message):
         lost_time: _builtins.bool = ...,
         comment_id: _builtins.str = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "below_percent", b"below_percent", "grid", b"grid", "proposal", b"proposal", "selection", b"selection", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["grid", b"grid", "proposal", b"proposal", "selection", b"selection", "since", b"since", "total_question", b"total_question"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent", "assignment_id", b"assignment_id", "below_percent", b"below_percent", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "not_counting", b"not_counting", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "quiet_days", b"quiet_days", "refused_mail", b"refused_mail", "sections", b"sections", "selection", b"selection", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "task", b"task", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["assignment_id", b"assignment_id", "comment_id", b"comment_id", "enabled_role", b"enabled_role", "grid", b"grid", "lacks_zeros", b"lacks_zeros", "lost_time", b"lost_time", "not_arrived", b"not_arrived", "not_counting", b"not_counting", "object", b"object", "operator", b"operator", "own_share", b"own_share", "past_term", b"past_term", "pending", b"pending", "people", b"people", "person", b"person", "proposal", b"proposal", "refused_mail", b"refused_mail", "sections", b"sections", "selection", b"selection", "sent_earlier", b"sent_earlier", "similar", b"similar", "since", b"since", "state_of", b"state_of", "student", b"student", "subject_id", b"subject_id", "task", b"task", "threads", b"threads", "total_question", b"total_question", "unused_link", b"unused_link", "with_ended", b"with_ended", "with_left", b"with_left", "with_zeros", b"with_zeros", "without_counts", b"without_counts", "without_team", b"without_team", "without_work", b"without_work", "words", b"words"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType__below_percent: _TypeAlias = _typing.Literal["below_percent"]  # noqa: Y015
-    _WhichOneofArgType__below_percent: _TypeAlias = _typing.Literal["_below_percent", b"_below_percent"]  # noqa: Y015
-    def WhichOneof(self, oneof_group: _WhichOneofArgType__below_percent) -> _WhichOneofReturnType__below_percent | None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___Filter: _TypeAlias = Filter  # noqa: Y015
 
@@ -1851,7 +1830,7 @@ class PostRequest(_message.Message):
     """
     keep_scores: _builtins.bool
     """Refuses the request with SCORES_WOULD_CHANGE if its response would have score_changes, so that the client can show a preview and ask.
-    Ignored for posts without a preview, and until all nodes know it.
+    Ignored for posts without a preview.
     """
     preview_effects: _builtins.bool
     """Changes nothing, and returns only PostResponse.preview, for any post. Its files need not be uploaded. Together with `preview` or a
@@ -1859,8 +1838,7 @@ class PostRequest(_message.Message):
     """
     effects_digest: _builtins.int
     """Preview.digest of what the user has seen. If the effects are others now, the request is refused with EFFECTS_CHANGED. A repeated
-    request gets its stored outcome whatever this says. Until all nodes know it, only the accepting node compares, and not for
-    materials, tests and accounts.
+    request gets its stored outcome whatever this says.
     """
     refused_request_id: _builtins.str
     """For a submission and its preview: the request that was refused with EFFECTS_CHANGED, within the last day. If that had the same
@@ -1870,7 +1848,7 @@ class PostRequest(_message.Message):
     check_held_work: _builtins.bool
     """With `keep_scores`: also refuses the release of a grade whose student has held work for that assignment, or the same work
     as another student. Only the effects of a
-    preview name these students. Ignored until all nodes know it.
+    preview name these students.
     """
     copy_anonymous_files: _builtins.bool
     """For `query`; `thread` and `reply` always do it. A post under a pseudonym gets a copy of each file with padding at
@@ -2031,7 +2009,7 @@ class PostRequest(_message.Message):
     def name(self) -> _people_pb2.NewName: ...
     @_builtins.property
     def exact_grade(self) -> _grading_pb2.NewGrade:
-        """As `grade` and `grade_import`, with the fields that nodes of 0.1.0 do not know."""
+        """As `grade` and `grade_import`."""
 
     @_builtins.property
     def exact_grade_import(self) -> _grading_pb2.NewGradeImport: ...
@@ -2160,7 +2138,7 @@ class PostRequest(_message.Message):
     def work_arrived_at(self) -> _timestamp_pb2.Timestamp:
         """For a submission and its preview: when the client got the last part of the work, and when it first asked the student to confirm
         that. If `made_at` is at most a minute after `work_shown_at`, the work counts from its arrival, within the limits of `made_at`, and
-        not from before the student's latest test result. Ignored until all nodes know them.
+        not from before the student's latest test result.
         """
 
     @_builtins.property
@@ -2376,7 +2354,7 @@ class PostResponse(_message.Message):
     released: _builtins.int
     """For a release: the number of released grades, with the zeros that it gives for missing work. Those of one student count as one."""
     drafts_digest: _builtins.int
-    """For the release of an assignment: identifies the released grades and their versions. 0 until all nodes know it."""
+    """For the release of an assignment: identifies the released grades and their versions."""
     added: _builtins.int
     """For an import: the number of rows that were new, changed something, or changed nothing."""
     changed: _builtins.int
@@ -2466,7 +2444,7 @@ class PostResponse(_message.Message):
 
     @_builtins.property
     def report(self) -> _effects_pb2.WriteReport:
-        """For posts by staff and administrators, also in a preview. Absent until all nodes know it."""
+        """For posts by staff and administrators, also in a preview."""
 
     @_builtins.property
     def read(self) -> _containers.RepeatedCompositeFieldContainer[Global___GetResponse]:

@@ -1285,11 +1285,6 @@ class AdminServiceStub:
                 request_serializer=protos_dot_lms_dot_cluster__pb2.GetChainCheckpointRequest.SerializeToString,
                 response_deserializer=protos_dot_lms_dot_cluster__pb2.GetChainCheckpointResponse.FromString,
                 _registered_method=True)
-        self.GetShownIndex = channel.unary_unary(
-                '/lms.v1.AdminService/GetShownIndex',
-                request_serializer=protos_dot_lms_dot_cluster__pb2.GetShownIndexRequest.SerializeToString,
-                response_deserializer=protos_dot_lms_dot_cluster__pb2.GetShownIndexResponse.FromString,
-                _registered_method=True)
         self.WatchRaft = channel.unary_stream(
                 '/lms.v1.AdminService/WatchRaft',
                 request_serializer=protos_dot_lms_dot_cluster__pb2.WatchRaftRequest.SerializeToString,
@@ -1408,7 +1403,7 @@ class AdminServiceServicer:
 
     def ResetTime(self, request, context):
         """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-        then become the time of the reset. All nodes must run version 0.2.0 or later.
+        then become the time of the reset.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1416,13 +1411,6 @@ class AdminServiceServicer:
 
     def GetChainCheckpoint(self, request, context):
         """The hash of the node's history at one index. Nodes compare it with their own.
-        """
-        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
-        context.set_details('Method not implemented!')
-        raise NotImplementedError('Method not implemented!')
-
-    def GetShownIndex(self, request, context):
-        """Only nodes of release 0.3.0 ask. The index is always 0, so that their reads wait for all committed entries.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1538,11 +1526,6 @@ def add_AdminServiceServicer_to_server(servicer, server):
                     servicer.GetChainCheckpoint,
                     request_deserializer=protos_dot_lms_dot_cluster__pb2.GetChainCheckpointRequest.FromString,
                     response_serializer=protos_dot_lms_dot_cluster__pb2.GetChainCheckpointResponse.SerializeToString,
-            ),
-            'GetShownIndex': grpc.unary_unary_rpc_method_handler(
-                    servicer.GetShownIndex,
-                    request_deserializer=protos_dot_lms_dot_cluster__pb2.GetShownIndexRequest.FromString,
-                    response_serializer=protos_dot_lms_dot_cluster__pb2.GetShownIndexResponse.SerializeToString,
             ),
             'WatchRaft': grpc.unary_stream_rpc_method_handler(
                     servicer.WatchRaft,
@@ -1931,33 +1914,6 @@ class AdminService:
             '/lms.v1.AdminService/GetChainCheckpoint',
             protos_dot_lms_dot_cluster__pb2.GetChainCheckpointRequest.SerializeToString,
             protos_dot_lms_dot_cluster__pb2.GetChainCheckpointResponse.FromString,
-            options,
-            channel_credentials,
-            insecure,
-            call_credentials,
-            compression,
-            wait_for_ready,
-            timeout,
-            metadata,
-            _registered_method=True)
-
-    @staticmethod
-    def GetShownIndex(request,
-            target,
-            options=(),
-            channel_credentials=None,
-            call_credentials=None,
-            insecure=False,
-            compression=None,
-            wait_for_ready=None,
-            timeout=None,
-            metadata=None):
-        return grpc.experimental.unary_unary(
-            request,
-            target,
-            '/lms.v1.AdminService/GetShownIndex',
-            protos_dot_lms_dot_cluster__pb2.GetShownIndexRequest.SerializeToString,
-            protos_dot_lms_dot_cluster__pb2.GetShownIndexResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -176,7 +176,6 @@ from protos.lms.chats_pb2 import HoldLeaseRequest as HoldLeaseRequest
 from protos.lms.chats_pb2 import HoldLeaseResponse as HoldLeaseResponse
 from protos.lms.chats_pb2 import SaveChatsRequest as SaveChatsRequest
 from protos.lms.chats_pb2 import SaveChatsResponse as SaveChatsResponse
-from protos.lms.class_lists_pb2 import Behind as Behind
 from protos.lms.class_lists_pb2 import BehindLimits as BehindLimits
 from protos.lms.class_lists_pb2 import Bounds as Bounds
 from protos.lms.class_lists_pb2 import CELL_STATE_DRAFT as CELL_STATE_DRAFT
@@ -226,8 +225,6 @@ from protos.lms.cluster_pb2 import GetChainCheckpointRequest as GetChainCheckpoi
 from protos.lms.cluster_pb2 import GetChainCheckpointResponse as GetChainCheckpointResponse
 from protos.lms.cluster_pb2 import GetClusterStatusRequest as GetClusterStatusRequest
 from protos.lms.cluster_pb2 import GetClusterStatusResponse as GetClusterStatusResponse
-from protos.lms.cluster_pb2 import GetShownIndexRequest as GetShownIndexRequest
-from protos.lms.cluster_pb2 import GetShownIndexResponse as GetShownIndexResponse
 from protos.lms.cluster_pb2 import Incident as Incident
 from protos.lms.cluster_pb2 import ListIncidentsRequest as ListIncidentsRequest
 from protos.lms.cluster_pb2 import ListIncidentsResponse as ListIncidentsResponse
@@ -1230,12 +1227,10 @@ class AdminServiceStub:
     """Invalidates an administrator's password and sessions, and creates a sign-in code. For classrooms whose administrators cannot sign in."""
     ResetTime: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.ResetTimeRequest, _cluster_pb2.ResetTimeResponse]
     """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-    then become the time of the reset. All nodes must run version 0.2.0 or later.
+    then become the time of the reset.
     """
     GetChainCheckpoint: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.GetChainCheckpointRequest, _cluster_pb2.GetChainCheckpointResponse]
     """The hash of the node's history at one index. Nodes compare it with their own."""
-    GetShownIndex: _grpc.UnaryUnaryMultiCallable[_cluster_pb2.GetShownIndexRequest, _cluster_pb2.GetShownIndexResponse]
-    """Only nodes of release 0.3.0 ask. The index is always 0, so that their reads wait for all committed entries."""
     WatchRaft: _grpc.UnaryStreamMultiCallable[_cluster_pb2.WatchRaftRequest, _cluster_pb2.WatchRaftResponse]
     """What this node does in Raft, as it happens, for operators and administrators. Changes of its role, term and vote come at once, the
     rest as a sample several times a second. A slow caller gets fewer samples.
@@ -1285,12 +1280,10 @@ class AdminServiceAsyncStub(AdminServiceStub):
     """Invalidates an administrator's password and sessions, and creates a sign-in code. For classrooms whose administrators cannot sign in."""
     ResetTime: _aio.UnaryUnaryMultiCallable[_cluster_pb2.ResetTimeRequest, _cluster_pb2.ResetTimeResponse]  # type: ignore[assignment]
     """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-    then become the time of the reset. All nodes must run version 0.2.0 or later.
+    then become the time of the reset.
     """
     GetChainCheckpoint: _aio.UnaryUnaryMultiCallable[_cluster_pb2.GetChainCheckpointRequest, _cluster_pb2.GetChainCheckpointResponse]  # type: ignore[assignment]
     """The hash of the node's history at one index. Nodes compare it with their own."""
-    GetShownIndex: _aio.UnaryUnaryMultiCallable[_cluster_pb2.GetShownIndexRequest, _cluster_pb2.GetShownIndexResponse]  # type: ignore[assignment]
-    """Only nodes of release 0.3.0 ask. The index is always 0, so that their reads wait for all committed entries."""
     WatchRaft: _aio.UnaryStreamMultiCallable[_cluster_pb2.WatchRaftRequest, _cluster_pb2.WatchRaftResponse]  # type: ignore[assignment]
     """What this node does in Raft, as it happens, for operators and administrators. Changes of its role, term and vote come at once, the
     rest as a sample several times a second. A slow caller gets fewer samples.
@@ -1409,7 +1402,7 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.ResetTimeResponse, _abc.Awaitable[_cluster_pb2.ResetTimeResponse]]:
         """Sets the classroom's time back to the clocks of the nodes, after a wrong clock has moved it ahead. Times that are in the future by
-        then become the time of the reset. All nodes must run version 0.2.0 or later.
+        then become the time of the reset.
         """
 
     @_abc_1.abstractmethod
@@ -1419,14 +1412,6 @@ class AdminServiceServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_cluster_pb2.GetChainCheckpointResponse, _abc.Awaitable[_cluster_pb2.GetChainCheckpointResponse]]:
         """The hash of the node's history at one index. Nodes compare it with their own."""
-
-    @_abc_1.abstractmethod
-    def GetShownIndex(
-        self,
-        request: _cluster_pb2.GetShownIndexRequest,
-        context: _ServicerContext,
-    ) -> _typing.Union[_cluster_pb2.GetShownIndexResponse, _abc.Awaitable[_cluster_pb2.GetShownIndexResponse]]:
-        """Only nodes of release 0.3.0 ask. The index is always 0, so that their reads wait for all committed entries."""
 
     @_abc_1.abstractmethod
     def WatchRaft(

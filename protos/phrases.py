@@ -3,7 +3,6 @@
 ACTIONS = {
     "KIND_AUDIT": "see the audit",
     "KIND_AUTOGRADER": "see autograders",
-    "KIND_BEHIND": "see who is falling behind",
     "KIND_COMMENT": "see comments",
     "KIND_DIVISION": "see how the grading is divided",
     "KIND_ERASURE": "erase people",

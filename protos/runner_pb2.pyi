@@ -32,7 +32,7 @@ class ClaimRunRequest(_message.Message):
     ENVIRONMENTS_FIELD_NUMBER: _builtins.int
     KNOWS_EXERCISES_FIELD_NUMBER: _builtins.int
     knows_exercises: _builtins.bool
-    """Without it, the runner gets no run whose settings have an `exercise`."""
+    """Must be set: a runner has to follow the `exercise` in the settings of a run."""
     @_builtins.property
     def environments(self) -> _containers.RepeatedCompositeFieldContainer[Global___Environment]:
         """All environments of this runner, at most 20, the same in every call. Instructors see them."""

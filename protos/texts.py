@@ -244,6 +244,7 @@ ACTIONS: Mapping[str, str] = {
     **phrases.ACTIONS,
     # Neither a command nor a Get
     "watch_raft": "watch the nodes",
+    "see_behind": "see who is falling behind",
     "change_role": "change roles",
     "dismiss_gap": "dismiss gaps in the materials",
 }

@@ -42,7 +42,6 @@ def _reads(course: Course, size: Size) -> None:
         lms.KIND_SUBMISSION,
         lms.KIND_GRADE,
         lms.KIND_PROGRESS,
-        lms.KIND_BEHIND,
         lms.KIND_STUDENT_LIST,
         lms.KIND_JOIN_REQUEST,
     ):

@@ -40,8 +40,8 @@ _POSTS = {
     if each.GetOptions().HasExtension(lms_pb2.result)
 }
 """The fields of PostRequest that get a class, by the name of their message."""
-_FOR_RELEASED_CLIENTS = ("Behind", "Query")
-"""The nodes still list these, but the bot reads selections of students and threads instead."""
+_FOR_RELEASED_CLIENTS = ("Query",)
+"""The nodes still list these, but the bot reads threads instead."""
 _USED_AS_THEY_ARE = ("EventKind", "Finding", "FoundChat", "Preview", "WriteReport")
 _OTHER_TYPES = {
     "Timestamp": "datetime",

@@ -158,14 +158,6 @@ class AdminService(AdminServiceServicer):
         history_hash = self.reader.read_now(lambda: history_hash_at(request.index))
         return lms.GetChainCheckpointResponse(chain=history_hash or b"")
 
-    @unary
-    async def GetShownIndex(  # noqa: N802
-        self, request: lms.GetShownIndexRequest, context: Context
-    ) -> lms.GetShownIndexResponse:
-        """Only nodes of release 0.3.0 ask. The index 0 makes their reads wait for all committed entries."""
-        self._require_secret(context)
-        return lms.GetShownIndexResponse(node_id=self._node_id, index=0)
-
     @server_streaming
     async def WatchRaft(  # noqa: N802
         self, request: lms.WatchRaftRequest, context: Context

@@ -23,7 +23,7 @@ def stored_archive(request: lms.NewAutograder | lms.NewTrial, content: bytes) ->
     if not (settings.HasField("exercise") or settings.hand_in or settings.kind or settings.folder):
         if stored is None:
             return archive
-        # A client of 0.5.0 has dropped them.
+        # A request without these fields keeps the stored choices.
         settings.hand_in, settings.kind, settings.folder = stored.hand_in, stored.kind, stored.folder
     archive.hand_in, archive.kind, archive.folder = settings.hand_in, settings.kind, settings.folder
     if stored is not None and _choices(stored) == _choices(settings):

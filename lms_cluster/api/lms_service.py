@@ -86,7 +86,6 @@ WITH_ONE_SMALL_ITEM = frozenset({lms.KIND_ACCOUNT, lms.KIND_TUTORING})
 """Their list is as quick as one item, so it does not wait behind long reads."""
 WITH_DRAFT_GRADES = frozenset(
     {
-        lms.KIND_BEHIND,
         lms.KIND_GRADE,
         lms.KIND_GRADE_GRID,
         lms.KIND_GRADED_WORK,

@@ -5,14 +5,11 @@ from contextvars import ContextVar
 
 from peewee import fn
 
-from documents.language.person_names import people_named_in
 from lms_cluster.classroom.permissions import Principal
 from lms_cluster.classroom.rules_versions import DISTINCT_NAMES_VERSION
-from protos import lms_pb2 as lms
 from protos.shared.context_values import ContextValue
 from storage.state.connection import LIST_PARAMETER, PARAMETER, CompiledSelect, CompiledStatement
 from storage.state.models.people import User
-from storage.state.sets import tuples
 
 _are_distinct: ContextVar[bool] = ContextVar("distinct names", default=True)
 _namesake = CompiledStatement(
@@ -51,8 +48,3 @@ def shown_names(usernames: Iterable[str]) -> Mapping[str, str]:
         username: f"{name} ({username})" if distinct and has_namesake else name
         for username, name, has_namesake in _names.tuples(sorted(set(usernames)))
     }
-
-
-def students_named_in(text: str) -> list[str]:
-    students = User.select(User.username, User.display_name).where(User.role == lms.ROLE_STUDENT)
-    return people_named_in(text, dict(tuples(students)))

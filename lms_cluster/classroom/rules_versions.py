@@ -51,8 +51,6 @@ MADE_TIME_VERSION: Final = 9
 """Work counts at the time at which the student pressed the button."""
 SECOND_EXTRACTION_VERSION: Final = 9
 """Nodes use version 2 of the text extraction."""
-SHORT_ANSWERS_LATER_VERSION: Final = 9
-"""The tutor's short answer is recorded after its quotes."""
 TEAM_RULES_VERSION: Final = 9
 """Work stays with its team, and extensions apply to the team."""
 TYPED_ANSWERS_VERSION: Final = 9
@@ -116,8 +114,6 @@ a new authentication at the provider. People without a password can link another
 ENDED_LINKS_VERSION: Final = 12
 """A new password or address ends the account's links. Whoever loses an account loses the links that they
 made. After a reset, or if the provider has taken it back, an address opens no account."""
-BOT_NAME_VERSION: Final = 12
-"""A lease has the user name of its Telegram bot."""
 MAIL_CAUSES_VERSION: Final = 12
 """The record of a refused mail says what the server has refused."""
 QUIZ_DRAFTS_VERSION: Final = 12
@@ -134,8 +130,6 @@ STORAGE_KEY_VERSION: Final = 12
 """A renamed user keeps the key for their unsent texts."""
 PARTNER_NAMES_VERSION: Final = 12
 """A partner's name may have any spelling. With a capital, it is not only the owner of that username."""
-LAST_CHUNK_VERSION: Final = 12
-"""The command that completes a file has its last chunk."""
 STYLES_VERSION: Final = 12
 """Nodes use version 5 of the text extraction, which leaves out what styles hide."""
 MARKS_VERSION: Final = 12
@@ -149,8 +143,6 @@ PRIVATE_TURNS_VERSION: Final = 12
 
 ATTEMPTS_VERSION: Final = 13
 """Work in progress is an attempt, which can have a time limit. It keeps the answers that come too late."""
-BUCKET_VERSION: Final = 13
-"""The contents of files can be in an S3 bucket."""
 CRITERION_NAMES_VERSION: Final = 13
 """The name of a criterion can have colons and commas."""
 CORRECTIONS_VERSION: Final = 13
@@ -172,8 +164,6 @@ CAPTIONS_VERSION: Final = 14
 """A recording can have captions. A new version of a material can keep files that a colleague has uploaded."""
 KEPT_PARTS_VERSION: Final = 14
 """A new total for a piece keeps the points of its parts."""
-MODEL_SERVER_VERSION: Final = 14
-"""A model server explains the tutor's answers on request."""
 LONG_POSTS_VERSION: Final = 14
 """A first post, its wording in the FAQ, and a student's reply can have more than 2,000 characters."""
 FAQ_MODERATION_VERSION: Final = 14
@@ -205,9 +195,6 @@ within its parts."""
 EXPECTATIONS_VERSION: Final = 15
 """Changes of a student's enrolment are recorded. A meeting expects the students of its day. Ratings, reviews
 and messages about outstanding work follow what is expected of each student."""
-HAND_IN_VERSION: Final = 15
-"""Work that is confirmed within a minute of its card counts from its arrival. A submission can bring a small
-file."""
 CODE_PAGES_VERSION: Final = 15
 """The text extraction has version 8, which reads the code pages of Windows."""
 UNDO_VERSION: Final = 15

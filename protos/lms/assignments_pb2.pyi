@@ -59,7 +59,6 @@ class _Duty:
 class _DutyEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_Duty.ValueType], _builtins.type):
     DESCRIPTOR: _descriptor.EnumDescriptor
     DUTY_UNSPECIFIED: _Duty.ValueType  # 0
-    """From a node of an earlier release."""
     DUTY_NONE: _Duty.ValueType  # 1
     """It is withdrawn, on paper, a practice quiz, a resit or extra credit; or the student has handed in, is excused, has points for it, or joined later."""
     DUTY_OPEN: _Duty.ValueType  # 2
@@ -71,7 +70,6 @@ class Duty(_Duty, metaclass=_DutyEnumTypeWrapper):
     """Whether a student still has to hand in an assignment."""
 
 DUTY_UNSPECIFIED: Duty.ValueType  # 0
-"""From a node of an earlier release."""
 DUTY_NONE: Duty.ValueType  # 1
 """It is withdrawn, on paper, a practice quiz, a resit or extra credit; or the student has handed in, is excused, has points for it, or joined later."""
 DUTY_OPEN: Duty.ValueType  # 2
@@ -350,9 +348,7 @@ class Assignment(_message.Message):
     late_days_usable: _builtins.int
     """For a student, if they can spend late days on it: how many at most, with those that it has taken already. Not in lists and events."""
     duty: Global___Duty.ValueType
-    """For a student: whether they still have to hand it in.
-    Unspecified from nodes up to 0.3.0.
-    """
+    """For a student: whether they still have to hand it in."""
     resit_needed: _builtins.bool
     """For a student, if it is a resit with TotalRule.cap, TotalRule.below or REPLACED_EXCUSED. False if their released grades are too good to be replaced."""
     joined_later: _builtins.bool
@@ -363,7 +359,7 @@ class Assignment(_message.Message):
     test_criterion: _builtins.str
     access: Global___Access.ValueType
     """The remaining fields are the state at the time of the read, by the rules that decide a post. For staff and groups, it is that of a
-    student without attempts and without a date of their own. Not in responses to posts. Absent from nodes up to 0.5.0.
+    student without attempts and without a date of their own. Not in responses to posts.
     """
     past_due: _builtins.bool
     """The student's due date has passed."""
@@ -442,9 +438,7 @@ class Assignment(_message.Message):
 
     @_builtins.property
     def lateness(self) -> Global___Lateness:
-        """For a student: the lateness of work that they hand in now, for NewSubmission.shown. Not in lists and events.
-        Absent from nodes of 0.2.0.
-        """
+        """For a student: the lateness of work that they hand in now, for NewSubmission.shown. Not in lists and events."""
 
     @_builtins.property
     def lateness_since(self) -> _timestamp_pb2.Timestamp:
@@ -705,9 +699,7 @@ class Extension(_message.Message):
     student_name: _builtins.str
     author: _builtins.str
     assignment_title: _builtins.str
-    """Not in the response to a post.
-    Empty from nodes of 0.3.0.
-    """
+    """Not in the response to a post."""
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp: ...
     @_builtins.property

@@ -241,7 +241,7 @@ class FindChatsResponse(_message.Message):
     LAST_ERASURE_MS_FIELD_NUMBER: _builtins.int
     next_page_token: _builtins.str
     last_erasure_ms: _builtins.int
-    """With a key: the time of the last erasure. Unlike a node's status, it is never outdated. Absent up to 0.5.0."""
+    """With a key: the time of the last erasure. Unlike a node's status, it is never outdated."""
     @_builtins.property
     def chats(self) -> _containers.RepeatedCompositeFieldContainer[Global___FoundChat]:
         """The oldest first."""

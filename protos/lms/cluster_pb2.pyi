@@ -761,44 +761,6 @@ class GetChainCheckpointResponse(_message.Message):
 Global___GetChainCheckpointResponse: _TypeAlias = GetChainCheckpointResponse  # noqa: Y015
 
 @_typing.final
-class GetShownIndexRequest(_message.Message):
-    DESCRIPTOR: _descriptor.Descriptor
-
-    def __init__(
-        self,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___GetShownIndexRequest: _TypeAlias = GetShownIndexRequest  # noqa: Y015
-
-@_typing.final
-class GetShownIndexResponse(_message.Message):
-    DESCRIPTOR: _descriptor.Descriptor
-
-    NODE_ID_FIELD_NUMBER: _builtins.int
-    INDEX_FIELD_NUMBER: _builtins.int
-    node_id: _builtins.str
-    index: _builtins.int
-    """Always 0."""
-    def __init__(
-        self,
-        *,
-        node_id: _builtins.str = ...,
-        index: _builtins.int = ...,
-    ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
-    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["index", b"index", "node_id", b"node_id"]  # noqa: Y015
-    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
-
-Global___GetShownIndexResponse: _TypeAlias = GetShownIndexResponse  # noqa: Y015
-
-@_typing.final
 class ResetAdministratorRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -937,7 +899,7 @@ class VerifyReceiptResponse(_message.Message):
     """An explanation. It does not reveal the submission."""
     applied_index: _builtins.int
     accepts_short_digest: _builtins.bool
-    """The node accepts the start of a digest. Nodes of 0.1.0 do not, and find no submission then."""
+    """Always true: the node accepts the start of a digest."""
     def __init__(
         self,
         *,

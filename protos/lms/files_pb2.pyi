@@ -316,13 +316,11 @@ class DownloadRequest(_message.Message):
     so the digest and size in the response can differ from those in the staff's item.
     """
     offset: _builtins.int
-    """Only so many bytes from this offset; the length 0 means all the rest. The response describes the whole file. Nodes of 0.6.0 and
-    earlier refuse these fields.
-    """
+    """Only so many bytes from this offset; the length 0 means all the rest. The response describes the whole file."""
     length: _builtins.int
     @_builtins.property
     def page(self) -> Global___QuotedPage:
-        """For a PDF of a material or an assignment: one page as a JPEG, instead of the file. Nodes of 0.3.0 and earlier send the file."""
+        """For a PDF of a material or an assignment: one page as a JPEG, instead of the file."""
 
     def __init__(
         self,

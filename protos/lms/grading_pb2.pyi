@@ -841,9 +841,7 @@ class NewGradeImport(_message.Message):
     staged_sha256: _builtins.str
     """Instead of `grades`: a file that the caller has uploaded, with a serialized StagedImport."""
     missing_work: _builtins.bool
-    """The grades are for missing work. Fails with ABORTED if one of the students still has time, or is disabled. Ignored until all nodes
-    know it.
-    """
+    """The grades are for missing work. Fails with ABORTED if one of the students still has time, or is disabled."""
     keep_scores: _builtins.bool
     """As in NewGrade."""
     skip_conflicts: _builtins.bool

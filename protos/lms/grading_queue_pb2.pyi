@@ -68,7 +68,7 @@ class Piece(_message.Message):
     claimed: _builtins.int
     """The number of pieces that other graders have claimed."""
     effects_digest: _builtins.int
-    """Preview.digest for saving the piece as it is here, with NewPieceGrade.earned. 0 until all nodes know it."""
+    """Preview.digest for saving the piece as it is here, with NewPieceGrade.earned."""
     adjustment: _builtins.int
     """As in Grade. `earned` includes it."""
     in_parts: _builtins.int

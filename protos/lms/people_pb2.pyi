@@ -122,7 +122,7 @@ class User(_message.Message):
     a Quiz.open_question, or a delayed answer that became a personal message.
     """
     has_more_time: _builtins.bool
-    """Only with Filter.without_work: `due` is later than that of the class, and has not passed. False from nodes up to 0.5.0."""
+    """Only with Filter.without_work: `due` is later than that of the class, and has not passed."""
     email: _builtins.str
     """From the roster; may be empty."""
     unused: _builtins.bool
@@ -147,9 +147,7 @@ class User(_message.Message):
 
     @_builtins.property
     def due(self) -> _timestamp_pb2.Timestamp:
-        """Only with Filter.without_work: the student's own due date.
-        Absent from nodes of 0.2.0.
-        """
+        """Only with Filter.without_work: the student's own due date."""
 
     @_builtins.property
     def created_at(self) -> _timestamp_pb2.Timestamp:

@@ -488,7 +488,6 @@ class Query(_message.Message):
     OWN_FIELD_NUMBER: _builtins.int
     AHEAD_FIELD_NUMBER: _builtins.int
     WORDING_FIELD_NUMBER: _builtins.int
-    NAMED_STUDENTS_FIELD_NUMBER: _builtins.int
     WAITING_SINCE_FIELD_NUMBER: _builtins.int
     CONTINUES_FIELD_NUMBER: _builtins.int
     EARLIER_FIELD_NUMBER: _builtins.int
@@ -545,12 +544,6 @@ class Query(_message.Message):
     @_builtins.property
     def follow_ups(self) -> _containers.RepeatedCompositeFieldContainer[Global___FollowUp]: ...
     @_builtins.property
-    def named_students(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """The students whose names are in the question as the FAQ shows it, such as "Ben Lee (ben)". Only set if instructors request one
-        question by its id.
-        """
-
-    @_builtins.property
     def waiting_since(self) -> _timestamp_pb2.Timestamp:
         """When the oldest message was sent that waits for an instructor. Only in the instructors' lists of pending questions."""
 
@@ -586,7 +579,6 @@ class Query(_message.Message):
         own: _builtins.bool = ...,
         ahead: _builtins.int = ...,
         wording: _builtins.str = ...,
-        named_students: _abc.Iterable[_builtins.str] | None = ...,
         waiting_since: _timestamp_pb2.Timestamp | None = ...,
         continues: _builtins.bool = ...,
         earlier: _abc.Iterable[Global___Turn] | None = ...,
@@ -602,7 +594,7 @@ class Query(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["asked_at", b"asked_at", "explanation", b"explanation", "time_request", b"time_request", "waiting_since", b"waiting_since"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_id", b"about_id", "ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "continues", b"continues", "earlier", b"earlier", "explainable", b"explainable", "explanation", b"explanation", "files", b"files", "follow_ups", b"follow_ups", "named_students", b"named_students", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "sender", b"sender", "spelling_corrected", b"spelling_corrected", "state", b"state", "student", b"student", "study_ids", b"study_ids", "text", b"text", "time_request", b"time_request", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["about_id", b"about_id", "ahead", b"ahead", "answers", b"answers", "asked_at", b"asked_at", "continues", b"continues", "earlier", b"earlier", "explainable", b"explainable", "explanation", b"explanation", "files", b"files", "follow_ups", b"follow_ups", "own", b"own", "private", b"private", "pseudonym", b"pseudonym", "published", b"published", "rating", b"rating", "recipient", b"recipient", "sender", b"sender", "spelling_corrected", b"spelling_corrected", "state", b"state", "student", b"student", "study_ids", b"study_ids", "text", b"text", "time_request", b"time_request", "waiting_since", b"waiting_since", "wording", b"wording"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -815,15 +807,13 @@ class NewQuery(_message.Message):
     private: _builtins.bool
     """Never shown to classmates."""
     corrected: _builtins.str
-    """What the tutor reads instead: the text with corrected spelling, or the error in its code. Ignored until all nodes know it."""
+    """What the tutor reads instead: the text with corrected spelling, or the error in its code."""
     opened_id: _builtins.str
     """For the tutor: the assignment, the material or the graded submission that the student is looking at. Ignored if they may not
-    read it, and until all nodes know the field.
+    read it.
     """
     new_subject: _builtins.bool
-    """For the tutor: the question is about something that it does not get, such as a photo, so it continues no conversation.
-    Ignored until all nodes know the field.
-    """
+    """For the tutor: the question is about something that it does not get, such as a photo, so it continues no conversation."""
     quotes_grade: _builtins.bool
     """For the tutor: the text quotes the grade of the submission in `opened_id`. The tutor answers from the course, and nobody but the
     student ever reads the question.

@@ -748,9 +748,8 @@ class NewQuizAnswer(_message.Message):
     version: _builtins.int
     """Assignment.version when the question was shown. Fails with ABORTED if another question or other choices have that place now.
     With `replaces` or `draft`, a delayed answer moves with its question instead. If it fits none, and is a text or cannot be repeated in time,
-    the response has a held submission with `unmatched`. Until all nodes are newer than 0.6.0, it has a Query instead.
+    the response has a held submission with `unmatched`.
     For an earlier version, `text` can be the typed words of any answer, with their possible readings in `choices` and `number`.
-    Ignored until all nodes know it.
     """
     draft: _builtins.bool
     """For an essay or a short text: stores `text`, as far as it fits, and leaves the question open. A later answer to an essay includes

@@ -26,7 +26,7 @@ from protos.lms import options_pb2 as protos_dot_lms_dot_options__pb2
 from protos.lms import people_pb2 as protos_dot_lms_dot_people__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19protos/lms/sessions.proto\x12\x06lms.v1\x1a\x18protos/lms/options.proto\x1a\x17protos/lms/people.proto\"\xe6\x01\n\x0cLoginRequest\x12+\n\x08username\x18\x01 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12+\n\x08password\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12,\n\tlink_code\x18\x03 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12&\n\x05nonce\x18\x04 \x01(\x0c\x42\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12&\n\x06launch\x18\xa8\x14 \x01(\x0b\x32\x15.lms.v1.MiniAppLaunch\"~\n\rMiniAppLaunch\x12*\n\tbot_label\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12,\n\tinit_data\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12\x13\n\x0bonly_checks\x18\x03 \x01(\x08\"\x90\x01\n\rLoginResponse\x12\r\n\x05token\x18\x01 \x01(\t\x12\x1a\n\x04user\x18\x02 \x01(\x0b\x32\x0c.lms.v1.User\x12\x0e\n\x06\x63ursor\x18\x03 \x01(\t\x12\x12\n\ttime_zone\x18\xbe\x01 \x01(\t\x12\x16\n\runseen_cursor\x18\xbf\x01 \x01(\t\x12\x18\n\x0fis_already_open\x18\xa8\x14 \x01(\x08\"T\n\x1a\x42\x65ginProviderSignInRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\r\n\x05\x61gain\x18\x02 \x01(\x08\"A\n\x1b\x42\x65ginProviderSignInResponse\x12\x0b\n\x03url\x18\x01 \x01(\t\x12\x15\n\x0csign_out_url\x18\xcc\x08 \x01(\t\"\xa6\x01\n\x1b\x46inishProviderSignInRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x36\n\x08response\x18\x02 \x01(\tB$\x92\xb5\x18 PROVIDER_RESPONSE_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"k\n\x1c\x46inishProviderSignInResponse\x12\"\n\x06status\x18\x01 \x01(\x0b\x32\x12.lms.v1.JoinStatus\x12\x11\n\tconnected\x18\x02 \x01(\x08\x12\x14\n\x0c\x65nded_others\x18\x03 \x01(\x08\" \n\rLogoutRequest\x12\x0f\n\x06others\x18\xcc\x08 \x01(\x08\"\x10\n\x0eLogoutResponse\"\xaa\x01\n\x10\x41skToJoinRequest\x12%\n\x04\x63ode\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x35\n\x0cintroduction\x18\x02 \x01(\tB\x1f\x92\xb5\x18\x1bINTRODUCTION_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x10\n\x08withdraw\x18\x04 \x01(\x08\"\x99\x01\n\nJoinStatus\x12&\n\x05state\x18\x01 \x01(\x0e\x32\x11.lms.v1.JoinStateB\x04\x88\xb5\x18\x01\x12\n\n\x02id\x18\x02 \x01(\t\x12&\n\x07session\x18\x03 \x01(\x0b\x32\x15.lms.v1.LoginResponse\x12\x1a\n\x11\x63onfirmation_code\x18\xf4\x1c \x01(\t\x12\x13\n\nhas_roster\x18\xf5\x1c \x01(\x08\"V\n\x18\x43heckJoinRequestsRequest\x12:\n\x06tokens\x18\x01 \x03(\tB*\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x9a\xb5\x18\x0fJOIN_CHECKS_MAX\"A\n\x19\x43heckJoinRequestsResponse\x12$\n\x08statuses\x18\x01 \x03(\x0b\x32\x12.lms.v1.JoinStatus\"k\n\x15MailSignInLinkRequest\x12\'\n\x05\x65mail\x18\x01 \x01(\tB\x18\x92\xb5\x18\x14\x45MAIL_CHARACTERS_MAX\x12)\n\x08language\x18\x02 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x18\n\x16MailSignInLinkResponse*q\n\tJoinState\x12\x1a\n\x16JOIN_STATE_UNSPECIFIED\x10\x00\x12\x16\n\x12JOIN_STATE_WAITING\x10\x01\x12\x17\n\x13JOIN_STATE_APPROVED\x10\x02\x12\x17\n\x13JOIN_STATE_REJECTED\x10\x03\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x19protos/lms/sessions.proto\x12\x06lms.v1\x1a\x18protos/lms/options.proto\x1a\x17protos/lms/people.proto\"\xe6\x01\n\x0cLoginRequest\x12+\n\x08username\x18\x01 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12+\n\x08password\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12,\n\tlink_code\x18\x03 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12&\n\x05nonce\x18\x04 \x01(\x0c\x42\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12&\n\x06launch\x18\xa8\x14 \x01(\x0b\x32\x15.lms.v1.MiniAppLaunch\"~\n\rMiniAppLaunch\x12*\n\tbot_label\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12,\n\tinit_data\x18\x02 \x01(\tB\x19\x92\xb5\x18\x15LOOKUP_CHARACTERS_MAX\x12\x13\n\x0bonly_checks\x18\x03 \x01(\x08\"\x90\x01\n\rLoginResponse\x12\r\n\x05token\x18\x01 \x01(\t\x12\x1a\n\x04user\x18\x02 \x01(\x0b\x32\x0c.lms.v1.User\x12\x0e\n\x06\x63ursor\x18\x03 \x01(\t\x12\x12\n\ttime_zone\x18\xbe\x01 \x01(\t\x12\x16\n\runseen_cursor\x18\xbf\x01 \x01(\t\x12\x18\n\x0fis_already_open\x18\xa8\x14 \x01(\x08\"R\n\x1a\x42\x65ginProviderSignInRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAXJ\x04\x08\x02\x10\x03R\x05\x61gain\"A\n\x1b\x42\x65ginProviderSignInResponse\x12\x0b\n\x03url\x18\x01 \x01(\t\x12\x15\n\x0csign_out_url\x18\xcc\x08 \x01(\t\"\xa6\x01\n\x1b\x46inishProviderSignInRequest\x12\'\n\x06secret\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x36\n\x08response\x18\x02 \x01(\tB$\x92\xb5\x18 PROVIDER_RESPONSE_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"k\n\x1c\x46inishProviderSignInResponse\x12\"\n\x06status\x18\x01 \x01(\x0b\x32\x12.lms.v1.JoinStatus\x12\x11\n\tconnected\x18\x02 \x01(\x08\x12\x14\n\x0c\x65nded_others\x18\x03 \x01(\x08\" \n\rLogoutRequest\x12\x0f\n\x06others\x18\xcc\x08 \x01(\x08\"\x10\n\x0eLogoutResponse\"\xaa\x01\n\x10\x41skToJoinRequest\x12%\n\x04\x63ode\x18\x01 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x35\n\x0cintroduction\x18\x02 \x01(\tB\x1f\x92\xb5\x18\x1bINTRODUCTION_CHARACTERS_MAX\x12&\n\x05token\x18\x03 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x12\x10\n\x08withdraw\x18\x04 \x01(\x08\"\x99\x01\n\nJoinStatus\x12&\n\x05state\x18\x01 \x01(\x0e\x32\x11.lms.v1.JoinStateB\x04\x88\xb5\x18\x01\x12\n\n\x02id\x18\x02 \x01(\t\x12&\n\x07session\x18\x03 \x01(\x0b\x32\x15.lms.v1.LoginResponse\x12\x1a\n\x11\x63onfirmation_code\x18\xf4\x1c \x01(\t\x12\x13\n\nhas_roster\x18\xf5\x1c \x01(\x08\"V\n\x18\x43heckJoinRequestsRequest\x12:\n\x06tokens\x18\x01 \x03(\tB*\x92\xb5\x18\x13NAME_CHARACTERS_MAX\x9a\xb5\x18\x0fJOIN_CHECKS_MAX\"A\n\x19\x43heckJoinRequestsResponse\x12$\n\x08statuses\x18\x01 \x03(\x0b\x32\x12.lms.v1.JoinStatus\"k\n\x15MailSignInLinkRequest\x12\'\n\x05\x65mail\x18\x01 \x01(\tB\x18\x92\xb5\x18\x14\x45MAIL_CHARACTERS_MAX\x12)\n\x08language\x18\x02 \x01(\tB\x17\x92\xb5\x18\x13NAME_CHARACTERS_MAX\"\x18\n\x16MailSignInLinkResponse*q\n\tJoinState\x12\x1a\n\x16JOIN_STATE_UNSPECIFIED\x10\x00\x12\x16\n\x12JOIN_STATE_WAITING\x10\x01\x12\x17\n\x13JOIN_STATE_APPROVED\x10\x02\x12\x17\n\x13JOIN_STATE_REJECTED\x10\x03\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -67,8 +67,8 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_MAILSIGNINLINKREQUEST'].fields_by_name['email']._serialized_options = b'\222\265\030\024EMAIL_CHARACTERS_MAX'
   _globals['_MAILSIGNINLINKREQUEST'].fields_by_name['language']._loaded_options = None
   _globals['_MAILSIGNINLINKREQUEST'].fields_by_name['language']._serialized_options = b'\222\265\030\023NAME_CHARACTERS_MAX'
-  _globals['_JOINSTATE']._serialized_start=1698
-  _globals['_JOINSTATE']._serialized_end=1811
+  _globals['_JOINSTATE']._serialized_start=1696
+  _globals['_JOINSTATE']._serialized_end=1809
   _globals['_LOGINREQUEST']._serialized_start=89
   _globals['_LOGINREQUEST']._serialized_end=319
   _globals['_MINIAPPLAUNCH']._serialized_start=321
@@ -76,27 +76,27 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_LOGINRESPONSE']._serialized_start=450
   _globals['_LOGINRESPONSE']._serialized_end=594
   _globals['_BEGINPROVIDERSIGNINREQUEST']._serialized_start=596
-  _globals['_BEGINPROVIDERSIGNINREQUEST']._serialized_end=680
-  _globals['_BEGINPROVIDERSIGNINRESPONSE']._serialized_start=682
-  _globals['_BEGINPROVIDERSIGNINRESPONSE']._serialized_end=747
-  _globals['_FINISHPROVIDERSIGNINREQUEST']._serialized_start=750
-  _globals['_FINISHPROVIDERSIGNINREQUEST']._serialized_end=916
-  _globals['_FINISHPROVIDERSIGNINRESPONSE']._serialized_start=918
-  _globals['_FINISHPROVIDERSIGNINRESPONSE']._serialized_end=1025
-  _globals['_LOGOUTREQUEST']._serialized_start=1027
-  _globals['_LOGOUTREQUEST']._serialized_end=1059
-  _globals['_LOGOUTRESPONSE']._serialized_start=1061
-  _globals['_LOGOUTRESPONSE']._serialized_end=1077
-  _globals['_ASKTOJOINREQUEST']._serialized_start=1080
-  _globals['_ASKTOJOINREQUEST']._serialized_end=1250
-  _globals['_JOINSTATUS']._serialized_start=1253
-  _globals['_JOINSTATUS']._serialized_end=1406
-  _globals['_CHECKJOINREQUESTSREQUEST']._serialized_start=1408
-  _globals['_CHECKJOINREQUESTSREQUEST']._serialized_end=1494
-  _globals['_CHECKJOINREQUESTSRESPONSE']._serialized_start=1496
-  _globals['_CHECKJOINREQUESTSRESPONSE']._serialized_end=1561
-  _globals['_MAILSIGNINLINKREQUEST']._serialized_start=1563
-  _globals['_MAILSIGNINLINKREQUEST']._serialized_end=1670
-  _globals['_MAILSIGNINLINKRESPONSE']._serialized_start=1672
-  _globals['_MAILSIGNINLINKRESPONSE']._serialized_end=1696
+  _globals['_BEGINPROVIDERSIGNINREQUEST']._serialized_end=678
+  _globals['_BEGINPROVIDERSIGNINRESPONSE']._serialized_start=680
+  _globals['_BEGINPROVIDERSIGNINRESPONSE']._serialized_end=745
+  _globals['_FINISHPROVIDERSIGNINREQUEST']._serialized_start=748
+  _globals['_FINISHPROVIDERSIGNINREQUEST']._serialized_end=914
+  _globals['_FINISHPROVIDERSIGNINRESPONSE']._serialized_start=916
+  _globals['_FINISHPROVIDERSIGNINRESPONSE']._serialized_end=1023
+  _globals['_LOGOUTREQUEST']._serialized_start=1025
+  _globals['_LOGOUTREQUEST']._serialized_end=1057
+  _globals['_LOGOUTRESPONSE']._serialized_start=1059
+  _globals['_LOGOUTRESPONSE']._serialized_end=1075
+  _globals['_ASKTOJOINREQUEST']._serialized_start=1078
+  _globals['_ASKTOJOINREQUEST']._serialized_end=1248
+  _globals['_JOINSTATUS']._serialized_start=1251
+  _globals['_JOINSTATUS']._serialized_end=1404
+  _globals['_CHECKJOINREQUESTSREQUEST']._serialized_start=1406
+  _globals['_CHECKJOINREQUESTSREQUEST']._serialized_end=1492
+  _globals['_CHECKJOINREQUESTSRESPONSE']._serialized_start=1494
+  _globals['_CHECKJOINREQUESTSRESPONSE']._serialized_end=1559
+  _globals['_MAILSIGNINLINKREQUEST']._serialized_start=1561
+  _globals['_MAILSIGNINLINKREQUEST']._serialized_end=1668
+  _globals['_MAILSIGNINLINKRESPONSE']._serialized_start=1670
+  _globals['_MAILSIGNINLINKRESPONSE']._serialized_end=1694
 # @@protoc_insertion_point(module_scope)

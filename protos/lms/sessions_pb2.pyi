@@ -161,20 +161,16 @@ class BeginProviderSignInRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     SECRET_FIELD_NUMBER: _builtins.int
-    AGAIN_FIELD_NUMBER: _builtins.int
     secret: _builtins.str
     """43 to 64 random characters, which the browser keeps. State, nonce and the PKCE verifier follow from them."""
-    again: _builtins.bool
-    """Only for nodes of 0.5.0. Later ones always have the provider ask who signs in."""
     def __init__(
         self,
         *,
         secret: _builtins.str = ...,
-        again: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["again", b"again", "secret", b"secret"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["secret", b"secret"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

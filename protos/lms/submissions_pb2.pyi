@@ -254,7 +254,7 @@ class NewSubmission(_message.Message):
     text: _builtins.str
     only_time: _builtins.bool
     """The student has to check this work first. It is refused with EFFECTS_CHANGED, which keeps its time: see PostRequest.refused_request_id.
-    Its files need not be uploaded yet, except for nodes of 0.6.0. So it also keeps the time during a slow upload.
+    Its files need not be uploaded yet. So it also keeps the time during a slow upload.
     """
     new_file: _builtins.bytes
     """The content of one of `files`, which then needs no upload."""
@@ -273,7 +273,7 @@ class NewSubmission(_message.Message):
     @_builtins.property
     def sent_at(self) -> _timestamp_pb2.Timestamp:
         """When the work was sent, if that was earlier, for example because the client was down. See Submission.sent_at and Submission.held.
-        Ignored if it is in the future, more than 7 days ago or before the assignment opened, and until all nodes know it.
+        Ignored if it is in the future, more than 7 days ago or before the assignment opened.
         """
 
     @_builtins.property

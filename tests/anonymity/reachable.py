@@ -97,8 +97,6 @@ def _filters(course: Course, kind: int) -> list[Filter]:
         "comment_id": ["C1"],
         "proposal": [TotalProposal()],
         "total_question": [TotalQuestion(percent_hundredths=5_000)],
-        "below_percent": [50],
-        "quiet_days": [1, 30],
         "task": ["1", "2b"],
         "grid": [Filter().grid],
         "selection": [

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lms_cluster.classroom.rules_versions import RULES_VERSION
+from lms_cluster.classroom.rules_versions import PREVIOUS_RULES_VERSION, RULES_VERSION
 from lms_cluster.lmsctl import cluster
 from lms_cluster.lmsctl.backups import backup_source
 from protos.lms_pb2 import (
@@ -117,9 +117,8 @@ def test_what_does_not_fit_together_is_pointed_out() -> None:
     assert complaints(fine | {"n2": view("n2", state_hash="cd" * 32)}) == [
         "! n1 and n2 and n3 and n4 have different states at index 300"
     ]
-    assert complaints(fine | {"n3": view("n3", alarms=["the disk is almost full"])}) == [
-        "! n3: the disk is almost full"
-    ]
+    too_old = view("n2", state_hash="cd" * 32, rules_version=PREVIOUS_RULES_VERSION - 1)
+    assert complaints(fine | {"n2": too_old}) == []
     others = Membership(voters=["n1", "n2", "n3", "n9"], addresses={"n9": "x:9"})
     assert complaints(fine | {"n1": leader(membership=others)}) == [
         "! n9 at x:9 is a member, but it is not in the configuration",

@@ -101,7 +101,6 @@ def test_only_the_nodes_get_the_client_secret_for_mail(folder: Path) -> None:
         ("cluster.toml", "mail.password", "../cluster-ca.key", "is outside of"),
         ("cluster.toml", "/var/lib/homeroom/n2", "n2", "must be in /var/lib/homeroom"),
         ("privkey.pem", "PRIVATE", "PUBLIC", "must be the key of"),
-        ("homeroom-tutor.service", "--config", "", "add --config /etc/homeroom/cluster.toml"),
         ("deploy.toml", ":8080", "", "host:port"),
     ],
 )

@@ -90,7 +90,6 @@ def _check_embedded_query(story: Story, reader: Person, item: lms.Item) -> None:
     assert not (item.thread.excerpt or item.thread.started_for_class)
     allowed = story.course.get(reader.username, lms.KIND_QUERY, id=item.id).items[0].query
     allowed.ClearField("ahead")
-    allowed.ClearField("named_students")
     assert item.thread.query == allowed
 
 

@@ -42,7 +42,7 @@ VALUES: dict[str, list[Any]] = {
 
 
 def everything(course: Course, reader: str) -> Iterator[object]:
-    requests: list[tuple[int, dict[str, Any]]] = [(lms.KIND_BEHIND, {"quiet_days": 1})]
+    requests: list[tuple[int, dict[str, Any]]] = []
     for field in _FIELDS:
         for value in VALUES[field.name]:
             requests.append(

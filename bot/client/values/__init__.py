@@ -49,7 +49,6 @@ __all__ = [
     "Audit",
     "Autograder",
     "AutograderSettings",
-    "Behind",
     "BehindLimits",
     "Bounds",
     "CellState",

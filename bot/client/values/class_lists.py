@@ -16,18 +16,6 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Behind:
-    id: str = ""
-    student: str = ""
-    student_name: str = ""
-    missing: tuple[str, ...] = ()
-    percent_hundredths: int | None = None
-    low: bool = False
-    active_at: datetime | None = None
-    quiet: bool = False
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
 class BehindLimits:
     below_percent: int | None = None
     quiet_days: int = 0

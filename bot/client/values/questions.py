@@ -155,7 +155,6 @@ class Query:
     own: bool = False
     ahead: int = 0
     wording: str = ""
-    named_students: tuple[str, ...] = ()
     waiting_since: datetime | None = None
     continues: bool = False
     earlier: tuple[Turn, ...] = ()

@@ -95,8 +95,6 @@ class Filter(TypedDict, total=False):
     refused_mail: bool
     not_arrived: bool
     sections: Sequence[str]
-    below_percent: int | None
-    quiet_days: int
     grid: GridFilter | None
     selection: Selection | None
     own_share: bool

@@ -78,7 +78,7 @@ def describe_access(item: lms.Assignment, row: Assignment, dates: DueDates, used
     if dates.cutoff_ms is not None:
         item.closes.FromMilliseconds(dates.cutoff_ms)
         if dates.cutoff_ms > dates.due_ms:
-            # Clients up to 0.5.0 take the later of `extended_due` and `cutoff`.
+            # The bot's line about late work shows `cutoff`.
             item.cutoff.CopyFrom(item.closes)
         if item.access == lms.ACCESS_CLOSED:
             item.closed_since.FromMilliseconds(last_ms(dates.cutoff_ms) + 1)

@@ -13,7 +13,6 @@ from lms_cluster.classroom.deadlines.time_requests import (
     waiting_requests,
 )
 from lms_cluster.classroom.events import MailText, declare_event
-from lms_cluster.classroom.names import students_named_in
 from lms_cluster.classroom.operations import AuditPolicy, collection, command
 from lms_cluster.classroom.past_terms import last_ended_term
 from lms_cluster.classroom.permissions import GROUP, STAFF, STUDENT
@@ -447,7 +446,7 @@ def _remove_lost_quotes(query: lms.Query) -> None:
 
 
 def _add_details(item: lms.Item, row: Thread, search: Search) -> None:
-    """Adds what lists leave out: edits, earlier turns, the explanation, the queue, and named students."""
+    """Adds what lists leave out: edits, earlier turns, the explanation, and the queue."""
     for place, answer in enumerate(item.query.answers):
         describe_edits(answer.edits, item.id, place, answer.text, student=search.own)
     if item.query.continues:
@@ -459,8 +458,6 @@ def _add_details(item: lms.Item, row: Thread, search: Search) -> None:
         add_explanation(item.query, row, search.now_ms)
     if search.own and search.in_full:
         item.query.ahead = ahead_of(row)
-    elif search.in_full and not row.private:
-        item.query.named_students.extend(students_named_in(row.faq_wording))
 
 
 def awaits_instructors() -> Expression:

@@ -60,7 +60,7 @@ class Selected(NamedTuple):
 def select(selection: lms.Selection, search: Search) -> Selected:
     """Also applies Filter.sections. Raises LmsError NO_SUCH_ITEM, INVALID_FIELD, WRONG_ROLE."""
     if search.own and selection.HasField("behind"):
-        raise wrong_role(STAFF, lms.Kind.Name(lms.KIND_BEHIND))
+        raise wrong_role(STAFF, "see_behind")
     named = _named_assignment(selection, search)
     past_term = named.past_term if named else search.past_term
     register = existing_register(selection.register_id).number if selection.register_id else None

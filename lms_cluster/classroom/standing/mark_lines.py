@@ -54,7 +54,7 @@ def own_part(feedback: str, grade: lms.Grade) -> str:
         if line.endswith(")"):
             forms += [f"\n{each} " for each in copies]
         if _WITH_POINTS.fullmatch(line.rpartition("\n")[2]):
-            # Clients of 0.5.0 offer to remove the points, and send back the words alone.
+            # Stored logs have the words alone, without the points.
             forms.append(f"\n{line.rpartition(' (')[0]}\n")
         if found := next((form for form in forms if form in rest), None):
             rest = rest.replace(found, "\n", 1)

@@ -18,7 +18,6 @@ from protos import lms_pb2 as lms
     action="answer questions",
     label="{author} answers a question",
     correctable=True,
-    new_fields={"NewAnswer.same_query_ids": 9, "NewAnswer.wording": 9, "NewAnswer.files": 10},
 )
 def answer(data: lms.NewAnswer, context: ApplyContext) -> lms.PostResponse:
     thread = readable_question(data.query_id, context.author)

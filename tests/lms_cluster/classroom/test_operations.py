@@ -196,7 +196,7 @@ def test_declared_versions_and_fields_exist() -> None:
         ({"assignment": {"late": {"percent": 10}}, "first_sent": {"seconds": 1}}, 0),
         ({"assignment": {"uncounted": True}}, 16),
         ({"grade_import": {"grades": [{"points": 1}]}}, 0),
-        ({"grade_import": {"grades": [{"points": 1}, {"overwrites": True}]}}, 16),
+        ({"grade_import": {"grades": [{"points": 1}, {"overwrites": 1}]}}, 16),
         ({"counted_attempt": {}}, 16),
     ],
 )

@@ -10,7 +10,6 @@ from protos.lms_pb2 import (
     KIND_ACCOUNT,
     KIND_ANNOUNCEMENT,
     KIND_ASSIGNMENT,
-    KIND_BEHIND,
     KIND_COURSE_RULES,
     KIND_EXTENSION,
     KIND_FAQ_ENTRY,
@@ -68,7 +67,6 @@ EVERYTHING: dict[int, list[str]] = {
     KIND_GAP: [],
     KIND_COURSE_RULES: ["rules"],
     KIND_LATE_DAYS: ["ann", "bob"],
-    KIND_BEHIND: [],
     KIND_GRADE_GRID: ["grid"],
 }
 OPEN = (
@@ -99,7 +97,6 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_TERM: [],
         KIND_ACCOUNT: ["ann"],
         KIND_LATE_DAYS: ["ann"],
-        KIND_BEHIND: REFUSED,
         KIND_GRADE_GRID: REFUSED,
     },
     "bob": {
@@ -118,7 +115,6 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_TERM: [],
         KIND_ACCOUNT: ["bob"],
         KIND_LATE_DAYS: ["bob"],
-        KIND_BEHIND: REFUSED,
         KIND_GRADE_GRID: REFUSED,
     },
     "root": {
@@ -137,7 +133,6 @@ SEEN: dict[str, dict[int, list[str] | None]] = {
         KIND_TERM: [],
         KIND_ACCOUNT: ["root"],
         KIND_LATE_DAYS: REFUSED,
-        KIND_BEHIND: REFUSED,
         KIND_GRADE_GRID: REFUSED,
     },
 }

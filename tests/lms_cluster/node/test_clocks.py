@@ -30,8 +30,6 @@ class Cluster:
         """The classroom's time."""
         self.ahead = {f"n{number}": 0.0 for number in range(1, count + 1)}
         self.down: set[str] = set()
-        self.old: set[str] = set()
-        """Nodes of a release that sends no clock."""
         self.nodes = {node_id: ComparingNode(self, node_id) for node_id in self.ahead}
 
     def clock(self, node_id: str) -> float:
@@ -40,13 +38,12 @@ class Cluster:
     async def ask(self, node_id: str) -> GetClusterStatusResponse | None:
         if node_id in self.down:
             return None
-        clock_ms = 0 if node_id in self.old else round(self.clock(node_id) * 1000)
-        return GetClusterStatusResponse(node_id=node_id, clock_ms=clock_ms)
+        return GetClusterStatusResponse(node_id=node_id, clock_ms=round(self.clock(node_id) * 1000))
 
     async def compare(self) -> None:
         """By every node, after some seconds."""
         self.passed += 2
-        for node_id in self.ahead.keys() - self.down - self.old:
+        for node_id in self.ahead.keys() - self.down:
             await self.nodes[node_id].monitor.compare()
 
     async def accepting(self) -> set[str]:
@@ -180,17 +177,6 @@ async def test_two_clocks_that_never_agreed_are_both_refused() -> None:
     assert await cluster.accepting() == set()
     assert "ahead of that of n2" in cluster.nodes["n1"].alarm
     assert "behind that of n1" in cluster.nodes["n2"].alarm
-
-
-async def test_nodes_that_send_no_clock_do_not_count() -> None:
-    cluster = Cluster()
-    cluster.old = {"n2", "n3"}
-    await cluster.compare()
-    assert not await cluster.nodes["n1"].refusal()
-    cluster.old = {"n3"}
-    await cluster.compare()
-    assert not await cluster.nodes["n1"].refusal()
-    assert not await cluster.nodes["n2"].refusal()
 
 
 async def test_a_clock_that_nobody_has_confirmed_accepts_nothing() -> None:

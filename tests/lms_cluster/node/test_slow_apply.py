@@ -9,7 +9,7 @@ import pytest
 
 from lms_cluster.api.limits import Deadline
 from lms_cluster.errors import LmsError
-from protos.lms_pb2 import KIND_ANNOUNCEMENT, GetShownIndexRequest, NewAnnouncement, Window
+from protos.lms_pb2 import KIND_ANNOUNCEMENT, NewAnnouncement, Window
 from storage.state.classroom import Classroom
 from tests.lms_cluster.cluster import NODES, SECONDS, Person
 
@@ -38,11 +38,6 @@ async def test_no_read_passes_an_entry_that_is_being_applied(cluster, grace, mon
     assert [type(result) for result in results] == [LmsError] * 3
     await post
     assert [await count(grace, node_id) for node_id in NODES] == [before + 1] * 3
-
-
-async def test_a_node_of_release_0_3_0_is_told_to_wait(cluster, grace) -> None:
-    answer = await cluster.admin("n2").GetShownIndex(GetShownIndexRequest(), metadata=cluster.secret)
-    assert (answer.node_id, answer.index) == ("n2", 0)
 
 
 @pytest.mark.parametrize("seed", [1, 2])

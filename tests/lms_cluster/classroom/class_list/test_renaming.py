@@ -4,7 +4,6 @@ import pytest
 from peewee import ForeignKeyField
 
 from lms_cluster.classroom.class_list.renaming import columns_with_usernames
-from lms_cluster.classroom.names import students_named_in
 from lms_cluster.classroom.operations import COLLECTIONS
 from lms_cluster.errors import LmsError
 from protos.command_pb2 import AddUser, CreateSession, RemindOfDue
@@ -15,7 +14,6 @@ from protos.lms_pb2 import (
     KIND_AUDIT,
     KIND_GRADE,
     KIND_PROGRESS,
-    KIND_QUERY,
     KIND_USER,
     ROLE_INSTRUCTOR,
     ROLE_STUDENT,
@@ -37,7 +35,7 @@ from storage.state.models.invitations import JoinRequest
 from storage.state.models.log import Applied, Event, StoredOutcome
 from storage.state.models.people import FormerUsername, User
 from storage.state.models.undo import Reversal
-from tests.lms_cluster.course import HASH, INSTRUCTOR, Course, at, token
+from tests.lms_cluster.course import HASH, Course, at, token
 
 pytestmark = pytest.mark.slow
 
@@ -211,46 +209,3 @@ def test_responses_keep_the_names_of_the_first_release_until_all_nodes_are_upgra
         for version in (5, 8)
     ]
     assert [each.student_name for each in names] == ["Ann", "Ann (ann)"]
-
-
-@pytest.mark.parametrize(
-    ("text", "named"),
-    [
-        ("My partner Ben Lee does nothing. What can I do?", True),
-        ("ben lee does nothing", True),
-        ("my partner ben does nothing", True),
-        ("Is Lee's part graded as well?", True),
-        ("May I work without blee7?", True),
-        ("Which benefits does a lee shore have?", False),
-        ("Will you grade A1 soon?", False),
-    ],
-)
-def test_students_are_found_in_a_question(course: Course, text: str, named: bool) -> None:
-    for username, name in (("blee7", "Ben Lee"), ("wma", "Will Ma")):
-        user = AddUser(username=username, display_name=name, role=ROLE_STUDENT, password_hash=HASH)
-        course.accepted("root", add_user=user)
-    with course.classroom.reading():
-        assert students_named_in(text) == (["Ben Lee (blee7)"] if named else [])
-
-
-def test_a_name_is_found_without_its_accents_and_umlauts(course: Course) -> None:
-    user = AddUser(username="jm7", display_name="José Müller", role=ROLE_STUDENT, password_hash=HASH)
-    course.accepted("root", add_user=user)
-    with course.classroom.reading():
-        for text in ("jose does nothing", "Is Mueller in my team?", "Muller's part is missing"):
-            assert students_named_in(text) == ["José Müller (jm7)"]
-
-
-def test_a_full_name_does_not_name_others_who_share_a_part_of_it(course: Course) -> None:
-    for username, name in (("alee", "Ann Lee"), ("blee", "Ben Lee"), ("bmason", "Ben Mason")):
-        user = AddUser(username=username, display_name=name, role=ROLE_STUDENT, password_hash=HASH)
-        course.accepted("root", add_user=user)
-    with course.classroom.reading():
-        assert students_named_in("Ben Lee copies.") == ["Ben Lee (blee)"]
-        assert students_named_in("Ben Lee copies from Mason.") == ["Ben Lee (blee)", "Ben Mason (bmason)"]
-
-
-def test_instructors_see_who_is_named_in_a_question(course: Course) -> None:
-    course.question("ann", INSTRUCTOR, "Why does Bob get more time?")
-    assert course.one("grace", KIND_QUERY, "Q1").query.named_students == ["Bob (bob)"]
-    assert not course.one("ann", KIND_QUERY, "Q1").query.named_students

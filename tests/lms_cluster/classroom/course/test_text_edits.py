@@ -156,7 +156,7 @@ def test_the_faq_shows_the_question_as_an_instructor_reworded_it(course: Course)
     assert course.ids("bob", KIND_FAQ_ENTRY, filter={"words": "Bob"}) == []
     assert given_to_tutor(course, REWORDED) == [REWORDED + TEXT]
     thread = course.one("grace", KIND_QUERY, question).query
-    assert (thread.text, thread.wording, thread.named_students) == (ABOUT_BOB, REWORDED, [])
+    assert (thread.text, thread.wording) == (ABOUT_BOB, REWORDED)
     course.accepted("grace", answer=NewAnswer(query_id=question, text=NEW, publish=True))
     assert course.one("bob", KIND_FAQ_ENTRY, question).faq_entry.question == REWORDED
 

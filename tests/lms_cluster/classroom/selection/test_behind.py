@@ -132,7 +132,6 @@ def test_what_staff_do_for_a_student_is_no_activity(course: Course) -> None:
     work = {"assignment_id": course.assignment(), "text": "By mail.", "received_at": at(course.now_ms)}
     course.accepted("grace", submit_for_student={"student": "zoe", **work})
     for name in ("xia", "yan", "zoe"):
-        assert not course.one("grace", lms.KIND_BEHIND, name).behind.HasField("active_at")
         (row,) = selected(course, usernames=[name]).rows
         assert (row.inactive_days, row.was_active) == (20, False)
     assert usernames(selected(course, was_active=True)) == list(CLASS)

@@ -77,7 +77,7 @@ class _Reader:
                 self.totals(student)
         if not self.term.number:
             self.late_days()
-            self.behind()
+            self.missing()
             if thorough:
                 self.statistics()
 
@@ -149,9 +149,13 @@ class _Reader:
             for each in days.spent:
                 self.note("late days spent", each.days, student, each.assignment_id)
 
-    def behind(self) -> None:
-        for _, student, behind in self.of_students("grace", lms.KIND_BEHIND, "behind"):
-            self.note("missing", sorted(behind.missing), student)
+    def missing(self) -> None:
+        (item,) = self.items("grace", lms.KIND_STUDENT_LIST)
+        for row in item.student_list.rows:
+            titles = [self.titles[each] for each in row.missing_ids]
+            assert len(titles) == row.missing
+            handed_in_here = [title for title in titles if not self.term.tasks[title].paper]
+            self.note("missing", sorted(handed_in_here), self.students[row.username])
 
     def statistics(self) -> None:
         for item in self.items("grace", lms.KIND_STATISTICS):

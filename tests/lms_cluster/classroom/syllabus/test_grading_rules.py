@@ -11,6 +11,7 @@ from lms_cluster.classroom.gradebook.letters import letter_for
 from lms_cluster.classroom.questions.logistics_answers import answer_logistics
 from lms_cluster.classroom.times import DAY_MS, HOUR_MS
 from protos import lms_pb2 as lms
+from tests.lms_cluster.classroom.selection.reading import selected
 from tests.lms_cluster.classroom.standing.late_days import publish, set_budget
 from tests.lms_cluster.classroom.syllabus.grading_rules import exam, record, scale
 from tests.lms_cluster.course import TUTOR, Course, at
@@ -115,7 +116,7 @@ def test_an_exam_on_paper_takes_no_work_and_is_never_missing(course: Course) -> 
     assert course.refused("ann", submit={"assignment_id": task, "text": "Mine."}).reason == "ON_PAPER"
     assert course.one("grace", lms.KIND_STATISTICS, task).statistics.missing == 0
     assert course.one("ann", lms.KIND_PROGRESS, "ann").progress.assignments == 0
-    assert course.ids("grace", lms.KIND_BEHIND) == []
+    assert not selected(course, behind={}).rows
 
 
 @pytest.mark.parametrize(
@@ -139,7 +140,7 @@ def test_the_tutor_knows_the_rules(course: Course, question: str, expected: str 
     assert answer is None if expected is None else answer is not None and expected in answer.text
 
 
-def test_who_is_falling_behind(course: Course) -> None:
+def test_missing_work_and_activity_follow_the_rules_of_the_course(course: Course) -> None:
     for name in ("cleo", "dan", "eve"):
         course.add(name, lms.ROLE_STUDENT)
     task, bonus = publish(course, 0), publish(course, 0)
@@ -155,13 +156,8 @@ def test_who_is_falling_behind(course: Course) -> None:
     extension = lms.NewExtension(assignment_id=task, student="dan", due=at(course.now_ms + 9 * DAY_MS))
     course.accepted("grace", grant_extension=extension)
 
-    def behind(**wanted: int) -> dict[str, tuple[int, bool, bool]]:
-        items = course.get("grace", lms.KIND_BEHIND, filter=wanted).items
-        return {each.id: (len(each.behind.missing), each.behind.low, each.behind.quiet) for each in items}
-
-    assert behind() == {"ann": (0, True, False), "bob": (1, True, False), "eve": (1, False, False)}
     course.question("cleo", TUTOR)
-    quiet = [name for name, (*_, is_quiet) in behind(below_percent=59, quiet_days=9).items() if is_quiet]
+    rows = selected(course).rows
+    assert {row.username: row.missing for row in rows if row.missing} == {"bob": 1, "eve": 1}
+    quiet = [row.username for row in rows if row.inactive_days >= 9]
     assert quiet == ["bob", "cleo", "dan", "eve"], "a question would show who has asked it"
-    first = course.get("grace", lms.KIND_BEHIND, page_size=2)
-    assert course.ids("grace", lms.KIND_BEHIND, page_size=2, page_token=first.next_page_token) == ["eve"]
