@@ -65,9 +65,7 @@ def effects_of[Find: FindEffects](*commands: str) -> Callable[[Find], Find]:
 
 def require_declared_effects() -> None:
     """Raises ValueError unless each command that clients post either has effects or says that it has none."""
-    expected = {
-        each.name for each in COMMANDS.values() if each.has_effects and (each.posted or each.only_in_old_logs)
-    }
+    expected = {each.name for each in COMMANDS.values() if each.has_effects and each.comes_from_clients}
     if missing := sorted(expected - EFFECTS.keys()):
         raise ValueError(
             f'Add a function with @effects_of("{missing[0]}"), or has_effects=False to that @command.'

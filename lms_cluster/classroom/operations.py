@@ -105,6 +105,10 @@ class CommandType:
         return handler
 
     @property
+    def comes_from_clients(self) -> bool:
+        return bool(self.posted) or self.only_in_old_logs
+
+    @property
     def is_for_staff(self) -> bool:
         """Only such a command runs in a preview. That leaves no trace, so it must tell nothing that its
         author cannot read anyway, such as who asked a question or what a quiz answer would earn."""

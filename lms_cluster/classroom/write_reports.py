@@ -35,7 +35,7 @@ def gets_report(declared: CommandType, context: ApplyContext) -> bool:
     """A student must not learn whether a write has notified anybody."""
     author = context.signed_in
     is_by_staff = author is not None and not author.roles.isdisjoint(STAFF | ADMINISTRATOR)
-    return is_by_staff and bool(declared.posted) and context.version >= UNDO_VERSION
+    return is_by_staff and declared.comes_from_clients and context.version >= UNDO_VERSION
 
 
 def run_with_report[T](

@@ -69,6 +69,7 @@ def staff(course: Course) -> None:
     course.outcome("grace", moderate_thread=thread_writes.endorsement("Q1"))
     course.outcome("grace", answer=NewAnswer(query_id="Q1", publish=True))
     course.outcome("alan", reply_in_thread=thread_writes.correction("Q2", text="More than half."))
+    course.outcome("alan", answer=NewAnswer(query_id="Q2", publish=True))
     course.outcome("grace", answer=NewAnswer(query_id="Q4", text="At noon.", publish=True))
     course.outcome("grace", answer=NewAnswer(query_id="Q5", text="Yes.", publish=True))
     course.outcome("grace", withdraw_material=NewMaterialWithdrawal(material_id="M2"))

@@ -108,11 +108,9 @@ class QuestionsContract:
     ) -> None:
         grace = await sign_in(client, "grace")
         query_id = await asked(client)
-        for act in (
-            Queries(client.as_user(grace)).endorse(fresh_id(), query_id),
-            Queries(client.as_user(grace)).correct(fresh_id(), query_id, "No."),
-        ):
-            assert (await refusal(act)).code == "FAILED_PRECONDITION"
+        staff = Queries(client.as_user(grace))
+        assert (await refusal(staff.endorse(fresh_id(), query_id))).code == "NOT_FOUND"
+        assert (await refusal(staff.correct(fresh_id(), query_id, "No."))).code == "FAILED_PRECONDITION"
 
     async def test_ones_own_questions_are_searched_by_words(self, client: LmsClient) -> None:
         ada, linus = await sign_in(client, "ada"), await sign_in(client, "linus")

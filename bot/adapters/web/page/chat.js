@@ -219,7 +219,7 @@ async function readChanges(signal, showsMessages) {
   const response = await request(`api/events?${query}`, { signal });
   // A response that has waited in a sleeping device has an old time.
   if (response.moment && Date.now() - sentMs < TIMEOUT_SECONDS * 1000) noteServerTime(response.moment);
-  setZones(response.zones);
+  if (response.zones) setZones(response.zones);
   if (response.reset) needsSnapshot = true;
   else if (response.pause) await sleep(response.pause);
   else applyChanges(response);

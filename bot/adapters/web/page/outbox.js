@@ -125,8 +125,7 @@ function postDraft(adds) {
   const hidden = mayHoldCredentials(text);
   const view = endView(draft.state.view ?? beginView());
   const sentMs = timeOfSending(draft.state);
-  if (add({ text, files, replyTo, view, adds, hidden, signsIn: hidden, sentMs, task: "" }))
-    draft.set(EMPTY);
+  if (add({ text, files, replyTo, view, adds, hidden, signsIn: hidden, sentMs, task: "" })) draft.set(EMPTY);
 }
 
 /** @param {string} text which is sent to the chat as if it was typed */

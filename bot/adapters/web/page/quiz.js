@@ -8,15 +8,7 @@ import { icon } from "./icons.js";
 import { Countdown } from "./quiz_clock.js";
 import { hasOpenItems, INPUTS, leaveUnseenChoice } from "./quiz_fields.js";
 import { QuizPictures } from "./quiz_pictures.js";
-import {
-  addSave,
-  discardSaves,
-  fieldOf,
-  noteWithoutFields,
-  saveOf,
-  saves,
-  sendNow,
-} from "./saves.js";
+import { addSave, discardSaves, fieldOf, noteWithoutFields, saveOf, saves, sendNow } from "./saves.js";
 import { Spans } from "./spans.js";
 import { useChanges, useStore } from "./store.js";
 import { _ } from "./texts.js";

@@ -167,7 +167,8 @@ class Tab {
       };
       signal.addEventListener("abort", request.lose);
       const chat = { language: "en", texts: {}, messages: [], limits: LIMITS, moment: browser.now * 1000 };
-      if (path === "api/chat") request.respond({ ...chat, ...browser.session });
+      if (path === "api/chat")
+        request.respond({ ...chat, zones: { own: "", course: "" }, ...browser.session });
       else if (path === "api/messages?before=1") request.respond();
       else if (!path.startsWith("api/events")) this.#open.push(request);
     });
