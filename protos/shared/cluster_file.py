@@ -237,7 +237,9 @@ class ModelServerTable(_Table):
         return self
 
     def config(self) -> ModelServerConfig:
-        return ModelServerConfig(**self.given() | {"url": self.url.rstrip("/").removesuffix("/v1")})
+        values = self.given()
+        values["url"] = self.url.rstrip("/").removesuffix("/v1")
+        return ModelServerConfig(**values)
 
 
 class ClusterFile(_Table):
