@@ -68,7 +68,8 @@ def read_state(token: str, username: str, role: str, document: str) -> ChatState
     """It is cached, because a chat's state is read about ten times for each change."""
     stored = json.loads(document)
     session = _session(token, username, role, stored) if token else None
-    return replace(_value(stored, ChatState), session=session)
+    state: ChatState = _value(stored, ChatState)
+    return replace(state, session=session)
 
 
 @text_cache(2_048)

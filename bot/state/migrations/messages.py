@@ -17,8 +17,8 @@ def convert_quiz_pages(database: sqlite3.Connection) -> None:
         (stored,) = database.execute("SELECT document FROM message WHERE id = ?", (number,)).fetchone()
         message = json.loads(stored)
         for page in (each for each in message["blocks"] if each["kind"] == "QuizPage"):
-            page["version"] = int(page["questions"][0]["call"].rpartition("/")[2])
             for question in page["questions"]:
+                page["version"] = int(question["call"].rpartition("/")[2])
                 question["pictures"] = []
         document = json.dumps(message, separators=(",", ":"))
         database.execute("UPDATE message SET document = ? WHERE id = ?", (document, number))

@@ -26,7 +26,7 @@ import { loadStyles } from "./viewer/styles.js";
  * @typedef {object} Quiz
  * @property {string} quiz
  * @property {number} attempt
- * @property {number} [version] a message of 0.6.0 has it only in the calls of its questions
+ * @property {number} version
  * @property {number | null} [endsAt] the end of the time limit
  * @property {Question[]} questions
  * @property {Answer[]} answers
@@ -54,9 +54,8 @@ const CLOSING_PERIOD_MILLISECONDS = 120_000;
 const LAST_READ_MILLISECONDS = 10_000;
 
 /** @param {Quiz} block */
-function shownOf({ quiz, attempt, version, questions }) {
-  const stored = questions[0]?.call?.split("/").at(-1); // as in "quiz:A1:question=2/1/0"
-  return { quiz, attempt, version: version ?? Number(stored) };
+function shownOf({ quiz, attempt, version }) {
+  return { quiz, attempt, version };
 }
 
 /**
@@ -326,7 +325,7 @@ function Field({ entry, isLocked, block, endsAt, deadlines, message }) {
           <span class="quiz-number">${_("Question {number}", { number })} <span>${question.points}</span></span>
           <div class="text"><${Spans} spans=${question.content} /></div>
         </legend>
-        <${QuizPictures} quiz=${block.quiz} pictures=${question.pictures ?? []} />
+        <${QuizPictures} quiz=${block.quiz} pictures=${question.pictures} />
         ${question.hint && html`<p id="${id}-hint" class="field-hint">${question.hint}</p>`}
         <${INPUTS[kind]} question=${question} id=${id} words=${words} isLocked=${isLocked || isChecked}
           solution=${answer.solution} isInvalid=${isRefused && !isKept} onChange=${change} onLeave=${() => sendNow(saveOf(field), "delayed")} />

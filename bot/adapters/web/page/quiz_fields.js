@@ -10,7 +10,6 @@ import { html } from "./ui.js";
 
 /**
  * @typedef {object} Question
- * @property {string} [call] only in messages that earlier releases have stored
  * @property {"one" | "several" | "pairs" | "number" | "line" | "essay"} kind
  * @property {Span[]} content
  * @property {string} points
@@ -20,7 +19,7 @@ import { html } from "./ui.js";
  * @property {string} unit
  * @property {number} charactersMax
  * @property {boolean} isFinal
- * @property {import("./quiz_pictures.js").Picture[]} [pictures] a message from 0.6.0 has none
+ * @property {import("./quiz_pictures.js").Picture[]} pictures
  *
  * @typedef {object} Props
  * @property {Question} question
