@@ -7,7 +7,7 @@ from datetime import UTC, datetime, timedelta
 from typing import Any, Final
 
 from google.protobuf.json_format import MessageToDict
-from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple, fn
+from peewee import Expression, Field, ForeignKeyField, ModelSelect, Tuple
 
 from lms_cluster.classroom import ids
 from lms_cluster.classroom.assignments.shown_questions import request_as_sent
@@ -177,7 +177,7 @@ def _visible() -> Mapping[type[BaseModel], Expression]:
         GradeVersion: is_released,
         RegradeMark: is_mark_of_shown_grade(),
         Post: ~IS_ANSWER | is_shown,
-        TutorAnswer: fn.EXISTS(Post.select(Post.number).where(IS_TUTORS_POST, is_shown)),
+        TutorAnswer: TutorAnswer.thread.in_(Post.select(Post.thread).where(IS_TUTORS_POST, is_shown)),
         **{
             part: Tuple(part.submission, part.version).in_(released)
             for part in (RubricScore, FeedbackFile, GradeMark, MissedInTests)

@@ -30,6 +30,7 @@ def test_the_export_has_her_data_without_drafts_of_grades_and_secrets(marked: Co
     }
     assert token(HER).hex().encode() not in data
     assert HASH.encode() not in exported(marked, "ann")
+    assert json.loads(data)["tutor_answer"]
     (grade, *_) = json.loads(data)["grade_version"]
     assert (grade["submission"], grade["points"], grade["grader"]) == ("S1", 15, "Grace")
     assert grade["released_at"] == "2027-01-15T08:00:00+00:00"
