@@ -122,11 +122,11 @@ async def test_work_opens_whole_after_a_part_and_is_saved_without_a_question(run
     assert "17 / 20, by Grace, draft" in replies
 
 
-@pytest.mark.parametrize(("option", "score"), [("", "16 / 20"), ("deduct=yes", "8 / 20")])
+@pytest.mark.parametrize(("option", "score"), [("", "−2 = 16"), ("deduct=yes", "−2 = 14")])
 async def test_an_import_names_the_late_work_from_which_it_deducts_nothing(run, tmp_path, option, score):
     (sheet := tmp_path / "scores.csv").write_text("username,A1\nada,16\n")
     late = (
-        f"/newassignment Essay 20 +7d late=50%/day Write. | yes | {ADA} | /submit A1 Mine. | yes | :as grace"
+        f"/newassignment Essay 20 +7d late=10%/day Write. | yes | {ADA} | /submit A1 Mine. | yes | :as grace"
     )
     await run(f"{late} | /changeassignment A1 due -1h | yes", is_strict=True)
     card = await run(f":file {sheet} /importgrades {option}", is_strict=True)

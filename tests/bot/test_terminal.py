@@ -223,7 +223,6 @@ async def test_a_person_gets_the_safety_question_that_a_script_does_not(
 
 
 GRACE = ":as grace\n/login grace\ncorrect horse grace\n"
-ADA = ":as ada\n/login ada\ncorrect horse ada\n"
 
 
 async def test_a_person_without_a_password_is_asked_before_signing_out(
@@ -242,14 +241,12 @@ async def test_a_person_without_a_password_is_asked_before_signing_out(
     assert "signed out" in (await pipe.console("/logout\n", "--strict")).replies.lower()
 
 
-async def test_a_persons_essay_can_have_several_messages(
+async def test_an_essay_can_have_several_messages(
     desk: Desk, classroom: SoloClassroom, tmp_path: Path
 ) -> None:
     (tmp_path / "quiz.txt").write_text("Why vote? (5 points)\n[essay]\n\nWho leads?\n* one\n- all\n")
-    script = f"{GRACE}:file {tmp_path}/quiz.txt /newquiz Votes +7d\nyes\n{ADA}/quiz A1\n:reply To agree.\n"
-    assert (
-        "Who leads?"
-        in (await Pipe(classroom, tmp_path / "piped").console(script)).replies.split("Welcome, Ada")[1]
+    await Pipe(classroom, tmp_path / "piped").console(
+        f"{GRACE}:file {tmp_path}/quiz.txt /newquiz Votes +7d\nyes\n"
     )
     async with desk.terminal(columns=200) as terminal:
         await log_in(terminal, "linus")

@@ -457,13 +457,6 @@ async def _accept(chat: Chat, assignment_id: str) -> Reply:
     )
 
 
-def rerun_lines() -> list[str]:
-    return [
-        _("New points are draft grades: a released grade stays until you release it again."),
-        _("A grade that a person gave stays."),
-    ]
-
-
 async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
     receipt = await chat.lms.post(request_id, NewRerun(assignment_id=assignment_id))
     tests = receipt.item
@@ -473,7 +466,8 @@ async def _rerun(chat: Chat, assignment_id: str, request_id: str) -> Reply:
         receipt,
         ngettext("Testing {count} submission again", "Testing {count} submissions again", count),
         _("I will tell you whose points change."),
-        *rerun_lines(),
+        _("New points are draft grades: a released grade stays until you release it again."),
+        _("A grade that a person gave stays."),
     )
 
 

@@ -51,7 +51,7 @@ async def _rows(chat: Chat, thread_ids: Sequence[str]) -> list[Row]:
     return [_with_answer(each) for each in await asyncio.gather(*reads) if each]
 
 
-async def similar_rows(chat: Chat, question: str) -> list[Row]:
+async def _similar_rows(chat: Chat, question: str) -> list[Row]:
     return await _rows(chat, await _similar_ids(chat, question))
 
 
@@ -83,12 +83,8 @@ def _with_answer(thread: Thread) -> Row:
 
 
 async def suggestions(chat: Chat, question: str) -> list[Content]:
-    rows, passage = await asyncio.gather(similar_rows(chat, question), tutor_passage(chat, question))
-    return as_suggestions(chat, rows, passage)
-
-
-def as_suggestions(chat: Chat, rows: Sequence[Row], passage: TutorPassage | None) -> list[Content]:
     """The tutor finds an unsure passage for most questions, so that alone does not stop the student."""
+    rows, passage = await asyncio.gather(_similar_rows(chat, question), tutor_passage(chat, question))
     is_answered = all(row.body for row in rows)
     heading = _("Similar questions have been answered:") if is_answered else _("Similar threads")
     found: list[Content] = [Listing(rows, heading)] if rows else []

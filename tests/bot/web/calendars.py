@@ -10,7 +10,7 @@ from tests.bot.web.client import Page, buttons_of, text_of
 
 async def subscribe(page: Page) -> str:
     await page.say("/assignments calendar=yes")
-    (address,) = re.findall(r"http\S+", text_of(await page.press("Subscribe")))
+    (address,) = re.findall(r"http\S+\.ics(?!\?)", text_of(await page.press("Subscribe")))
     return address
 
 

@@ -44,8 +44,7 @@ async def test_a_reply_in_a_named_thread_asks_first(room, audience: str) -> None
     assert NOT_READ in text_of(await grace.say("/answer Q1 Because.", blocks=True))
     assert await posts(grace) == ["Why?"]
     assert "is notified" not in text_of(await grace.press("Confirm"))
-    await grace.say("/answer Q1 A script gets no new question.")
-    assert len(await posts(grace)) == 3
+    assert await posts(grace) == ["Why?", "Because."]
     await set_disabled(room, "ada", is_disabled=False)
     assert not (await result(grace, "thread", thread="Q1"))["replyWarning"]
 

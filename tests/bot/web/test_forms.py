@@ -1,11 +1,13 @@
 """The forms of commands, through the web chat's protocol."""
 
+import asyncio
 import re
 
 import pytest
 
 from bot.core.command import FIELDS_MIN
 from bot.core.declarations.arg_kinds import InPlaceOption, SecretArg
+from bot.core.dialogs.dialog_runner import DialogRunner
 from bot.core.dialogs.forms import asks_secret
 from bot.core.turn import dialog_steps as dialog
 from bot.settings.catalog import CATALOG
@@ -162,7 +164,9 @@ async def test_files_stay_in_a_form_that_asks_for_their_item(room) -> None:
         ]
 
 
-async def test_every_field_of_every_form_comes_back_with_its_words(room) -> None:
+async def test_every_field_of_every_form_comes_back_with_its_words(room, monkeypatch) -> None:
+    # A form comes back only with a card or a refusal, so here none saves at once.
+    monkeypatch.setattr(DialogRunner, "_has_form_confirmed", lambda *arguments: asyncio.sleep(0, False))
     with_forms = {each.name for each in full_registry().commands.values() if each.has_form}
     assert with_forms - {"join"} == {line.split()[0][1:] for line in FILLED}
     grace, root = await with_assignment(room), await room.open("root")
@@ -301,7 +305,7 @@ async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(roo
         "rubric": "Must add up to 5 points, you sent 1.",
     }
     assert column(refused, "value") == words
-    card = await submit(grace, refused, (file,), title="Essay", points="5", due="2037-11-03")
+    card = await submit(grace, refused, (file,), title="Essay", points="5", due=DUE, opens="2037-11-01")
     assert "23:59" in text_of(card)
     assert "task.txt" in text_of(card)
     assert len(grace.messages) == before
@@ -310,7 +314,7 @@ async def test_all_errors_come_back_at_their_fields_with_the_words_and_files(roo
     assert form_of(grace.messages[card["id"]])["stage"] == "ended"
     monkeypatch.undo()
     card = await submit(grace, card, (file,), **column(card, "value"))
-    assert "Published Essay" in text_of(await grace.press("Confirm"))
+    assert (await grace.press("Confirm"))["kind"] == "saved"
     assert [block["kind"] for block in grace.messages[card["id"]]["blocks"]].count("Form") == 0
 
 
@@ -379,6 +383,8 @@ async def test_a_card_that_deletes_has_a_dangerous_button(room) -> None:
 
 async def test_a_change_keeps_what_a_colleague_has_changed_meanwhile(room) -> None:
     grace, alan = await with_assignment(room), await room.open("alan")
+    await grace.say("/newassignment Other 10 +7d Write.")
+    await grace.press("Confirm")
     choice = await grace.say("/changeassignment")
     assert column(choice, "kind") == {"assignment": "choice"}
     asked = await submit(grace, choice, assignment="A1")

@@ -170,7 +170,6 @@ async def test_buttons_lead_to_the_page_and_pictures_and_video_arrive_as_such(co
     files = {"graph.jpg": photo(1), "demo.mp4": b"\0\0\0\x18ftypmp42", "data.csv": b"1,2"}
     uploads = [await grace.upload(name, content) for name, content in files.items()]
     await grace.say('/newassignment Essay 10 "2037-11-06 18:00" Write about it.', files=uploads)
-    await grace.press("Done")
     await grace.press("Confirm")
     ada.say("/assignments A1")
     card = await ada.hears("demo.mp4")

@@ -38,9 +38,6 @@ async def test_unknown_columns_become_assignments_week_after_week(room):
     assert "Imported 2 grades" in await press(grace, "Import")
 
     later = b"Name,Role,HW1,HW3,Quiz 1 (4711),Mood\nAda,Staff,66.666666666666,7,3,5\n"
-    assert "Nothing to import" in await send(grace, b"Name,HW1,Mood\nAda,66.67,5", blocks=False)
-    assert "HW3: not imported" in await send(grace, later, blocks=False)  # 0.6.0 has asked, too
-    await grace.say("/cancel")
     await send(grace, later)
     for answer, reply in (
         ("new: HW1", "Only a column with grades and without an assignment"),

@@ -163,6 +163,7 @@ async def test_a_grade_shows_its_regrade_request_and_offers_to_withdraw_it(room)
     assert await shown(ada) == ["Withdrawn", "Request a regrade"]
     await linus.say("/regrade A1 See page 3.")
     await grace.say("/resolve R2 The grade stays.")
+    await grace.press("Confirm")
     assert await shown(linus) == ["Closed", "Request a regrade"]
 
 

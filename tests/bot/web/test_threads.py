@@ -224,14 +224,13 @@ async def test_a_student_is_told_why_a_thread_takes_no_reply_or_is_gone(room) ->
         assert "is private, or does not exist" in str(await linus.act("thread", {"thread": thread}))
 
 
-async def test_a_person_sees_the_tutors_passage_before_asking_the_instructors(room) -> None:
+async def test_a_student_sees_the_tutors_passage_before_asking_the_instructors(room) -> None:
     ada, grace = await room.open("ada"), await room.open("grace")
     await grace.say("/newquiz Clocks +2h Do they drift?\n* yes\n- no")
     await grace.press("Confirm")
     await ada.shows("Clocks")
     assert "is graded" in text_of(await grace.say("/poll quiz=A1"))
     line = "/ask instructor When is Clocks due?"
-    assert text_of(await ada.say(line)).startswith("Asked the instructors")  # as scripts expect
     assert "The tutor found this" in json.dumps(await ada.say(line, blocks=True))
 
 
@@ -241,14 +240,14 @@ async def test_a_reply_in_a_signed_thread_for_the_staff_promises_no_anonymity(ro
     assert text_of(await ada.say("/followup Q1 And how?")).startswith("Posted as Ada")
 
 
-async def test_each_card_before_a_post_shows_a_person_the_similar_threads(room) -> None:
+async def test_each_card_before_a_post_shows_the_similar_threads(room) -> None:
     ada, question = await room.open("ada"), "Why does the server count a retry twice?"
     await result(ada, "start_thread", text=f"{question} Any idea?", audience="class")
     await ada.say(f"/ask tutor {question}")
     for line in (f"/post {question}", f"/ask instructor {question}", "/followup Q2 Please look."):
-        for is_person in (True, False):
-            shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=True)
-            assert ("Any idea?" in json.dumps(shown)) is is_person, line
+        for blocks in (True, False):
+            shown = await ada.say(line, files=[await ada.upload("log.txt", b"twice")], blocks=blocks)
+            assert "Any idea?" in json.dumps(shown), line
             await ada.press("Cancel")
 
 

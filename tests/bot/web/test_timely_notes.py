@@ -22,7 +22,7 @@ async def test_files_for_other_systems_have_drafts_only_after_a_choice(room):
     assert (await grace.say("/gradebook canvas", blocks=True))["files"]
     await confirm(grace, "/importgrades", "Import", grades=b"username,A1\nlinus,55\n")
     for form in ("canvas", "moodle", "moodle-whole"):
-        assert b"55" in await grace.download((await grace.say(f"/gradebook {form}"))["files"][0])
+        assert not (await grace.say(f"/gradebook {form}"))["files"]
         for label, has_draft in (("Only released grades", False), ("Include draft grades", True)):
             assert not (await grace.say(f"/gradebook {form}", blocks=True))["files"]
             content = await grace.download((await grace.press(label))["files"][0])
@@ -114,7 +114,7 @@ async def test_an_import_asks_about_the_late_penalty_only_if_that_changes_a_scor
     await confirm(ada, "/submit A1 Late.", "Hand in")
     assert "Import 1 grade" in await send(b"username,Essay\nlinus,7")
     assert "This work was late" in await send(b"username,Essay (A1)\nada,7")
-    assert "= 7" in await send(b"username,Essay\nada,7", blocks=False)
+    assert "This work was late" in await send(b"username,Essay\nada,7", blocks=False)
     assert "= 6" in await send(b"username,assignment,points\nada,Essay,7")
     unchanged = "up to date" if command == "/importgrades" else "no new feedback"
     for points, answer, score in ((10, "Deduct", 9), (7, "It is already", 7)):
@@ -137,7 +137,8 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
     for student in (ada, linus):
         await confirm(student, "/submit A1 Late.", "Hand in")
     await confirm(grace, "/importgrades deduct=yes", "Import", grades=b"username,Essay\nada,87.5\nlinus,65")
-    (export,) = (await grace.say(f"/gradebook {form}"))["files"]
+    export_line = f"/gradebook {form} drafts=yes"
+    (export,) = (await grace.say(export_line))["files"]
     content = await grace.download(export)
     for option in ("", "deduct=no", "deduct=yes"):
         assert "all 2 grades are up to date" in await send(content, option)
@@ -152,11 +153,11 @@ async def test_an_export_imports_back_without_a_second_late_penalty(room, form):
         assert ("Linus" in question, "Ada" in question) == (True, False)
         await grace.press(answer)
         await grace.press("Import")
-        (again,) = (await grace.say(f"/gradebook {form}"))["files"]
+        (again,) = (await grace.say(export_line))["files"]
         assert await grace.download(again) == content.replace(b",55", score)
     await send(content, "deduct=yes")
     await grace.press("Import")
-    (again,) = (await grace.say(f"/gradebook {form}"))["files"]
+    (again,) = (await grace.say(export_line))["files"]
     assert await grace.download(again) == content
 
 
@@ -248,7 +249,7 @@ async def test_several_files_are_offered_only_to_commands_that_keep_them(room):
     for blocks in (False, True):
         files = [await grace.upload(f"{name}.md", name.encode()) for name in ("atoms", "bonds")]
         offered = [each["label"] for each in buttons_of(await grace.say(files=files, blocks=blocks))]
-        assert ("New quiz" in offered) != blocks, offered
+        assert "New quiz" not in offered, offered
     kept = text_of(await grace.press("Publish a week"))
     assert "atoms" in kept and "bonds" in kept
 

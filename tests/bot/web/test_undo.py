@@ -14,8 +14,8 @@ from tests.bot.web.room import Room, set_assignment
 pytestmark = pytest.mark.slow
 
 
-async def send_form(page: Page, form: Json, line: str, *, is_page: bool = True) -> Json:
-    await page.post(line=line, pressedOn=form["id"], blocks=is_page)
+async def send_form(page: Page, form: Json, line: str) -> Json:
+    await page.post(line=line, pressedOn=form["id"], blocks=True)
     await page.poll()
     return page.last
 
@@ -80,7 +80,6 @@ async def test_only_a_harmless_form_of_the_page_saves_at_once(room: Room) -> Non
     assert form_of(form)["submit"] == "Save"
     result = await send_form(grace, form, "/contact text=Room4")
     assert (result["kind"], buttons_of(result)[-1]["label"]) == ("saved", "Undo")
-    assert is_card(await send_form(grace, result, "/contact text=Room5", is_page=False)), "for a program"
     assert is_card(await grace.say("/contact Room5", blocks=True)), "typed"
 
     await set_assignment(grace)

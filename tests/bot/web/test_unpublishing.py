@@ -190,7 +190,6 @@ async def test_a_week_that_only_titles_name_goes_and_returns(room: Room) -> None
     async def titles() -> list[str]:
         return [each.title for each in await (await course.of("ada")).get_all(Material)]
 
-    assert not buttons_of(await grace.say("/publishweek 2 no")), "for a program"
     kept = await in_page(grace, "/publishweek 2 no")
     assert kept["kind"] != "saved"
     assert "Students still get 2 items" in text_of(kept)
@@ -229,13 +228,9 @@ async def test_an_announcement_is_edited_in_a_field_with_its_text(room: Room) ->
     await ada.shows("room 2")
     form = await in_page(grace, "/edit N1")
     assert column(form, "value") == {"item": "N1", "text": "Room 1 -> room 2 today.", "notify": "yes"}
-    await submit(grace, form, item="N1", text="Room 1 -> room 3 today.", notify="no")
-    await grace.press("Confirm")
-    assert (await (await course.of("ada")).get(Announcement, "N1")).text == "Room 1 -> room 3 today."
-
-    form = await in_page(grace, "/edit N1")
-    silent = await send_from_page(grace, form, item="N1", text="Room 1 -> room 5 today.", notify="no")
+    silent = await send_from_page(grace, form, item="N1", text="Room 1 -> room 3 today.", notify="no")
     assert silent["kind"] == "saved"
+    assert (await (await course.of("ada")).get(Announcement, "N1")).text == "Room 1 -> room 3 today."
 
     await in_page(grace, "/edit N1 today -> tomorrow")
     assert "Nobody is notified." in text_of(await press_in_page(grace, "Do not notify anybody"))
