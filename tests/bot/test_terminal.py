@@ -245,9 +245,8 @@ async def test_an_essay_can_have_several_messages(
     desk: Desk, classroom: SoloClassroom, tmp_path: Path
 ) -> None:
     (tmp_path / "quiz.txt").write_text("Why vote? (5 points)\n[essay]\n\nWho leads?\n* one\n- all\n")
-    await Pipe(classroom, tmp_path / "piped").console(
-        f"{GRACE}:file {tmp_path}/quiz.txt /newquiz Votes +7d\nyes\n"
-    )
+    script = f"{GRACE}:file {tmp_path}/quiz.txt /newquiz Votes +7d\nyes\n"
+    await Pipe(classroom, tmp_path / "piped").console(script)
     async with desk.terminal(columns=200) as terminal:
         await log_in(terminal, "linus")
         terminal.type("/quiz A1\r:reply To agree.\r")

@@ -236,7 +236,6 @@ async def test_an_announcement_is_edited_in_a_field_with_its_text(room: Room) ->
     assert "Nobody is notified." in text_of(await press_in_page(grace, "Do not notify anybody"))
     await press_in_page(grace, "Confirm")
     await submit(grace, await in_page(grace, "/edit N1"), item="N1", text="Room 4.")
-    await grace.press("Confirm")
     await ada.shows("Room 4.")
     assert sum("was corrected" in text for text in ada.texts) == 1
 
