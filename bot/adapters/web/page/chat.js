@@ -174,7 +174,7 @@ async function readSnapshot() {
   }
   snapshot.commandTitles ??= known.commandTitles;
   setLanguage(snapshot.language, { ...texts, ...snapshot.commandTitles });
-  setZones(zones);
+  if (zones) setZones(zones);
   sentZone = headers["Homeroom-Zone"];
   needsSnapshot = false;
   shown.cursor = snapshot.cursor;

@@ -29,10 +29,7 @@ export function SourcePicture({ block: { item, page, excerpt, highlights, source
   const isDrawn = root?.kind === "excerpt" && Boolean(root.data);
   /** @param {{currentTarget: Element}} event */
   const open = ({ currentTarget }) =>
-    openPanel(
-      { document: { item, version: "", quotes: highlights, position: 0, page, sections: [] } },
-      currentTarget,
-    );
+    openPanel({ document: { item, version: "", quotes: highlights, position: 0, page } }, currentTarget);
   return html`
     <figure class="source-picture ${isDrawn ? "drawn" : ""}" ref=${frame}>
       <figcaption>

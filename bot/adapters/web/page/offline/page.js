@@ -127,7 +127,7 @@ function Reading({ id }) {
   const frame = useRef(/** @type {HTMLElement | null} */ (null));
   const opener = useMemo(() => /** @type {HTMLElement | null} */ (document.activeElement), []);
   const subject = useMemo(
-    () => ({ document: { item: id, version: "", quotes: [], position: 0, page: 0, sections: [] } }),
+    () => ({ document: { item: id, version: "", quotes: [], position: 0, page: 0 } }),
     [],
   );
   useLayoutEffect(() => {
