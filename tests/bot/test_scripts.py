@@ -78,14 +78,14 @@ async def test_a_number_for_a_release_is_an_error_that_names_the_label(run, as_j
 
 
 @pytest.mark.parametrize(
-    "release", [":press Release to Ada", "/release S1", "/release A1 | :press 1", "/release | A1 | yes"]
+    "release", [":press Release to Ada", "/release S1", "/release A1 | :press 1", "/release | Essay | yes"]
 )
 async def test_a_script_releases_what_it_names(run, release):
     assert "Released" in await run(f"{GRADED} | {release}", is_strict=True)
 
 
-async def test_the_assignment_of_a_release_is_not_guessed(run):
-    replies = await run(f"{GRADED} | /release | :press 1 | no")
+async def test_the_assignment_of_a_release_is_neither_guessed_nor_chosen_by_number(run):
+    replies = await run(f"{GRADED} | /release | :press 1 | yes | :press 1")
     assert "Which assignment" in replies and "Released" not in replies
 
 

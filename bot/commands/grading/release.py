@@ -171,6 +171,8 @@ async def _assignment_choices(chat: Chat, values: object) -> list[Choice]:
                 "and their course total. You can see and export all totals in the /gradebook."
             )
         )
+    if chat.incoming.cannot_be_asked:
+        return []  # The list changes with each grade, so a number could release another assignment.
 
     def label(assignment: Assignment) -> str:
         count = assignment.drafts
