@@ -47,10 +47,10 @@ def decode(content: bytes, code_pages: Sequence[str] = OF_TEXTS) -> Decoded:
     return Decoded(content.decode(guessed), guessed)
 
 
-def readable(content: bytes, code_pages: Sequence[str] = OF_TEXTS) -> str:
+def readable(content: bytes) -> str:
     """Like `decode`, but what cannot be read is replaced."""
     try:
-        return decode(content, code_pages).text
+        return decode(content).text
     except UnicodeDecodeError:
         return content.decode(stated_encoding(content) or "utf-8", "replace").removeprefix("\ufeff")
 

@@ -109,6 +109,8 @@ def _unix_code(path: str, content: bytes) -> bytes:
         return content
     content = unix_text(content)
     if path.endswith(".java") or (path.endswith(".py") and not re.search(rb"coding[:=]", content[:200])):
-        # With one code page there is no guess on which a grade could depend.
-        return readable(content, ["cp1252"]).encode()
+        try:
+            content.decode()
+        except UnicodeError:  # no grade may depend on a guess
+            return content.decode("cp1252", errors="replace").encode()
     return content

@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from documents.exercises.trees import with_unix_code
 from lms_cluster.runner.inputs import unpack_tests
 from protos import lms_pb2 as lms
 from protos.limits import SCORE_UNIT
@@ -216,3 +217,9 @@ def test_a_notebook_is_graded_by_its_tool_with_the_instructors_tests(tool: str) 
     if tool == "otter":
         work = {"hw.ipynb": graded("from own import f", "", ""), "own.py": RIGHT}
         assert score(report(tree, work, folder=NOTEBOOKS, hand_in="hw.ipynb, own.py")) == (3, 3)
+
+
+@pytest.mark.parametrize("comment", [b"", b"\x81", b"\x01"])
+def test_an_odd_byte_in_a_comment_changes_no_letter_of_a_program(comment: bytes) -> None:
+    source = 'String s = "Bär"; // '.encode("cp1252") + comment
+    assert '"Bär"' in with_unix_code({"A.java": source})["A.java"].decode()
