@@ -275,7 +275,7 @@ class Incoming:
 
     @property
     def cannot_be_asked(self) -> bool:
-        """Whether a script has sent this. "Scripts" in bot/DESIGN.md lists what may depend on it."""
+        """Whether a script has sent this. "In scripts" in docs/console.md lists what depends on it."""
         return self.frontend is Frontend.SCRIPT
 
     @property

@@ -100,9 +100,8 @@ def _zone(name: str) -> ZoneInfo:
 
 
 def _is_model_url(url: str) -> bool:
-    return is_provider_url(re.sub("^(?i:http):", "https:", url), allows_local=False) and not set(url) & set(
-        "@?#\\"
-    )
+    encrypted = re.sub("^(?i:http):", "https:", url)
+    return is_provider_url(encrypted, allows_local=False) and set(url).isdisjoint("@?#\\")
 
 
 Text = Annotated[str, _expect("a text", str.strip)]

@@ -97,7 +97,7 @@ async def _show_attempt(
         remarks = [*remarks, *_introduction(chat, assignment, quiz)]
     if quiz.questions[asked].takes_text and asked not in answered:
         await undecided_texts.note_shown(chat, assignment, quiz, asked)
-    reply = ask_question(chat, assignment, quiz, asked, remarks, is_chosen=chosen is not None)
+    reply = ask_question(assignment, quiz, asked, remarks, is_chosen=chosen is not None)
     return replace(reply, files=await picture_files(chat.lms, assignment.id, quiz.questions[asked]))
 
 

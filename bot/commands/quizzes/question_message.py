@@ -3,7 +3,6 @@
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
-from bot.chat import Chat
 from bot.client import Assignment, Quiz, QuizQuestion
 from bot.commands.quizzes import (
     review,
@@ -33,7 +32,6 @@ EXPLANATION_UNITS_MAX = 200
 
 
 def ask_question(
-    chat: Chat,
     assignment: Assignment,
     quiz: Quiz,
     place: int,

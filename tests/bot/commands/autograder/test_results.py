@@ -430,8 +430,8 @@ async def test_releases_and_extensions_ask_after_shown_tests(lab: Lab, clock) ->
     due = lab.grace.calendar.now() + timedelta(9)
     card = await preview_extension(lab.grace, {"assignment": "A1", "student": "ada", "due": due})
     assert "may already have seen tests" in card.text.plain
-    lab.grace.incoming = replace(lab.grace.incoming, adapter="script")  # 0.5.0 never asked about one grade
-    assert not await preview_release(lab.grace, {"item": "S2", "count": None, "section": None})
+    card = await preview_release(lab.grace, {"item": "S2", "count": None, "section": None})
+    assert "after a release had shown further tests" in card.text.plain
 
 
 async def test_only_tests_of_an_earlier_release_are_said_to_ignore_weights(lab: Lab) -> None:

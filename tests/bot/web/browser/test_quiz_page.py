@@ -137,9 +137,7 @@ async def test_a_quiz_in_a_message_that_0_6_0_has_stored_continues(site) -> None
     async def without_new_fields(route) -> None:
         snapshot = await (await route.fetch()).json()
         (quiz,) = (each for message in snapshot["messages"] for each in message["blocks"] if "quiz" in each)
-        del quiz["version"], quiz["endsAt"]
-        for number, question in enumerate(quiz["questions"], start=1):
-            question["call"] = f"quiz:A1:question={number}/1/0"
+        del quiz["endsAt"]  # the migration adds only the version
         await route.fulfill(json=snapshot)
 
     await ada.intercept("api/chat", without_new_fields)
