@@ -2,7 +2,17 @@
 
 from contextlib import suppress
 
-from tests.secrecy import reads
+from tests.secrecy import (  # noqa: F401 -- they declare the moves
+    autograder_moves,
+    course_moves,
+    coursework_moves,
+    poll_moves,
+    question_moves,
+    reads,
+    review_moves,
+    thread_moves,
+    week_moves,
+)
 from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, WITHOUT_TEXT, send_random
 from tests.secrecy.story import MOVES, NotPossible, Story
 

@@ -19,15 +19,15 @@ REVERSIBLE = """
     withdraw_assignment withdraw_material
 """
 CORRECTABLE = """
-    add_papers add_user answer change_assignment change_staff change_week claim correct correct_attendance
+    add_papers add_user answer change_assignment change_staff change_week claim correct_attendance
     create_assignment create_link_codes create_own_link decide_join_requests divide_grading
-    edit_announcement edit_answer edit_post endorse grade_attendance grade_piece grade_ratings
+    edit_announcement edit_post grade_attendance grade_piece grade_ratings
     grade_reviews hide_review import_grades import_roster link_group mark_thread match_paper
     moderate_thread open_poll order_weeks prepare_poll read_material record_sync rename_user
     replace_material replace_password reply_in_thread rerun_tests resolve reword_question
     schedule_announcement schedule_material set_autograder set_calendar_feed set_explanations
     set_invitation set_mail set_password set_push_subscription set_region set_register set_teams
-    start_thread start_trial take_attendance undo withdraw
+    start_thread start_trial take_attendance undo
 """
 FINAL = """
     accept_sent_time add_time allow_attempt allow_reconnection change_comment change_papers change_poll

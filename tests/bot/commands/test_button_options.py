@@ -15,7 +15,7 @@ async def test_only_a_program_finds_them_in_the_help(registry: Registry) -> None
     for_people = (await chat.run("help", command="materials")).text.plain
     chat.incoming = replace(chat.incoming, frontend=Frontend.SCRIPT)
     for_programs = (await chat.run("help", command="materials")).text.plain
-    for name in ("page", "beside", "pdf"):
+    for name in ("page", "beside"):
         assert name not in for_people
         assert for_programs.count(name) == for_programs.count(f"[{name}=]") == 1
         assert f"{name}=" not in commands_page(registry)

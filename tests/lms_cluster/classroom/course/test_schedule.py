@@ -87,7 +87,8 @@ def test_each_item_is_published_once_although_two_leaders_propose_it(course: Cou
     assert course.ids("grace", lms.KIND_SCHEDULED) == []
     assert course.accepted("grace", schedule_announcement=announcement(course)).item.id == "P3"
     course.accepted("grace", withdraw_material={"material_id": "M1"})
-    assert course.events("ann")[-1].kind == lms.EVENT_KIND_MATERIAL_WITHDRAWN
+    kinds = [event.kind for event in course.events("ann")[-2:]]
+    assert kinds == [lms.EVENT_KIND_MATERIAL_WITHDRAWN, lms.EVENT_KIND_TAKEN_BACK]
 
 
 def test_an_item_is_replaced_moved_or_cancelled_without_a_trace_for_students(course: Course) -> None:
