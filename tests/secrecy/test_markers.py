@@ -13,7 +13,7 @@ from lms_cluster.classroom.operations import COMMANDS
 from protos import lms_pb2 as lms
 from protos.command_pb2 import Command
 from tests.lms_cluster.course import Course
-from tests.secrecy import reads
+from tests.secrecy import reads, thread_moves
 from tests.secrecy.other_commands import ABOUT_OWN_ACCOUNT, NOT_PLAYED, WITHOUT_TEXT
 from tests.secrecy.rounds import ROUNDS_IN_TERM, play, play_round
 from tests.secrecy.story import MOVES, Story
