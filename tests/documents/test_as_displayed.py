@@ -28,7 +28,6 @@ from tests.lms_cluster.course_files import repacked
 pytestmark = pytest.mark.slow
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "text", "is_asked"),
     [
@@ -47,7 +46,6 @@ def test_a_part_that_some_tools_hide_needs_a_yes(name, text, is_asked):
     assert bool(doubts_in(name, text.encode())) == is_asked
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(("kind", "sign"), [("markdown", "==="), ("code", "###")])
 @pytest.mark.parametrize("answer", ["zebra", "heron\n@ BEGIN SOLUTION\nzebra\n@ END SOLUTION"])
 def test_an_answer_beside_a_mark_scheme_is_removed_and_its_task_survives_a_second_filter(kind, sign, answer):
@@ -110,7 +108,6 @@ def test_struck_words_are_marked_in_the_text():
         assert "~~not~~ prime" in plain_text(extracted(format_of(name), content).sections), name
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("covered", [None, 18, 3])
 def test_a_merged_cell_counts_for_each_of_its_rows_and_what_it_covers_for_none(covered):
     book, path = openpyxl.Workbook(), "xl/worksheets/sheet1.xml"
@@ -155,14 +152,12 @@ def test_a_form_field_of_rtf_shows_what_was_chosen(state, text):
     assert plain_text(extracted(Format.RTF, source.encode()).sections).strip() == f"It is {text}"
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("context", ["setup", "output", "interactive"])
 def test_students_get_only_the_interactive_cells_of_webr(context):
     source = f"```{{webr-r}}\n#| context: {context}\nzebra\n```\n".encode()
     assert (b"zebra" in student_file(format_of("a.qmd"), source).content) == (context == "interactive")
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("mode", "on_load", "setting", "said"),
     [
@@ -187,7 +182,6 @@ def test_a_doubtful_workbook_is_read_with_a_remark_for_the_card(mode, on_load, s
     assert said in "".join(read_quiz_file("a.xlsx", saved.getvalue()).remarks)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("name", "text", "is_asked"),
     [

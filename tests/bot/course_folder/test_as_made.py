@@ -107,7 +107,6 @@ async def test_a_page_has_its_pictures_includes_and_links_also_after_an_export(c
     assert "2**3 and 2**4,\nin C:\\_a\\.b." in task.text.plain
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("page", "others"),
     [

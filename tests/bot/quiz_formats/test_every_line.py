@@ -197,7 +197,6 @@ def kind_of(question):
     return next(kind for kind, applies in kinds.items() if applies)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("name", BANKS)
 def test_each_kind_is_read_and_students_see_no_answer_feedback_or_comment(name):
     for seed in range(8):
@@ -263,7 +262,6 @@ def test_the_answer_of_choices_without_a_question_changes_no_other_key(first):
     assert lines.split("\n").index("ANSWER: A") + 1 in named_lines(quiz)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("label", ["Q. ", "1) ", ""])
 @pytest.mark.parametrize(
     "text",

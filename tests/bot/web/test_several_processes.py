@@ -555,7 +555,6 @@ async def test_an_old_try_again_drops_no_later_part(
     assert await handed_in(room.classroom.client) == [(f"{ONE}\n\n{TWO}", [b"By induction."])]
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("press", "actions", "parts", "is_late"),
     [
@@ -617,7 +616,6 @@ async def test_after_a_press_in_time_the_parts_that_came_in_time_are_not_late(
         assert (work, files_sent) == ([("\n\n".join(parts), is_late)], [b"By induction."])
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(("changed", "photos"), [("draft", 2), ("draft", 3), ("effects", 3)])
 async def test_removing_a_photo_at_the_second_look_makes_the_others_not_late(
     tmp_path: Path, changed: str, photos: int

@@ -158,7 +158,6 @@ def test_one_function_of_a_file_is_not_replaced_by_the_instructors() -> None:
     assert "that of your given.c" in result.failure_detail
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("check", "own", "is_held"),
     [

@@ -47,7 +47,6 @@ def test_neither_the_stub_nor_the_solution_fills_a_missing_file(work: dict) -> N
     assert (result.findings[0].kind, result.findings[0].name) == (lms.RUN_FINDING_KIND_MISSING_FILE, "hw.py")
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("tree", "reason"),
     [

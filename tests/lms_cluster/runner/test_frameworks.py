@@ -94,7 +94,6 @@ def test_the_cases_after_a_crash_fail_whatever_their_order_was() -> None:
     assert [each.name for each in result.tests if each.score] == ["small"]
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "status", "points"),
     [
@@ -111,7 +110,6 @@ def test_a_summary_counts_tests_and_not_files_or_assertions(printed: str, status
     )
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "full", "points"),
     [

@@ -117,7 +117,6 @@ def test_a_student_is_told_that_a_file_has_the_wrong_name() -> None:
     assert told(*result.findings) == "The tests need add.c, but the file is named Add.c."
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("printed", "path", "sentence"),
     [
@@ -138,7 +137,6 @@ def test_only_a_file_that_the_student_owes_is_named(printed: str, path: str, sen
     assert told(found).endswith(sentence) if sentence else not found
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("command", "name", "is_result"),
     [
@@ -164,7 +162,6 @@ echo '{"score": 1}' >results/results.json"""
     assert report(tests, {"part2.c": ""}).score == 1_000_000  # fib.c can be a stub
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("left", "name", "is_held"),
     [("exit 0", "add.sh", True), ("exit 1", "add.sh", True), ("exit 0", "a.sh", True), ("", "add.sh", False)],
@@ -198,7 +195,6 @@ def test_failing_work_with_two_versions_of_a_tested_file_has_no_score(name: str,
     assert ("several versions" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("check", "is_held"), [("ls mine/*", True), ("false", False), ("ls mine/* && kill $$", False)]
 )
@@ -311,7 +307,6 @@ def test_data_that_the_tests_do_not_find_costs_no_points(program: str, is_held: 
     assert ("the tests have in.txt" in result.failure_detail, bool(result.tests)) == (is_held, not is_held)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("error", "is_held"),
     [
@@ -370,7 +365,6 @@ def test_a_limit_gives_no_score_and_names_the_test() -> None:
     assert told(*result.findings) == "Stopped in test_double.py::test_three."
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize(
     ("tests", "detail"),
     [
@@ -461,7 +455,6 @@ def test_what_hidden_tests_have_printed_is_not_shown_as_a_compilers_error(printe
     assert "zqx" not in str(shown_report(result, lms.AutograderSettings()))
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("fault", [Fault.TOO_LARGE, Fault.TOO_MANY_MEMBERS, Fault.UNUSUAL_COMPRESSION])
 def test_a_valid_zip_that_the_runner_cannot_unpack_has_no_score(
     fault: Fault, monkeypatch: pytest.MonkeyPatch

@@ -28,7 +28,6 @@ async def expect_it_gone(tab: Tab) -> None:
     await expect(tab.page.locator(".problem:visible")).to_have_count(0)
 
 
-@pytest.mark.sweep
 @pytest.mark.parametrize("name", ONE_FOR_EACH_KIND)
 async def test_a_student_who_was_offline_does_not_get_it(site: Site, name: str) -> None:
     scene, stage = SCENES[name], await staged(site)

@@ -186,7 +186,6 @@ async def test_a_finger_taps_a_point_and_draws_a_box(site: Site) -> None:
     assert sum(await chosen(tab, "y", "height")) == 10000
 
 
-@pytest.mark.long
 async def test_work_that_was_loaded_ahead_is_in_the_first_render_until_the_sign_out(site: Site) -> None:
     course = Course(site.client)
     task = await course.assign()
